@@ -146,8 +146,9 @@ public final class SeriesTable {
         for (int i = 0; i < codes.length; i++) {
             codes[i] = codes(tags.get(i), batch, given);
         }
+        long[] hashOfSeries = hashes(codes, numbers.length);
         for (int series = 0; series < numbers.length; series++) {
-            numbers[series] = find(codes, series);
+            numbers[series] = find(codes, series, hashOfSeries[series]);
         }
         return numbers;
     }
@@ -170,15 +171,26 @@ public final class SeriesTable {
         return codes;
     }
 
-    private int find(int[][] codes, int series) {
-        long hash = 0;
+    /// The hash of each series. Null changes nothing, so that a new tag column leaves the hashes of
+    /// older series as they are.
+    ///
+    /// @param codes by tag and series
+    static long[] hashes(int[][] codes, int seriesCount) {
+        long[] ofSeries = new long[seriesCount];
         for (int tag = 0; tag < codes.length; tag++) {
-            // Null adds nothing, so a tag column that comes later does not change the others'
-            // hashes.
-            long code = codes[tag][series];
-            hash += code == 0 ? 0 : (code * 1_000_003 + tag) * MULTIPLIER;
+            int[] ofTag = codes[tag];
+            for (int series = 0; series < seriesCount; series++) {
+                if (ofTag[series] != 0) {
+                    long mixed =
+                            (ofSeries[series] ^ (((long) tag << 32) | ofTag[series])) * MULTIPLIER;
+                    ofSeries[series] = mixed ^ (mixed >>> 32);
+                }
+            }
         }
-        hash *= MULTIPLIER;
+        return ofSeries;
+    }
+
+    private int find(int[][] codes, int series, long hash) {
         int place = (int) (hash >>> 32) & (places.length - 1);
         while (places[place] != 0) {
             int known = places[place] - 1;
