@@ -86,6 +86,7 @@ public final class FastLineParser {
     private boolean lines(byte[] in, int end) {
         var cursor = new LineCursor(in, end);
         int at = 0;
+        KnownTable previous = null;
         while (at < end) {
             if (in[at] == '\n') {
                 at++;
@@ -99,9 +100,10 @@ public final class FastLineParser {
                 return false;
             }
             var table = cache.table(entry);
-            if (!used.contains(table) && !begin(table)) {
+            if (table != previous && !used.contains(table) && !begin(table)) {
                 return false;
             }
+            previous = table;
             at = line(cursor, at + cache.length(entry) + 1, entry, table);
             if (at < 0) {
                 return false;

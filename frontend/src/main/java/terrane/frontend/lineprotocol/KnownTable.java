@@ -68,6 +68,7 @@ final class KnownTable {
     private final Map<Integer, FieldValues> fields = new HashMap<>();
     private final Map<String, LineLayout> layouts = new HashMap<>();
     private int generation;
+    private @Nullable LineLayout lastLearned;
 
     private int rowCount;
     private int[] seriesOfRow = new int[ROWS_AT_FIRST];
@@ -243,10 +244,16 @@ final class KnownTable {
             cursor.at = kind.suffixLength() + textBegins;
             if (!cursor.at(',')) {
                 texts.add(Arrays.copyOfRange(cursor.in, textBegins, cursor.at));
-                return layout(columns, kinds, texts);
+                lastLearned = layout(columns, kinds, texts);
+                return lastLearned;
             }
             cursor.at++;
         }
+    }
+
+    /// What the first line of a new series probably looks like.
+    @Nullable LineLayout lastLearnedLayout() {
+        return lastLearned;
     }
 
     private FieldValues field(Column column) {

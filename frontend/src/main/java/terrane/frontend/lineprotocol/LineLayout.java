@@ -7,6 +7,9 @@ import java.util.List;
 /// before, and the name of the next field. The next line of a client usually has the same text
 /// there.
 final class LineLayout {
+    /// Each text has at least so many words, if necessary with an empty mask.
+    private static final int WORDS_MIN = 2;
+
     /// Counts how often the table has forgotten its layouts: this one is valid only in its own
     /// generation.
     final int generation;
@@ -41,23 +44,33 @@ final class LineLayout {
         firstWords = new int[texts.size() + 1];
         for (int i = 0; i < textLengths.length; i++) {
             textLengths[i] = texts.get(i).length;
-            firstWords[i + 1] = firstWords[i] + (textLengths[i] + 7) / 8;
+            firstWords[i + 1] = firstWords[i] + Math.max(WORDS_MIN, (textLengths[i] + 7) / 8);
         }
         words = new long[firstWords[texts.size()]];
         masks = new long[words.length];
         for (int i = 0; i < textLengths.length; i++) {
             byte[] text = Arrays.copyOf(texts.get(i), textLengths[i] + 8);
-            for (int word = firstWords[i], at = 0; word < firstWords[i + 1]; word++, at += 8) {
+            for (int word = firstWords[i], at = 0; at < textLengths[i]; word++, at += 8) {
                 masks[word] = ByteWords.first(Math.min(8, textLengths[i] - at));
                 words[word] = ByteWords.get(text, at) & masks[word];
             }
         }
     }
 
-    /// Whether the text before value `i` stands at `at`. Reads up to eight bytes more.
+    /// Whether the text before value `i` stands at `at`. Reads up to 16 bytes more.
     boolean hasText(int i, byte[] in, int at) {
-        int position = at;
-        for (int word = firstWords[i]; word < firstWords[i + 1]; word++, position += 8) {
+        // Most texts have two words, and to begin a loop takes longer than to compare these.
+        int first = firstWords[i];
+        long low = (ByteWords.get(in, at) & masks[first]) ^ words[first];
+        long high = (ByteWords.get(in, at + 8) & masks[first + 1]) ^ words[first + 1];
+        return (low | high) == 0 && (textLengths[i] <= 8 * WORDS_MIN || hasRest(i, in, at));
+    }
+
+    private boolean hasRest(int i, byte[] in, int at) {
+        int position = at + 8 * WORDS_MIN;
+        for (int word = firstWords[i] + WORDS_MIN;
+                word < firstWords[i + 1];
+                word++, position += 8) {
             if ((ByteWords.get(in, position) & masks[word]) != words[word]) {
                 return false;
             }

@@ -5,6 +5,7 @@ import terrane.query.select.TableLookup;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 
@@ -13,7 +14,13 @@ import java.util.stream.IntStream;
 public final class LineParserPool {
     private record PooledParser(FastLineParser parser, ReentrantLock lock) {}
 
+    /// A prime, because Linux gives clients even ports only.
+    private static final int CLIENTS = 251;
+
     private final List<PooledParser> parsers;
+
+    /// The parser that each client used last. Several clients may share a place.
+    private final AtomicIntegerArray lastParsers = new AtomicIntegerArray(CLIENTS);
 
     /// @param seed random, for the hashes
     public LineParserPool(TableLookup tables, long seed, int parsers) {
@@ -31,7 +38,7 @@ public final class LineParserPool {
     public Optional<List<List<RegionBatch>>> parse(
             int client, byte[] in, int length, Precision precision, long nowNanos)
             throws InterruptedException {
-        var pooled = lock(Math.floorMod(client, parsers.size()));
+        var pooled = lock(Math.floorMod(client, CLIENTS));
         try {
             return pooled.parser.parse(in, length, precision, nowNanos);
         } finally {
@@ -39,11 +46,13 @@ public final class LineParserPool {
         }
     }
 
-    private PooledParser lock(int preferred) throws InterruptedException {
+    private PooledParser lock(int client) throws InterruptedException {
+        int preferred = lastParsers.get(client);
         for (int i = 0; i < parsers.size(); i++) {
-            var next = parsers.get((preferred + i) % parsers.size());
-            if (next.lock.tryLock()) {
-                return next;
+            int number = (preferred + i) % parsers.size();
+            if (parsers.get(number).lock.tryLock()) {
+                lastParsers.set(client, number);
+                return parsers.get(number);
             }
         }
         parsers.get(preferred).lock.lockInterruptibly();
