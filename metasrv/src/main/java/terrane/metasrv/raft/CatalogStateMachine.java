@@ -10,6 +10,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -47,6 +48,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     private final Runnable leadershipMayHaveChanged;
     private final CompletableFuture<Throwable> logFailure = new CompletableFuture<>();
     private Catalog catalog = new Catalog();
+    private volatile boolean mayHaveSnapshot = true;
 
     /// @param leadershipMayHaveChanged returns at once
     CatalogStateMachine(Clock clock, Runnable leadershipMayHaveChanged) {
@@ -122,6 +124,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     /// it is paused. Without this method a follower that needs a snapshot would never catch up.
     @Override
     public void pause() {
+        mayHaveSnapshot = true;
         getLifeCycle().transitionIfValid(LifeCycle.State.PAUSING);
         getLifeCycle().transitionIfValid(LifeCycle.State.PAUSED);
     }
@@ -138,7 +141,15 @@ final class CatalogStateMachine extends BaseStateMachine {
         return storage;
     }
 
+    /// Ratis asks before each message to a follower. While there is no snapshot, its storage would
+    /// list the folder each time.
+    @Override
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+        return mayHaveSnapshot ? super.getLatestSnapshot() : null;
+    }
+
     private void load(@Nullable SingleFileSnapshotInfo snapshot) throws IOException {
+        mayHaveSnapshot = snapshot != null;
         if (snapshot == null) {
             return;
         }
@@ -170,6 +181,7 @@ final class CatalogStateMachine extends BaseStateMachine {
         var digest = write(file, bytes);
         storage.updateLatestSnapshot(
                 new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), at));
+        mayHaveSnapshot = true;
         return at.getIndex();
     }
 

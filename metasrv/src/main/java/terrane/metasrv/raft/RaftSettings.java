@@ -32,10 +32,10 @@ final class RaftSettings {
     /// @param entries how many log entries are between two snapshots
     /// @param purgeGap Ratis deletes entries when it can delete this many
     record Snapshots(long entries, int purgeGap) {
-        /// The quorum rounds for heartbeats make about a dozen entries a second in a small cluster.
-        /// So there is a snapshot about twice an hour, and a restart replays at most half an hour
-        /// of log.
-        static final Snapshots DEFAULT = new Snapshots(20_000, 1_024);
+        /// The quorum rounds for heartbeats make about six entries a second in a small cluster. So
+        /// there is a snapshot about twice an hour, and a restart replays at most half an hour of
+        /// log.
+        static final Snapshots DEFAULT = new Snapshots(10_000, 1_024);
     }
 
     /// A follower starts an election when it has not heard from the leader for this long: a third
@@ -100,6 +100,10 @@ final class RaftSettings {
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, WRITE_BUFFER_BYTES);
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
+        // Otherwise Ratis follows each entry with another one that only notes the commit index.
+        // Raft
+        // does not need it: a member that restarts learns the index from the leader.
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, BATCH_BYTES);
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
