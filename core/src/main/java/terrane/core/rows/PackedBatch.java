@@ -132,10 +132,12 @@ public final class PackedBatch {
         skipPacked(in, rowCount);
         fields = readFields(in);
         in.end("row batch");
-        ids.add(timeId);
-        fields.forEach(field -> ids.add(field.columnId()));
-        if (knownTagsEnd < 0 && ids.size() != 1 + fields.size() + tagColumns) {
-            throw corrupt("a column is there twice");
+        if (knownTagsEnd < 0) {
+            ids.add(timeId);
+            fields.forEach(field -> ids.add(field.columnId()));
+            if (ids.size() != 1 + fields.size() + tagColumns) {
+                throw corrupt("a column is there twice");
+            }
         }
     }
 

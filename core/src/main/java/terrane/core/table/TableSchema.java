@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -99,10 +100,12 @@ public record TableSchema(
     }
 
     public Column timeIndex() {
-        return columns.stream()
-                .filter(column -> column.semantic() == Column.Semantic.TIMESTAMP)
-                .findFirst()
-                .orElseThrow();
+        for (var column : columns) {
+            if (column.semantic() == Column.Semantic.TIMESTAMP) {
+                return column;
+            }
+        }
+        throw new NoSuchElementException("the table has no time index");
     }
 
     /// The primary key without the time index, in order; may be empty.

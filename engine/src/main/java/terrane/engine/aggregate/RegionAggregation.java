@@ -99,14 +99,13 @@ public final class RegionAggregation {
     /// later, with a value for older rows, or may have changed its type.
     public boolean canRead(LocalFile dataFile) throws IOException {
         var footer = index(dataFile).footer();
-        return request.aggregates().stream()
-                .map(aggregate -> schema.column(aggregate.columnId()).orElseThrow())
-                .allMatch(column ->
-                        footer.columns().stream()
-                                .filter(stored -> stored.fieldId() == column.id())
-                                .findFirst()
-                                .map(stored -> stored.type().equals(column.type()))
-                                .orElse(column.initialValue().isEmpty()));
+        for (var aggregate : request.aggregates()) {
+            var column = schema.column(aggregate.columnId()).orElseThrow();
+            if (!DataFileRows.hasAsItIs(footer, column)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Whether no row has versions in two of these files and memtables.

@@ -77,6 +77,7 @@ public final class MemtableBlock {
     public Optional<ColumnValues> column(MemtableSnapshot records, StoredColumn column) {
         var physical = column.type().physical();
         long[] validity = new long[(places.length + 63) >> 6];
+        Arrays.fill(validity, -1L);
         long[] longs = new long[physical == Physical.LONG ? places.length : 0];
         double[] doubles = new double[physical == Physical.DOUBLE ? places.length : 0];
         byte[][] texts = new byte[physical == Physical.BYTES ? places.length : 0][];
@@ -86,8 +87,8 @@ public final class MemtableBlock {
         for (var batch : records.batches()) {
             int rows = batch.rowCount();
             var values = new BatchColumns(batch, batch.packed(), records.series()).column(column);
+            present += rows - markNulls(validity, values, at, rows);
             if (values.isPresent()) {
-                present += mark(validity, values.get(), at, rows);
                 switch (values.get()) {
                     case ColumnValues.Longs from -> scatter(from.values(), at, rows, longs);
                     case ColumnValues.Doubles from -> scatter(from.values(), at, rows, doubles);
@@ -99,6 +100,7 @@ public final class MemtableBlock {
         if (present == 0) {
             return Optional.empty();
         }
+        validity[validity.length - 1] &= -1L >>> (-places.length & 63);
         var valid = present == places.length ? Optional.<long[]>empty() : Optional.of(validity);
         return Optional.of(
                 switch (physical) {
@@ -134,17 +136,20 @@ public final class MemtableBlock {
         }
     }
 
-    /// @return how many rows have a value
-    private int mark(long[] validity, ColumnValues values, int at, int rows) {
-        int present = 0;
+    /// @return how many rows have no value
+    private int markNulls(long[] validity, Optional<ColumnValues> values, int at, int rows) {
+        if (values.isPresent() && values.get().validity().isEmpty()) {
+            return 0;
+        }
+        int nulls = 0;
         for (int row = 0; row < rows; row++) {
-            if (!values.isNull(row)) {
+            if (values.isEmpty() || values.get().isNull(row)) {
                 int place = places[at + row];
-                validity[place >> 6] |= 1L << place;
-                present++;
+                validity[place >> 6] &= ~(1L << place);
+                nulls++;
             }
         }
-        return present;
+        return nulls;
     }
 
     public long sizeBytes() {

@@ -46,12 +46,14 @@ public final class MemtableSnapshot {
         this.identity = identity;
         long least = Long.MAX_VALUE;
         long most = Long.MIN_VALUE;
+        boolean deletes = false;
         for (var batch : batches) {
+            deletes |= batch.isDelete();
             least = Math.min(least, batch.times().from());
             most = Math.max(most, batch.times().to());
         }
         this.times = new TimeRange(least, most);
-        this.hasDeletes = batches.stream().anyMatch(Memtable.Batch::isDelete);
+        this.hasDeletes = deletes;
     }
 
     /// The memtable's schema when the snapshot was taken.

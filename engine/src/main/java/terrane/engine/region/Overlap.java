@@ -52,7 +52,18 @@ final class Overlap {
     }
 
     /// A file, or a memtable by its number.
-    private record Source(TimeRange times, Optional<SourceFile> file, int memtable) {
+    private static final class Source {
+        // Not a record: to hash all that a manifest says of a file took a tenth of a small query.
+        final TimeRange times;
+        final Optional<SourceFile> file;
+        final int memtable;
+
+        Source(TimeRange times, Optional<SourceFile> file, int memtable) {
+            this.times = times;
+            this.file = file;
+            this.memtable = memtable;
+        }
+
         double length() {
             return (double) times.to() - times.from() + 1;
         }
@@ -77,13 +88,12 @@ final class Overlap {
         }
 
         Group group() {
-            return new Group(
-                    times,
-                    sources.stream().flatMap(source -> source.file().stream()).toList(),
-                    sources.stream()
-                            .filter(source -> source.file().isEmpty())
-                            .map(Source::memtable)
-                            .toList());
+            var files = new ArrayList<SourceFile>();
+            var memtables = new ArrayList<Integer>();
+            for (var source : sources) {
+                source.file.ifPresentOrElse(files::add, () -> memtables.add(source.memtable));
+            }
+            return new Group(times, files, memtables);
         }
     }
 
@@ -95,7 +105,7 @@ final class Overlap {
                                 files.stream().map(file -> source(times, file)),
                                 IntStream.range(0, memtables.size())
                                         .mapToObj(i -> source(times, memtables.get(i), i)))
-                        .filter(source -> !source.times().isEmpty())
+                        .filter(source -> !source.times.isEmpty())
                         .toList();
         var merged = new ArrayList<Part>();
         for (var part : parts(sources)) {
@@ -117,10 +127,9 @@ final class Overlap {
     private static List<Part> parts(List<Source> sources) {
         var changes = new TreeMap<Long, List<Source>>();
         for (var source : sources) {
-            changes.computeIfAbsent(source.times().from(), _ -> new ArrayList<>()).add(source);
-            if (source.times().to() < Long.MAX_VALUE) {
-                changes.computeIfAbsent(source.times().to() + 1, _ -> new ArrayList<>())
-                        .add(source);
+            changes.computeIfAbsent(source.times.from(), _ -> new ArrayList<>()).add(source);
+            if (source.times.to() < Long.MAX_VALUE) {
+                changes.computeIfAbsent(source.times.to() + 1, _ -> new ArrayList<>()).add(source);
             }
         }
         var parts = new ArrayList<Part>();

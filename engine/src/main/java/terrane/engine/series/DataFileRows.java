@@ -2,15 +2,18 @@ package terrane.engine.series;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.parquet.ColumnPage;
+import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.ParquetReader;
 import terrane.engine.parquet.RangeReader;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /// The rows of a data file. Opens it only if the cache lacks a page.
 public final class DataFileRows implements SortedSource {
@@ -29,6 +32,28 @@ public final class DataFileRows implements SortedSource {
         this.index = index;
         this.timeId = timeId;
         this.cache = cache;
+    }
+
+    /// Whether a file has a column as it is now. The column may have come later, with a value for
+    /// older rows, or may have changed its type.
+    public static boolean hasAsItIs(ParquetFooter footer, Column column) {
+        int index = footer.index(column.id());
+        return index < 0
+                ? column.initialValue().isEmpty()
+                : footer.column(index).type().equals(column.type());
+    }
+
+    /// Whether the cache probably has all pages of these columns: it has the first and the last.
+    boolean isCached(List<Column> columns) {
+        int lastRow = endRow(series().count() - 1) - 1;
+        for (var column : columns) {
+            int id = column.id();
+            if (hasColumn(id)
+                    && (cache.find(key(id, 0)) == null || cache.find(key(id, lastRow)) == null)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override
@@ -88,11 +113,7 @@ public final class DataFileRows implements SortedSource {
     }
 
     private ColumnType type(int columnId) {
-        return index.footer().columns().stream()
-                .filter(column -> column.fieldId() == columnId)
-                .findFirst()
-                .orElseThrow()
-                .type();
+        return index.footer().column(index.footer().index(columnId)).type();
     }
 
     private ColumnPage read(int columnId, int row) throws IOException {

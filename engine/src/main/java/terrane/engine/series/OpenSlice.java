@@ -99,10 +99,15 @@ final class OpenSlice implements Closeable {
             if (chosen.isEmpty()) {
                 return;
             }
-            if (SERIES_SHARE * chosen.cardinality() < known.get().series().count()
+            int timeId = request.columns().get(SeriesRequest.TIME).id();
+            var rows = new DataFileRows(name, local.path(), known.get(), timeId, files.pages());
+            boolean hasFewSeries =
+                    SERIES_SHARE * chosen.cardinality() < known.get().series().count();
+            // A scan of many series adds no pages to the cache, but a filter uses those that are
+            // there.
+            boolean isFilter = !request.rowConditions().isEmpty();
+            if ((hasFewSeries || (isFilter && rows.isCached(request.columns())))
                     && hasSharedPages(known.get().footer())) {
-                int timeId = request.columns().get(SeriesRequest.TIME).id();
-                var rows = new DataFileRows(name, local.path(), known.get(), timeId, files.pages());
                 wanted.add(chosen);
                 sources.add(new SharedPageSource(rows, request.columns(), range));
                 return;
@@ -130,13 +135,9 @@ final class OpenSlice implements Closeable {
             return false;
         }
         for (var column : request.columns()) {
-            int index = footer.index(column.id());
-            boolean isReadable =
-                    index < 0
-                            ? column.initialValue().isEmpty()
-                            : footer.column(index).type().equals(column.type())
-                                    && column.type().physical() != Physical.BYTES;
-            if (!isReadable) {
+            boolean hasTexts =
+                    column.type().physical() == Physical.BYTES && footer.hasColumn(column.id());
+            if (hasTexts || !DataFileRows.hasAsItIs(footer, column)) {
                 return false;
             }
         }

@@ -115,7 +115,7 @@ final class SharedPageSource implements SeriesSource {
     private ColumnValues copy(int number, int from, int to) throws IOException {
         var column = columns.get(number);
         if (number == SeriesRequest.TIME) {
-            long[] values = new long[to - from];
+            long[] values = room(number);
             times(from).read(from, to, values);
             return new ColumnValues.Longs(column.id(), column.type(), Optional.empty(), values);
         }
@@ -132,9 +132,17 @@ final class SharedPageSource implements SeriesSource {
             double[] values = Arrays.copyOfRange(page.doubles(), from - first, to - first);
             return new ColumnValues.Doubles(column.id(), column.type(), validity, values);
         }
-        long[] values = new long[to - from];
+        long[] values = room(number);
         page.read(from, to, values);
         return new ColumnValues.Longs(column.id(), column.type(), validity, values);
+    }
+
+    /// The array of the column's last rows, if there is one: the processor's cache still has it.
+    private long[] room(int column) {
+        var last = copied[column];
+        return last != null && last.values() instanceof ColumnValues.Longs longs
+                ? longs.values()
+                : new long[ROWS_AT_ONCE];
     }
 
     private ColumnValues texts(Column column, int from, int to) {

@@ -4,11 +4,20 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.scan.AggregateRequest.Function;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// Decoded numbers of one column. Integers take as few bytes as the largest difference between them
 /// needs: metrics mostly take one.
 public final class ValuePage implements ScanCache.Entry {
+    private static final VarHandle WORD =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long SIGNS = 0x8080_8080_8080_8080L;
+    private static final long EVEN_BYTES = 0x00FF_00FF_00FF_00FFL;
+    private static final long LANES = 0x0001_0001_0001_0001L;
+
     private final int firstRow;
     private final int endRow;
     private final long @Nullable [] validity;
@@ -183,9 +192,7 @@ public final class ValuePage implements ScanCache.Entry {
     private long sum(int from, int to) {
         long sum = 0;
         if (bytes.length > 0) {
-            for (int i = from; i < to; i++) {
-                sum += bytes[i];
-            }
+            sum = sumOfBytes(from, to);
         } else if (shorts.length > 0) {
             for (int i = from; i < to; i++) {
                 sum += shorts[i];
@@ -198,6 +205,22 @@ public final class ValuePage implements ScanCache.Entry {
             for (int i = from; i < to; i++) {
                 sum = Math.addExact(sum, longs[i]);
             }
+        }
+        return sum;
+    }
+
+    /// Adds eight bytes at a time, as unsigned numbers in four lanes of 16 bits.
+    private long sumOfBytes(int from, int to) {
+        long sum = 0;
+        int i = from;
+        for (; i <= to - Long.BYTES; i += Long.BYTES) {
+            long word = (long) WORD.get(bytes, i) ^ SIGNS;
+            long lanes = (word & EVEN_BYTES) + ((word >>> 8) & EVEN_BYTES);
+            sum += (lanes * LANES) >>> 48;
+        }
+        sum += (long) Byte.MIN_VALUE * (i - from);
+        for (; i < to; i++) {
+            sum += bytes[i];
         }
         return sum;
     }

@@ -13,8 +13,13 @@ record GroupOrder(int groupCount, List<long[]> keys) {
         int bits = Integer.SIZE - Integer.numberOfLeadingZeros(groupCount);
         int bitsOfGroup = bits;
         for (long[] key : keys) {
-            long least = Arrays.stream(key).min().orElse(0);
-            long range = Arrays.stream(key).max().orElse(0) - least; // negative if it overflows
+            long least = Long.MAX_VALUE;
+            long most = Long.MIN_VALUE;
+            for (long value : key) {
+                least = Math.min(least, value);
+                most = Math.max(most, value);
+            }
+            long range = most - least; // negative if it overflows
             int width = Long.SIZE - Long.numberOfLeadingZeros(range);
             bits += width;
             if (bits >= Long.SIZE) {

@@ -60,9 +60,12 @@ public final class JsonBuffer {
     public JsonBuffer raw(String ascii) {
         int length = ascii.length();
         ensure(length);
+        byte[] to = bytes;
+        int at = size;
         for (int i = 0; i < length; i++) {
-            bytes[size++] = (byte) ascii.charAt(i);
+            to[at + i] = (byte) ascii.charAt(i);
         }
+        size = at + length;
         return this;
     }
 
@@ -162,7 +165,12 @@ public final class JsonBuffer {
             int row = rows[i];
             for (int column = 0; column < numbers.length; column++) {
                 at = copy(between[column], to, at);
-                at = digits(to, at, numbers[column][row]);
+                long value = numbers[column][row];
+                // The compiler does not inline `digits`, and most numbers are small.
+                at =
+                        value >= 0 && value < GROUP
+                                ? put(to, at, SHORT[(int) value])
+                                : digits(to, at, value);
             }
             at = copy(end, to, at);
         }
@@ -196,7 +204,9 @@ public final class JsonBuffer {
     public JsonBuffer text(byte[] utf8, int from, int length) {
         ensure(6 * length + 2);
         bytes[size++] = '"';
-        for (int i = from; i < from + length; i++) {
+        int plain = copyPlain(utf8, from, length, bytes, size);
+        size += plain;
+        for (int i = from + plain; i < from + length; i++) {
             byte character = utf8[i];
             if (character < ' ' && character >= 0) {
                 control(character);
@@ -209,6 +219,20 @@ public final class JsonBuffer {
         }
         bytes[size++] = '"';
         return this;
+    }
+
+    /// Copies bytes up to the first that needs an escape.
+    ///
+    /// @return how many these are
+    private static int copyPlain(byte[] utf8, int from, int length, byte[] to, int at) {
+        for (int i = 0; i < length; i++) {
+            byte character = utf8[from + i];
+            if ((character & 0xFF) < ' ' || character == '"' || character == '\\') {
+                return i;
+            }
+            to[at + i] = character;
+        }
+        return length;
     }
 
     private void control(byte character) {
