@@ -61,4 +61,15 @@ final class AckTimeline {
         int next = firstAfter(instant);
         return next == 0 || next == size ? -1 : nanos[next] - nanos[next - 1];
     }
+
+    /// Returns the longest time between two acknowledgements that lies in this span, at least
+    /// partly.
+    long longestGap(long from, long to) {
+        long longest = 0;
+        int last = Math.min(size - 1, firstAfter(to));
+        for (int i = Math.max(1, firstAfter(from)); i <= last; i++) {
+            longest = Math.max(longest, nanos[i] - nanos[i - 1]);
+        }
+        return longest;
+    }
 }

@@ -105,6 +105,8 @@ final class MigrationBench {
             queriesBefore.add(query());
             if (move(mover, source, target, visited.add(target))) {
                 source = target;
+                // No query runs in a window without a handover, so none must run in this one.
+                clock.sleep(Duration.ofNanos(WriteWindows.WINDOW_NANOS));
                 queriesAfter.add(query());
             } else {
                 failedMoves++;
@@ -179,6 +181,9 @@ final class MigrationBench {
                         .map(at -> new Span(at, at + PAUSE.dividedBy(2).toNanos()))
                         .toList();
         return new MigrationReport.Windows(
-                WriteWindows.of(moving, timelines), WriteWindows.of(quiet, timelines));
+                WriteWindows.of(moving, timelines),
+                WriteWindows.of(quiet, timelines),
+                LatencySummary.of(WriteGaps.inWindows(WriteGaps.handovers(timelines), timelines)),
+                LatencySummary.of(WriteGaps.inWindows(quietMoments, timelines)));
     }
 }

@@ -27,7 +27,13 @@ record MigrationReport(
 
     /// @param moving while the region moves
     /// @param quiet between the moves
-    record Windows(WriteWindows.Summary moving, WriteWindows.Summary quiet) {}
+    /// @param handoverGap the longest write gap in the window that begins with a handover
+    /// @param quietGap the same in a window between two moves
+    record Windows(
+            WriteWindows.Summary moving,
+            WriteWindows.Summary quiet,
+            LatencySummary handoverGap,
+            LatencySummary quietGap) {}
 
     record Queries(LatencySummary before, LatencySummary after) {}
 
@@ -48,6 +54,8 @@ record MigrationReport(
         text.append("%-34s %7s %9s %9s %9s %9s%n".formatted("ms", "n", "p50", "p90", "p99", "max"));
         appendLine(text, "write gap of a migration", gap);
         appendLine(text, "the same without a migration", quiet);
+        appendLine(text, "longest gap in 50 ms, handover", windows.handoverGap());
+        appendLine(text, "longest gap in 50 ms, no handover", windows.quietGap());
         appendLine(text, "first move to a fresh datanode", fresh);
         appendLine(text, "all writes", write);
         appendLine(text, "query before a migration", queries.before());

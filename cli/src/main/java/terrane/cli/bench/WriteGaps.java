@@ -52,4 +52,30 @@ final class WriteGaps {
         }
         return worst;
     }
+
+    /// Returns for each change of leader when the first writer was last acknowledged by the old
+    /// one. So the write gaps of all writers end later.
+    static List<Long> handovers(List<AckTimeline> writers) {
+        var first = new TreeMap<Long, Long>();
+        for (var writer : writers) {
+            for (int i = 1; i < writer.size(); i++) {
+                if (writer.epoch(i) != writer.epoch(i - 1)) {
+                    first.merge(writer.epoch(i), writer.nanos(i - 1), Math::min);
+                }
+            }
+        }
+        return List.copyOf(first.values());
+    }
+
+    /// Returns for the 50 ms after each of these moments the longest time between two
+    /// acknowledgements of a writer.
+    static List<Long> inWindows(List<Long> instants, List<AckTimeline> writers) {
+        var worst = new ArrayList<Long>();
+        for (long from : instants) {
+            long to = from + WriteWindows.WINDOW_NANOS;
+            worst.add(
+                    writers.stream().mapToLong(each -> each.longestGap(from, to)).max().orElse(0));
+        }
+        return worst;
+    }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 
 /// Divides time into windows of 50 ms, and finds what writers notice in one of them.
 final class WriteWindows {
-    private static final long WINDOW_NANOS = Duration.ofMillis(50).toNanos();
+    static final long WINDOW_NANOS = Duration.ofMillis(50).toNanos();
 
     private WriteWindows() {}
 

@@ -14,7 +14,7 @@ class MigrationReportTest {
         var latency = "{\"count\":1,\"p50\":2.0,\"p90\":3.0,\"p99\":4.0,\"max\":5.0}";
 
         var window = new WriteWindows.Summary(9, 8, 7);
-        var windows = new MigrationReport.Windows(window, window);
+        var windows = new MigrationReport.Windows(window, window, LATENCY, LATENCY);
         var queries = new MigrationReport.Queries(LATENCY, LATENCY);
         var report =
                 new MigrationReport(
@@ -22,7 +22,8 @@ class MigrationReportTest {
         var median = "{\"windows\":9,\"requests\":8.0,\"latency\":7.0}";
         assertThat(report.json())
                 .isEqualTo(
-                        "{\"windows\":{\"moving\":%1$s,\"quiet\":%1$s},".formatted(median)
+                        "{\"windows\":{\"moving\":%1$s,\"quiet\":%1$s,".formatted(median)
+                                + "\"handoverGap\":%1$s,\"quietGap\":%1$s},".formatted(latency)
                                 + "\"queries\":{\"before\":%1$s,\"after\":%1$s},".formatted(latency)
                                 + "\"gap\":%1$s,\"quiet\":%1$s,\"fresh\":%1$s,\"write\":%1$s,"
                                         .formatted(latency)

@@ -36,6 +36,27 @@ class WriteGapsTest {
         assertThat(WriteGaps.around(List.of(5L, 20L), List.of(writer))).isEmpty();
     }
 
+    @Test
+    void windowHasTheLongestGapThatReachesIntoIt() {
+        long end = 100 + WriteWindows.WINDOW_NANOS;
+        var one =
+                writer(
+                        new long[] {100, 1},
+                        new long[] {end - 5, 2},
+                        new long[] {end + 5, 2},
+                        new long[] {9 * end, 2});
+        var other =
+                writer(
+                        new long[] {-end, 1},
+                        new long[] {90, 1},
+                        new long[] {105, 1},
+                        new long[] {120, 2});
+        var writers = List.of(one, other);
+        assertThat(WriteGaps.handovers(writers)).containsExactly(100L);
+        assertThat(WriteGaps.inWindows(List.of(100L, 110L), writers))
+                .containsExactly(end - 105, 8 * end - 5);
+    }
+
     private static AckTimeline writer(long[]... all) {
         var writer = new AckTimeline();
         for (var each : all) {
