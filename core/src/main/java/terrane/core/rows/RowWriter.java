@@ -18,6 +18,11 @@ public interface RowWriter {
     /// @param rows their places in `fields`; the first `rowCount` are in use
     void add(@Nullable ColumnValues[] fields, int[] rows, int rowCount);
 
+    /// Writes one row of any series.
+    ///
+    /// @param columns tags too
+    void addRow(ColumnValues[] columns, int row);
+
     /// How many bytes [#text] has.
     int sizeBytes();
 

@@ -36,6 +36,7 @@ final class InstructionHandler implements RequestHandler {
     private final CompactionScheduler compactionScheduler;
     private final FollowerManager followerManager;
     private final FilePrefetcher filePrefetcher;
+    private final CacheWarmer cacheWarmer;
     private final HoldManager holdManager;
     private final EndedProcedures endedProcedures = new EndedProcedures();
 
@@ -80,6 +81,7 @@ final class InstructionHandler implements RequestHandler {
             CompactionScheduler compactionScheduler,
             FollowerManager followerManager,
             FilePrefetcher filePrefetcher,
+            CacheWarmer cacheWarmer,
             HoldManager holdManager) {
         this.regionMap = regionMap;
         this.regionOpener = regionOpener;
@@ -89,6 +91,7 @@ final class InstructionHandler implements RequestHandler {
         this.compactionScheduler = compactionScheduler;
         this.followerManager = followerManager;
         this.filePrefetcher = filePrefetcher;
+        this.cacheWarmer = cacheWarmer;
         this.holdManager = holdManager;
     }
 
@@ -111,10 +114,8 @@ final class InstructionHandler implements RequestHandler {
             case Instruction.Follow follow -> followerManager.follow(follow);
             case Instruction.AwaitApplied await -> awaitApplied(await);
             case Instruction.GetPosition ask -> regionMap.get(ask.region()).position(ask.epoch());
-            case Instruction.GetRecentFiles ask -> {
-                regionMap.get(ask.region()).position(ask.epoch()); // throws unless it leads
-                yield new Instruction.RecentFiles(filePrefetcher.recentFiles(ask.region()));
-            }
+            case Instruction.GetRecentReads ask -> recentReads(ask);
+            case Instruction.WarmCaches warm -> warmCaches(warm);
             case Instruction.PrefetchFiles prefetch -> {
                 var replica = regionMap.getFor(prefetch.procedure(), prefetch.region());
                 filePrefetcher.prefetch(replica, prefetch.files());
@@ -239,6 +240,12 @@ final class InstructionHandler implements RequestHandler {
         return replica.awaitApplied(instruction.offset(), instruction.timeout());
     }
 
+    private Reply warmCaches(Instruction.WarmCaches instruction) throws InterruptedException {
+        var follower = regionMap.getFor(instruction.procedure(), instruction.region());
+        cacheWarmer.warm(follower, instruction.queries(), instruction.timeout());
+        return new Reply.Ack();
+    }
+
     private Reply prepare(Instruction.PrepareToLead instruction) throws InterruptedException {
         var region = instruction.region();
         var epoch = instruction.epoch();
@@ -296,6 +303,13 @@ final class InstructionHandler implements RequestHandler {
     }
 
     // ------------------------------------------------------------ migration: the source
+
+    private Instruction.RecentReads recentReads(Instruction.GetRecentReads instruction) {
+        var replica = regionMap.get(instruction.region());
+        replica.position(instruction.epoch()); // throws unless the replica leads under that epoch
+        return new Instruction.RecentReads(
+                filePrefetcher.recentFiles(instruction.region()), replica.recentQueries());
+    }
 
     private Instruction.Position freeze(Instruction.Freeze instruction)
             throws InterruptedException {

@@ -21,6 +21,7 @@ import terrane.core.scan.Predicate;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.RowRequest.Selection;
 import terrane.core.scan.ScanRequest;
+import terrane.core.scan.TextFormat;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -44,6 +45,7 @@ import terrane.engine.region.RegionEngine;
 import terrane.engine.region.RegionEngine.RegionSources;
 import terrane.engine.region.SourceFile;
 import terrane.engine.storage.LocalObjectStore;
+import terrane.query.result.RowText;
 import terrane.query.select.QueryCheck;
 import terrane.wire.message.MessageCodec;
 import terrane.wire.message.RegionRequest;
@@ -201,6 +203,11 @@ public final class JvmWarmUp {
             var sent = new RegionRequest.SelectRows(REGION, EPOCH, NODE.incarnation(), request);
             var received = (RegionRequest.SelectRows) transfer(sent);
             receive(engine.rows(received.request(), region));
+            try (var text =
+                    engine.text(
+                            request, region, columns -> new RowText(columns, TextFormat.JSON))) {
+                var _ = text.next();
+            }
         }
     }
 

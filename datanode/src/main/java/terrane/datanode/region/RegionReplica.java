@@ -26,6 +26,7 @@ import terrane.wire.message.Instruction;
 import terrane.wire.message.RegionRequest;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /// One replica of one region on this datanode: what the rest of the datanode calls. Its parts:
@@ -47,6 +48,7 @@ final class RegionReplica {
     private final RegionWorker worker;
     private final RegionStateMachine state;
     private final ReplicaWriter writer;
+    private final RecentQueries recentQueries = new RecentQueries();
 
     /// The procedure that opened this replica or that it was assigned to since.
     private volatile ProcedureId procedure;
@@ -223,6 +225,17 @@ final class RegionReplica {
         }
     }
 
+    /// What a follower has at this moment. It may lack acknowledged rows, so no client must see it.
+    ///
+    /// @return empty if this replica does not follow any more
+    Optional<RegionData.View> followerView() {
+        try (var _ = state.lock()) {
+            return state.role() instanceof RegionRole.Following
+                    ? Optional.of(data.view())
+                    : Optional.empty();
+        }
+    }
+
     /// How far this replica has applied the log.
     Instruction.Progress progress() {
         try (var _ = state.lock()) {
@@ -296,6 +309,15 @@ final class RegionReplica {
             state.checkLease(epoch);
             return view;
         }
+    }
+
+    void recordQuery(RegionRequest.DirectQuery query, TableSchema schema) {
+        recentQueries.add(query, schema.version(), clock.nanos());
+    }
+
+    /// See [RecentQueries#list].
+    List<byte[]> recentQueries() {
+        return recentQueries.list(data.schema().version(), clock.nanos());
     }
 
     /// Below which time rows have expired now, by this datanode's clock. See [TableSchema#expiry].

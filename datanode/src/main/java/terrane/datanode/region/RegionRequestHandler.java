@@ -124,10 +124,8 @@ final class RegionRequestHandler implements RequestHandler {
     void read(Request<?> request, ReplySink parts) throws InterruptedException {
         switch (request) {
             case RegionRequest.Scan scan -> scan(scan, parts);
-            case RegionRequest.Aggregate aggregate -> aggregate(aggregate, parts);
+            case RegionRequest.DirectQuery query -> answer(query, parts);
             case RegionRequest.Query query -> query(query, parts);
-            case RegionRequest.SelectRows rows -> rows(rows, parts);
-            case RegionRequest.SelectText text -> text(text, parts);
             case RegionRequest.Analyze(var analyzed) -> {
                 var replies = new AnalyzedReplies(parts, clock);
                 read(analyzed, replies);
@@ -138,64 +136,94 @@ final class RegionRequestHandler implements RequestHandler {
     }
 
     /// @throws TerraneException.Rejected as [#query]
-    private void aggregate(RegionRequest.Aggregate aggregate, ReplySink parts)
+    private void answer(RegionRequest.DirectQuery query, ReplySink parts)
             throws InterruptedException {
-        var replica = regionMap.get(aggregate.region());
-        checkIncarnation(replica, aggregate.leader());
-        var view = replica.read(aggregate.epoch());
-        var request = aggregate.request().from(replica.expiry(view.schema()));
+        var replica = regionMap.get(query.region());
+        checkIncarnation(replica, query.leader());
+        var view = replica.read(query.epoch());
+        long expiry = replica.expiry(view.schema());
         var open = new ArrayList<FileCache.Handle>();
         try {
-            var files = openAll(replica, request.columns(view.schema()), view, open);
-            var region = new RegionEngine.RegionSources(view.schema(), files, view.memtables());
-            for (var groups : parts.runWhileOpen(() -> engine.aggregate(request, region))) {
-                parts.send(new RegionRequest.ScanChunk(groups.size(), groups.toBytes()));
+            var region = sources(replica, query, view, expiry, open);
+            switch (query) {
+                case RegionRequest.Aggregate aggregate -> {
+                    var request = aggregate.request().from(expiry);
+                    for (var groups : parts.runWhileOpen(() -> engine.aggregate(request, region))) {
+                        parts.send(new RegionRequest.ScanChunk(groups.size(), groups.toBytes()));
+                    }
+                }
+                case RegionRequest.SelectRows select -> {
+                    try (var result = engine.rows(select.request().from(expiry), region)) {
+                        var _ = send(result, parts);
+                    }
+                }
+                case RegionRequest.SelectText select -> {
+                    try (var result = text(select, expiry, region)) {
+                        send(result, parts);
+                    }
+                }
             }
             countScanned(parts, replica, view, region);
+            replica.recordQuery(query, view.schema());
         } finally {
             open.forEach(FileCache.Handle::close);
         }
     }
 
-    /// @throws TerraneException.Rejected as [#query]
-    private void rows(RegionRequest.SelectRows select, ReplySink parts)
-            throws InterruptedException {
-        var replica = regionMap.get(select.region());
-        checkIncarnation(replica, select.leader());
-        var view = replica.read(select.epoch());
-        var request = select.request().from(replica.expiry(view.schema()));
+    /// See [CacheWarmer.Runner]. Of a large result it reads the first part only.
+    void warm(RegionReplica follower, RegionRequest.DirectQuery query) throws InterruptedException {
+        var view = follower.followerView();
+        if (view.isEmpty()) {
+            return;
+        }
+        long expiry = follower.expiry(view.get().schema());
         var open = new ArrayList<FileCache.Handle>();
         try {
-            var files = openAll(replica, request.rows(), view, open);
-            var region = new RegionEngine.RegionSources(view.schema(), files, view.memtables());
-            try (var result = engine.rows(request, region)) {
-                var _ = send(result, parts);
+            var region = sources(follower, query, view.get(), expiry, open);
+            switch (query) {
+                case RegionRequest.Aggregate aggregate ->
+                        engine.aggregate(aggregate.request().from(expiry), region);
+                case RegionRequest.SelectRows select -> {
+                    try (var result = engine.rows(select.request().from(expiry), region)) {
+                        var _ = result.next();
+                    }
+                }
+                case RegionRequest.SelectText select -> {
+                    try (var result = text(select, expiry, region)) {
+                        var _ = result.next();
+                    }
+                }
             }
-            countScanned(parts, replica, view, region);
         } finally {
             open.forEach(FileCache.Handle::close);
         }
     }
 
-    /// @throws TerraneException.Rejected as [#query]
-    private void text(RegionRequest.SelectText select, ReplySink parts)
+    /// @param open gets the files that the caller must close
+    private RegionEngine.RegionSources sources(
+            RegionReplica replica,
+            RegionRequest.DirectQuery query,
+            RegionData.View view,
+            long expiry,
+            List<FileCache.Handle> open)
             throws InterruptedException {
-        var replica = regionMap.get(select.region());
-        checkIncarnation(replica, select.leader());
-        var view = replica.read(select.epoch());
-        var rows = select.rows().from(replica.expiry(view.schema()));
-        var open = new ArrayList<FileCache.Handle>();
-        try {
-            var files = openAll(replica, rows, view, open);
-            var region = new RegionEngine.RegionSources(view.schema(), files, view.memtables());
-            try (var result =
-                    engine.text(rows, region, columns -> new RowText(columns, select.format()))) {
-                send(result, parts);
-            }
-            countScanned(parts, replica, view, region);
-        } finally {
-            open.forEach(FileCache.Handle::close);
-        }
+        var rows =
+                switch (query) {
+                    case RegionRequest.Aggregate aggregate ->
+                            aggregate.request().columns(view.schema());
+                    case RegionRequest.SelectRows select -> select.request().rows();
+                    case RegionRequest.SelectText select -> select.request().rows();
+                };
+        var files = openAll(replica, rows.from(expiry), view, open);
+        return new RegionEngine.RegionSources(view.schema(), files, view.memtables());
+    }
+
+    private RegionEngine.TextRows text(
+            RegionRequest.SelectText select, long expiry, RegionEngine.RegionSources region) {
+        return engine.text(
+                select.request().from(expiry),
+                region,
+                columns -> new RowText(columns, select.format()));
     }
 
     private void send(RegionEngine.TextRows result, ReplySink parts) throws InterruptedException {

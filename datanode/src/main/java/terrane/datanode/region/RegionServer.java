@@ -249,6 +249,7 @@ public final class RegionServer
                 compactionScheduler,
                 followerManager,
                 filePrefetcher,
+                new CacheWarmer(createRequestHandler()::warm, dependencies.clock()),
                 new HoldManager(flushScheduler, identity.node()));
     }
 
@@ -280,6 +281,10 @@ public final class RegionServer
 
     /// Handles the requests of frontends.
     public RequestHandler requestHandler() {
+        return createRequestHandler();
+    }
+
+    private RegionRequestHandler createRequestHandler() {
         return new RegionRequestHandler(
                 identity.node(),
                 regionMap,

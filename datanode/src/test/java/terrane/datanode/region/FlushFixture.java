@@ -61,6 +61,9 @@ final class FlushFixture implements AutoCloseable {
     /// The files whose indexes were read before a query.
     final List<String> prepared = new CopyOnWriteArrayList<>();
 
+    /// The rows that each aggregation had to read.
+    final List<Long> aggregated = new CopyOnWriteArrayList<>();
+
     final RegionEngine engine;
     private final Duck duck;
     private boolean repliesAreLost;
@@ -229,7 +232,7 @@ final class FlushFixture implements AutoCloseable {
 
         @Override
         public TextRows text(
-                ScanRequest request,
+                RowRequest request,
                 RegionSources region,
                 Function<List<Column>, RowWriter> writer) {
             return engine.text(request, region, writer);
@@ -238,7 +241,9 @@ final class FlushFixture implements AutoCloseable {
         @Override
         public List<AggregateGroups> aggregate(AggregateRequest request, RegionSources region)
                 throws InterruptedException {
-            return engine.aggregate(request, region);
+            var groups = engine.aggregate(request, region);
+            aggregated.add(region.rowsRead().sum());
+            return groups;
         }
 
         @Override

@@ -129,6 +129,7 @@ class InstructionHandlerTest {
                         compactionScheduler,
                         followers,
                         new FilePrefetcher(regionMap, cache, engine),
+                        new CacheWarmer((_, _) -> {}, new SystemClock()),
                         new HoldManager(flushScheduler, me));
     }
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.scan.Predicate;
+import terrane.core.scan.RowRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TextFormat;
 import terrane.core.scan.TimeRange;
@@ -47,7 +48,10 @@ class TextRepliesTest {
                 TwoNodes.REGION,
                 FlushFixture.EPOCH,
                 fixture.leader.node.incarnation(),
-                new ScanRequest(List.of(1, 2), TimeRange.ALL, conditions, ScanRequest.NO_LIMIT),
+                new RowRequest(
+                        new ScanRequest(
+                                List.of(1, 2), TimeRange.ALL, conditions, ScanRequest.NO_LIMIT),
+                        new RowRequest.Selection.All()),
                 format);
     }
 

@@ -80,8 +80,10 @@ public final class DuckEngine implements RegionEngine {
 
     @Override
     public TextRows text(
-            ScanRequest request, RegionSources region, Function<List<Column>, RowWriter> writer) {
-        return texts.scan(request, region, writer);
+            RowRequest request, RegionSources region, Function<List<Column>, RowWriter> writer) {
+        return request.selection() instanceof RowRequest.Selection.All
+                ? texts.scan(request.rows(), region, writer)
+                : rows.text(request, region, writer);
     }
 
     @Override

@@ -83,12 +83,13 @@ public interface RegionEngine extends AutoCloseable {
     ///   UNSUPPORTED before its first part if there are too many groups: then [#query] must answer
     Rows rows(RowRequest request, RegionSources region);
 
-    /// Prepares a scan that writes rows as text, on several threads; nothing is read before the
-    /// first [TextRows#next].
+    /// Prepares a scan that writes rows as text, on several threads if they need no order; nothing
+    /// is read before the first [TextRows#next].
     ///
     /// @param writer makes a writer for the columns of the result; any thread may call it
     /// @throws terrane.core.TerraneException as [#scan]
-    TextRows text(ScanRequest rows, RegionSources region, Function<List<Column>, RowWriter> writer);
+    TextRows text(
+            RowRequest request, RegionSources region, Function<List<Column>, RowWriter> writer);
 
     /// Computes aggregates of a region's rows. Blocks until they are there.
     ///

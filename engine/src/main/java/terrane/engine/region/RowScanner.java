@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
+import terrane.core.rows.RowWriter;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.RowRequest.Selection;
 import terrane.core.scan.ScanRequest;
@@ -32,6 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 
 /// Answers [RowRequest]s straight from files and memtables.
 final class RowScanner implements AutoCloseable {
@@ -62,15 +64,111 @@ final class RowScanner implements AutoCloseable {
     }
 
     RegionEngine.Rows scan(RowRequest request, RegionEngine.RegionSources region) {
-        var schema = region.schema();
-        var columns = columns(request.rows(), schema);
+        var columns = columns(request.rows(), region.schema());
+        RowScan<ScanPart> scan =
+                open(request, region, columns, (values, count) -> arrow(columns, values, count));
+        return new RegionEngine.Rows() {
+            @Override
+            public Optional<ScanPart> next() throws InterruptedException {
+                return scan.next();
+            }
+
+            @Override
+            public void close() {
+                scan.close();
+            }
+        };
+    }
+
+    /// As [#scan], with the rows as text. Only for rows in some order; [TextScanner] writes others.
+    RegionEngine.TextRows text(
+            RowRequest request,
+            RegionEngine.RegionSources region,
+            Function<List<Column>, RowWriter> newWriter) {
+        var columns = columns(request.rows(), region.schema());
+        RowScan<LastRowCache.Rows> scan =
+                open(
+                        request,
+                        region,
+                        columns,
+                        (values, count) -> List.of(new LastRowCache.Rows(count, values)));
+        return new OrderedText(scan, newWriter.apply(columns));
+    }
+
+    /// Writes the rows of a scan, about a megabyte at a time.
+    private static final class OrderedText implements RegionEngine.TextRows {
+        private final RowScan<LastRowCache.Rows> scan;
+        private final RowWriter writer;
+        private LastRowCache.Rows rows = new LastRowCache.Rows(0, List.of());
+        private int next;
+
+        OrderedText(RowScan<LastRowCache.Rows> scan, RowWriter writer) {
+            this.scan = scan;
+            this.writer = writer;
+        }
+
+        @Override
+        public Optional<RegionEngine.TextPart> next() throws InterruptedException {
+            while (next == rows.count()) {
+                var more = scan.next();
+                if (more.isEmpty()) {
+                    return Optional.empty();
+                }
+                rows = more.get();
+                next = 0;
+            }
+            int from = next;
+            var columns = rows.columns().toArray(ColumnValues[]::new);
+            writer.clear();
+            while (next < rows.count() && writer.sizeBytes() < ScanParts.PART_BYTES_MAX) {
+                writer.addRow(columns, next++);
+            }
+            return Optional.of(new RegionEngine.TextPart(next - from, writer.text()));
+        }
+
+        @Override
+        public void close() {
+            scan.close();
+        }
+    }
+
+    /// Makes parts of a result.
+    private interface Encoder<P> {
+        List<P> encode(List<ColumnValues> values, int rowCount) throws IOException;
+    }
+
+    private List<ScanPart> arrow(List<Column> columns, List<ColumnValues> values, int count)
+            throws IOException {
+        if (count == 0) {
+            return List.of(new ScanPart(0, ArrowRows.encode(allocator, columns, values, 0, 0)));
+        }
+        var parts = new ArrayList<ScanPart>();
+        int partRows = PART_ROWS;
+        for (int from = 0; from < count; from += partRows) {
+            int rowCount = Math.min(partRows, count - from);
+            byte[] arrow = ArrowRows.encode(allocator, columns, values, from, rowCount);
+            if (arrow.length > 2 * ScanParts.PART_BYTES_MAX && rowCount > 1) {
+                partRows = rowCount / 2; // long texts
+                from -= partRows;
+            } else {
+                parts.add(new ScanPart(rowCount, arrow));
+            }
+        }
+        return parts;
+    }
+
+    private <P> RowScan<P> open(
+            RowRequest request,
+            RegionEngine.RegionSources region,
+            List<Column> columns,
+            Encoder<P> encoder) {
         if (!places.tryAcquire()) {
             throw TerraneException.unavailable(
                     ErrorCode.OVERLOADED,
                     "too many queries at once on this datanode, try again in a moment: max=%d",
                     SCANS_MAX);
         }
-        return new RowScan(request, region, columns);
+        return new RowScan<>(request, region, columns, encoder);
     }
 
     /// The columns of a request.
@@ -116,12 +214,13 @@ final class RowScanner implements AutoCloseable {
 
     /// One scan. Each part is computed when it is asked for: on a thread of the pool, because
     /// unpacking pages is native, unless the scan is small.
-    private final class RowScan implements RegionEngine.Rows {
+    private final class RowScan<P> {
         private final RowRequest request;
         private final RegionEngine.RegionSources region;
         private final List<Column> columns;
         private final SeriesRequest series;
-        private final Deque<ScanPart> ready = new ArrayDeque<>();
+        private final Encoder<P> encoder;
+        private final Deque<P> ready = new ArrayDeque<>();
         private final RowCollector rows;
         private final boolean isSmall;
         private @Nullable SeriesScan scan;
@@ -132,7 +231,12 @@ final class RowScanner implements AutoCloseable {
         private boolean isClosed;
         private volatile boolean isCancelled;
 
-        RowScan(RowRequest request, RegionEngine.RegionSources region, List<Column> columns) {
+        RowScan(
+                RowRequest request,
+                RegionEngine.RegionSources region,
+                List<Column> columns,
+                Encoder<P> encoder) {
+            this.encoder = encoder;
             this.request = request;
             this.region = region;
             this.columns = columns;
@@ -142,8 +246,7 @@ final class RowScanner implements AutoCloseable {
             this.isSmall = SmallScan.isSmall(series.tagConditions(), region, files);
         }
 
-        @Override
-        public Optional<ScanPart> next() throws InterruptedException {
+        Optional<P> next() throws InterruptedException {
             if (!hasParts && !isEnded && request.selection() instanceof Selection.Last last) {
                 var cache = known(last);
                 if (cache.isPresent()) {
@@ -301,24 +404,10 @@ final class RowScanner implements AutoCloseable {
         }
 
         private void add(List<ColumnValues> values, int count) throws IOException {
-            if (count == 0) {
-                ready.add(new ScanPart(0, ArrowRows.encode(allocator, columns, values, 0, 0)));
-            }
-            int partRows = PART_ROWS;
-            for (int from = 0; from < count; from += partRows) {
-                int rowCount = Math.min(partRows, count - from);
-                byte[] arrow = ArrowRows.encode(allocator, columns, values, from, rowCount);
-                if (arrow.length > 2 * ScanParts.PART_BYTES_MAX && rowCount > 1) {
-                    partRows = rowCount / 2; // long texts
-                    from -= partRows;
-                } else {
-                    ready.add(new ScanPart(rowCount, arrow));
-                }
-            }
+            ready.addAll(encoder.encode(values, count));
         }
 
-        @Override
-        public void close() {
+        void close() {
             if (isClosed) {
                 return;
             }

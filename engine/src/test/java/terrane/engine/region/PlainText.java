@@ -44,6 +44,12 @@ final class PlainText implements RowWriter {
         }
     }
 
+    @Override
+    public void addRow(ColumnValues[] columns, int row) {
+        tags = new ColumnValues[columns.length];
+        add(columns, new int[] {row}, 1);
+    }
+
     private static @Nullable Object value(ColumnValues values, int row) {
         if (values.isNull(row)) {
             return null;

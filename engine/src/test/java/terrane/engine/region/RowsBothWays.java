@@ -54,14 +54,7 @@ record RowsBothWays(
     /// Compares the rows that several threads write.
     void compareText(ScanRequest spec, TextScanner texts) throws IOException, InterruptedException {
         var all = unlimited(spec, spec.columnIds());
-        var lines = new ArrayList<String>();
-        try (var result = texts.scan(all, region, _ -> new PlainText())) {
-            for (var part = result.next(); part.isPresent(); part = result.next()) {
-                var text = StandardCharsets.UTF_8.decode(part.get().text()).toString();
-                assertThat(text.lines()).as(what).hasSize((int) part.get().rowCount());
-                lines.addAll(text.lines().toList());
-            }
-        }
+        var lines = lines(texts.scan(all, region, _ -> new PlainText()));
         assertThat(lines.stream().sorted().toList())
                 .as(what)
                 .isEqualTo(fromDuck(all).stream().map(PlainText::line).sorted().toList());
@@ -157,7 +150,25 @@ record RowsBothWays(
 
     private List<List<@Nullable Object>> read(RowRequest request)
             throws IOException, InterruptedException {
-        return read(rows.scan(request, region));
+        var found = read(rows.scan(request, region));
+        if (!(request.selection() instanceof Selection.All)) {
+            assertThat(lines(rows.text(request, region, _ -> new PlainText())))
+                    .as("as text: %s", what)
+                    .isEqualTo(found.stream().map(PlainText::line).toList());
+        }
+        return found;
+    }
+
+    private List<String> lines(RegionEngine.TextRows result) throws InterruptedException {
+        var lines = new ArrayList<String>();
+        try (result) {
+            for (var part = result.next(); part.isPresent(); part = result.next()) {
+                var text = StandardCharsets.UTF_8.decode(part.get().text()).toString();
+                assertThat(text.lines()).as(what).hasSize((int) part.get().rowCount());
+                lines.addAll(text.lines().toList());
+            }
+        }
+        return lines;
     }
 
     private List<List<@Nullable Object>> read(RegionEngine.Rows result)

@@ -75,9 +75,12 @@ final class RowExecutor {
     /// Whether datanodes can write the result as the client gets it: then no row is left out here.
     private static boolean canBeText(QueryPlan.Rows plan) {
         var query = plan.query();
-        return query.request().selection() instanceof Selection.All
+        boolean isComplete =
+                query.request().selection() instanceof Selection.All
+                        ? query.request().rows().limit() == ScanRequest.NO_LIMIT
+                        : plan.leaders().size() == 1;
+        return isComplete
                 && query.offset() == 0
-                && query.request().rows().limit() == ScanRequest.NO_LIMIT
                 && columns(query).stream().allMatch(column -> RowText.canWrite(column.type()));
     }
 
@@ -89,7 +92,7 @@ final class RowExecutor {
 
     private void passText(QueryPlan.Rows plan, TextFormat format, Duration atMost, RowSink sink)
             throws InterruptedException {
-        var rows = plan.query().request().rows();
+        var rows = plan.query().request();
         var regions = new ArrayList<ReplyStream<TextChunk>>();
         try {
             for (var leader : plan.leaders()) {

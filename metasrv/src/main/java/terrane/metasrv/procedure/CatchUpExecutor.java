@@ -19,7 +19,11 @@ import terrane.wire.message.Instruction.Position;
 import terrane.wire.message.Instruction.Progress;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 
 /// Carries out the steps of Opening and CatchingUp: the target opens a follower and replays the
 /// log, while the source acknowledges writes as before.
@@ -38,6 +42,10 @@ final class CatchUpExecutor {
 
     /// Later the region has moved, and queries load the files themselves.
     private static final Duration PREFETCH_TIMEOUT = Duration.ofSeconds(5);
+
+    /// How long a migration waits for the target to run recent queries. The source serves clients
+    /// meanwhile, but its flushes wait.
+    private static final Duration WARM_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
@@ -144,15 +152,18 @@ final class CatchUpExecutor {
     }
 
     /// Waits until the target has nearly caught up, freezes the manifest of the source, waits until
-    /// the target has caught up entirely, and then checks the predicted write gap.
+    /// the target has caught up entirely and has warmed its caches, and then checks the predicted
+    /// write gap.
     StepResult awaitCaughtUp(Migrating migration) throws InterruptedException {
         var participants = participants(migration);
         if (participants.isEmpty()) {
             return new StepResult(targetNotRegistered(migration));
         }
-        if (!migration.plan().limits().dryRun()) {
-            var nodes = participants.get();
-            Threads.virtual("prefetch", () -> prefetch(migration, nodes));
+        var queries = new CompletableFuture<List<byte[]>>();
+        if (migration.plan().limits().dryRun()) {
+            queries.complete(List.of());
+        } else {
+            Threads.virtual("prefetch", () -> prefetch(migration, participants.get(), queries));
         }
         var near =
                 awaitLag(
@@ -167,6 +178,9 @@ final class CatchUpExecutor {
                 new Instruction.Freeze(
                         migration.id(), migration.plan().region(), participants.get().epoch());
         var frozen = awaitLag(migration, participants.get(), freeze, 0);
+        if (frozen.outcome().isEmpty() && warmCaches(migration, participants.get(), queries)) {
+            frozen = awaitLag(migration, participants.get(), freeze, 0);
+        }
         if (frozen.outcome().isPresent()) {
             return new StepResult(frozen.outcome().get(), near.metrics());
         }
@@ -176,15 +190,24 @@ final class CatchUpExecutor {
     /// Tells the target which files queries have read last on the source, so that they are there
     /// when queries come to the target. Runs beside the migration, which neither waits for this nor
     /// fails because of it.
-    private void prefetch(Migrating migration, Participants participants) {
+    ///
+    /// @param queries gets those that the source has answered last
+    private void prefetch(
+            Migrating migration,
+            Participants participants,
+            CompletableFuture<List<byte[]>> queries) {
         var region = migration.plan().region();
-        var ask = new Instruction.GetRecentFiles(migration.id(), region, participants.epoch());
+        var ask = new Instruction.GetRecentReads(migration.id(), region, participants.epoch());
         try {
             var recent =
                     instructionSender.send(
                             participants.source(), ask, PREFETCH_TIMEOUT, Optional::empty);
-            if (recent instanceof Result.Replied<Instruction.RecentFiles>(var reply)
-                    && !reply.files().isEmpty()) {
+            var reply =
+                    recent instanceof Result.Replied<Instruction.RecentReads>(var reads)
+                            ? reads
+                            : new Instruction.RecentReads(List.of(), List.of());
+            queries.complete(reply.queries());
+            if (!reply.files().isEmpty()) {
                 var prefetch = new Instruction.PrefetchFiles(migration.id(), region, reply.files());
                 var _ =
                         instructionSender.send(
@@ -193,6 +216,35 @@ final class CatchUpExecutor {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Has the target run the source's recent queries. This comes after the freeze, because a flush
+    /// makes much of it useless. The migration continues whatever the target replies.
+    ///
+    /// @return whether there were any; then the target may have fallen behind
+    private boolean warmCaches(
+            Migrating migration, Participants participants, CompletableFuture<List<byte[]>> recent)
+            throws InterruptedException {
+        List<byte[]> queries;
+        try {
+            queries = clock.get(recent, WARM_TIMEOUT);
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        }
+        if (queries.isEmpty()) {
+            return false;
+        }
+        var target = participants.target();
+        var warm =
+                new Instruction.WarmCaches(
+                        migration.id(), migration.plan().region(), queries, WARM_TIMEOUT);
+        var _ =
+                instructionSender.send(
+                        target,
+                        warm,
+                        WARM_TIMEOUT,
+                        () -> abortCheck.beforeHandover(migration, target));
+        return true;
     }
 
     private static Instruction<Position> getPosition(

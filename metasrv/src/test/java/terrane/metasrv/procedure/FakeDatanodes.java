@@ -42,6 +42,7 @@ public final class FakeDatanodes implements Mailbox {
     private final Map<Class<?>, Node> losingReplies = new HashMap<>();
     private Duration appendLatency = Duration.ofMillis(1);
     private long lagRecords;
+    private List<byte[]> recentQueries = List.of();
     private Optional<Instruction.FoundUnreadableRecord> unreadable = Optional.empty();
 
     record Leader(Node node, Epoch epoch) {}
@@ -66,6 +67,10 @@ public final class FakeDatanodes implements Mailbox {
     /// Disconnects the node. Its leases expire by themselves.
     public synchronized void kill(Node node) {
         isAlive.remove(node);
+    }
+
+    synchronized void answerQuery() {
+        recentQueries = List.of(new byte[1]);
     }
 
     synchronized void refuse(Class<?> instruction, Node node) {
@@ -179,9 +184,10 @@ public final class FakeDatanodes implements Mailbox {
             case Instruction.GetPosition o -> position(node, o.region(), o.epoch());
             case Instruction.Freeze o -> position(node, o.region(), o.epoch());
             case Instruction.Flush o -> position(node, o.region(), o.epoch());
-            case Instruction.GetRecentFiles _ ->
-                    new Instruction.RecentFiles(List.of("data/1-00000000000000aa.parquet"));
-            case Instruction.PrefetchFiles _ -> new Reply.Ack();
+            case Instruction.GetRecentReads _ ->
+                    new Instruction.RecentReads(
+                            List.of("data/1-00000000000000aa.parquet"), recentQueries);
+            case Instruction.PrefetchFiles _, Instruction.WarmCaches _ -> new Reply.Ack();
             case Instruction.Compact o -> position(node, o.region(), o.epoch());
             case Instruction.Hold o -> {
                 requireLeads(node, o.region(), o.epoch());

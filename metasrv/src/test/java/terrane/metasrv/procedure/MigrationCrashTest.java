@@ -103,7 +103,7 @@ class MigrationCrashTest {
             var reply = mailbox.send(node, instruction, atMost);
             // No step of the procedure waits for these two: they are sent beside it.
             boolean isBeside =
-                    instruction instanceof Instruction.GetRecentFiles
+                    instruction instanceof Instruction.GetRecentReads
                             || instruction instanceof Instruction.PrefetchFiles;
             if (!isBeside) {
                 crashPoint.step();

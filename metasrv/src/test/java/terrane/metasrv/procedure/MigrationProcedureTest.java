@@ -118,6 +118,27 @@ class MigrationProcedureTest {
     }
 
     @Test
+    void targetRunsRecentQueriesAndCatchesUpAgainBeforeItLeads() throws InterruptedException {
+        fixture.nodes.answerQuery();
+        assertThat(migrate(Limits.DEFAULT)).isEqualTo(new Completed());
+        assertThat(fixture.nodes.sent())
+                .<Class<?>>extracting(sent -> sent.instruction().getClass())
+                .containsSubsequence(
+                        Instruction.Freeze.class,
+                        Instruction.WarmCaches.class,
+                        Instruction.AwaitApplied.class,
+                        Instruction.PrepareToLead.class);
+    }
+
+    @Test
+    void regionMovesIfTheTargetCannotRunRecentQueries() throws InterruptedException {
+        fixture.nodes.answerQuery();
+        fixture.nodes.refuse(Instruction.WarmCaches.class, SECOND);
+        assertThat(migrate(Limits.DEFAULT)).isEqualTo(new Completed());
+        assertLeads(SECOND);
+    }
+
+    @Test
     void predictedGapAboveTheLimitRollsBack() throws InterruptedException {
         fixture.nodes.appendLatency(Duration.ofMillis(40));
         var limits = new Limits(Duration.ofMinutes(1), Optional.of(Duration.ofMillis(50)), false);

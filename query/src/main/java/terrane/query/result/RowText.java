@@ -122,6 +122,22 @@ public final class RowText implements RowWriter {
         out.raw(between[fields.length]);
     }
 
+    @Override
+    public void addRow(ColumnValues[] columns, int row) {
+        int begin = out.size();
+        out.raw(format == TextFormat.JSON ? ",[" : "");
+        for (int i = 0; i < columns.length; i++) {
+            if (i > 0) {
+                out.raw(',');
+            }
+            cell(columns[i], row, out);
+        }
+        if (mayBeEmpty && out.size() == begin) {
+            out.raw("\"\"");
+        }
+        out.raw(format == TextFormat.JSON ? "]" : "\r\n");
+    }
+
     private void cell(ColumnValues values, int row, JsonBuffer to) {
         boolean isJson = format == TextFormat.JSON;
         if (values.isNull(row)) {

@@ -88,7 +88,8 @@ class RowTextTest {
             var values = columns.stream().map(column -> values(column, random)).toList();
             assertThat(written(columns, values, format))
                     .as("seed=%d columns=%s", seed, columns)
-                    .isEqualTo(expected(columns, values, format));
+                    .isEqualTo(expected(columns, values, format))
+                    .isEqualTo(writtenRowByRow(columns, values, format));
         }
     }
 
@@ -127,6 +128,15 @@ class RowTextTest {
                 yield new ColumnValues.Bytes(column.id(), column.type(), validity, texts, codes);
             }
         };
+    }
+
+    private static String writtenRowByRow(
+            List<Column> columns, List<ColumnValues> values, TextFormat format) {
+        var writer = new RowText(columns, format);
+        for (int row = 0; row < ROWS; row++) {
+            writer.addRow(values.toArray(ColumnValues[]::new), row);
+        }
+        return text(format.first(writer.text()));
     }
 
     /// Each row is a series of its own.

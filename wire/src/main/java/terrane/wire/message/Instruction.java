@@ -57,18 +57,30 @@ public sealed interface Instruction<R extends Reply> extends Request<R> {
     record GetPosition(ProcedureId procedure, RegionId region, Epoch epoch)
             implements Instruction<Position> {}
 
-    /// Asks the leader which data files queries have read last.
-    record GetRecentFiles(ProcedureId procedure, RegionId region, Epoch epoch)
-            implements Instruction<RecentFiles> {}
+    /// Asks the leader which queries it has answered last, and which data files they have read.
+    record GetRecentReads(ProcedureId procedure, RegionId region, Epoch epoch)
+            implements Instruction<RecentReads> {}
 
     /// Tells the target to download data files, which queries will probably read again. It replies
     /// at once, and no later step waits for the files.
     ///
-    /// @param files as in [RecentFiles]
+    /// @param files as in [RecentReads]
     record PrefetchFiles(ProcedureId procedure, RegionId region, List<String> files)
             implements Instruction<Reply.Ack> {
         public PrefetchFiles {
             files = List.copyOf(files);
+        }
+    }
+
+    /// Tells the target to run queries and discard their results, so that its caches have what
+    /// clients will ask for. It replies when it is done, or after `timeout`.
+    ///
+    /// @param queries as in [RecentReads]
+    record WarmCaches(
+            ProcedureId procedure, RegionId region, List<byte[]> queries, Duration timeout)
+            implements Instruction<Reply.Ack> {
+        public WarmCaches {
+            queries = List.copyOf(queries);
         }
     }
 
@@ -173,9 +185,11 @@ public sealed interface Instruction<R extends Reply> extends Request<R> {
     record Held(long manifestVersion, long rowCount, long sizeBytes) implements Reply {}
 
     /// @param files names in the manifest; the one that was read last comes first
-    record RecentFiles(List<String> files) implements Reply {
-        public RecentFiles {
+    /// @param queries encoded [RegionRequest]s, which the metasrv only passes on; the latest first
+    record RecentReads(List<String> files, List<byte[]> queries) implements Reply {
+        public RecentReads {
             files = List.copyOf(files);
+            queries = List.copyOf(queries);
         }
     }
 

@@ -94,10 +94,10 @@ final class InstructionCodec {
                         in -> new Instruction.Follow(in.list(InstructionCodec::hot))),
                 MessageType.request(
                         27,
-                        Instruction.GetRecentFiles.class,
-                        Instruction.RecentFiles.class,
+                        Instruction.GetRecentReads.class,
+                        Instruction.RecentReads.class,
                         (out, m) -> step(out, m.procedure(), m.region(), m.epoch()),
-                        in -> step(in, Instruction.GetRecentFiles::new)),
+                        in -> step(in, Instruction.GetRecentReads::new)),
                 MessageType.request(
                         28,
                         Instruction.PrefetchFiles.class,
@@ -111,7 +111,13 @@ final class InstructionCodec {
                                 new Instruction.PrefetchFiles(
                                         CoreTypeCodec.procedure(in),
                                         CoreTypeCodec.region(in),
-                                        in.list(ByteReader::string))));
+                                        in.list(ByteReader::string))),
+                MessageType.request(
+                        29,
+                        Instruction.WarmCaches.class,
+                        Reply.Ack.class,
+                        InstructionCodec::warmCaches,
+                        in -> warmCaches(in)));
     }
 
     private static Stream<MessageType<?>> handingOver() {
@@ -303,10 +309,10 @@ final class InstructionCodec {
                         InstructionCodec::position,
                         in -> position(in)),
                 MessageType.reply(
-                        38,
-                        Instruction.RecentFiles.class,
-                        (out, m) -> out.list(m.files(), ByteWriter::string),
-                        in -> new Instruction.RecentFiles(in.list(ByteReader::string))),
+                        39,
+                        Instruction.RecentReads.class,
+                        InstructionCodec::recentReads,
+                        in -> recentReads(in)),
                 MessageType.reply(
                         32,
                         Instruction.HandedOver.class,
@@ -435,5 +441,28 @@ final class InstructionCodec {
     private static <M> M step(ByteReader in, Step<M> step) {
         return step.create(
                 CoreTypeCodec.procedure(in), CoreTypeCodec.region(in), CoreTypeCodec.epoch(in));
+    }
+
+    private static void recentReads(ByteWriter out, Instruction.RecentReads m) {
+        out.list(m.files(), ByteWriter::string).list(m.queries(), ByteWriter::bytes);
+    }
+
+    private static Instruction.RecentReads recentReads(ByteReader in) {
+        return new Instruction.RecentReads(in.list(ByteReader::string), in.list(ByteReader::bytes));
+    }
+
+    private static void warmCaches(ByteWriter out, Instruction.WarmCaches m) {
+        CoreTypeCodec.procedure(out, m.procedure());
+        CoreTypeCodec.region(out, m.region());
+        out.list(m.queries(), ByteWriter::bytes);
+        CoreTypeCodec.duration(out, m.timeout());
+    }
+
+    private static Instruction.WarmCaches warmCaches(ByteReader in) {
+        return new Instruction.WarmCaches(
+                CoreTypeCodec.procedure(in),
+                CoreTypeCodec.region(in),
+                in.list(ByteReader::bytes),
+                CoreTypeCodec.duration(in));
     }
 }

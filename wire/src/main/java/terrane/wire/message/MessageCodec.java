@@ -80,7 +80,7 @@ public final class MessageCodec {
 
     /// Decodes a message of a certain kind. It reads no message within another kind of message, so
     /// that the depth stays limited.
-    static <M> M decode(ByteReader in, Class<M> kind) {
+    public static <M> M decode(ByteReader in, Class<M> kind) {
         int tag = in.u8();
         var messageType = BY_TAG[tag];
         if (messageType == null || !kind.isAssignableFrom(messageType.type())) {

@@ -42,6 +42,15 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
     /// Asks for rows, or for what is computed from them.
     sealed interface ReadRequest extends RegionRequest<ScanChunk> {}
 
+    /// A query that a datanode answers with its own scan, without DuckDB.
+    sealed interface DirectQuery {
+        RegionId region();
+
+        Epoch epoch();
+
+        Incarnation leader();
+    }
+
     /// Reads rows. The leader replies with a stream of [ScanChunk]s if its lease is still valid
     /// after it has taken a snapshot.
     record Scan(RegionId region, Epoch epoch, Incarnation leader, ScanRequest spec)
@@ -50,18 +59,18 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
     /// Reads rows as they are, without DuckDB. The leader replies as to [Scan]; each part names its
     /// columns, and there is one even if there are no rows.
     record SelectRows(RegionId region, Epoch epoch, Incarnation leader, RowRequest request)
-            implements ReadRequest {}
+            implements ReadRequest, DirectQuery {}
 
-    /// Reads all rows that meet some conditions as text, which the frontend passes on to a client.
-    /// The leader replies with a stream of [TextChunk]s, in any order of the rows.
+    /// Reads rows as text, which the frontend passes on to a client. The leader replies with a
+    /// stream of [TextChunk]s. A request for rows in no order must have no limit.
     record SelectText(
-            RegionId region, Epoch epoch, Incarnation leader, ScanRequest rows, TextFormat format)
-            implements RegionRequest<TextChunk> {}
+            RegionId region, Epoch epoch, Incarnation leader, RowRequest request, TextFormat format)
+            implements RegionRequest<TextChunk>, DirectQuery {}
 
     /// Computes aggregates of the region's rows. The leader replies as to [Scan], with
     /// [terrane.core.scan.AggregateGroups] in each chunk.
     record Aggregate(RegionId region, Epoch epoch, Incarnation leader, AggregateRequest request)
-            implements ReadRequest {}
+            implements ReadRequest, DirectQuery {}
 
     /// Runs a statement over rows of regions that one datanode leads. The leader replies as to
     /// [Scan], with the columns of the statement's result.

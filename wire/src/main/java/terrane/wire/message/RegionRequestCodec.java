@@ -92,14 +92,15 @@ final class RegionRequestCodec {
     private static Stream<MessageType<?>> texts() {
         return Stream.of(
                 MessageType.request(
-                        47,
+                        48,
                         RegionRequest.SelectText.class,
                         RegionRequest.TextChunk.class,
                         (out, m) -> {
                             CoreTypeCodec.region(out, m.region());
                             CoreTypeCodec.epoch(out, m.epoch());
                             CoreTypeCodec.incarnation(out, m.leader());
-                            spec(out, m.rows());
+                            spec(out, m.request().rows());
+                            selection(out, m.request().selection());
                             out.u8(m.format().tag());
                         },
                         in ->
@@ -107,7 +108,7 @@ final class RegionRequestCodec {
                                         CoreTypeCodec.region(in),
                                         CoreTypeCodec.epoch(in),
                                         CoreTypeCodec.incarnation(in),
-                                        spec(in),
+                                        new RowRequest(spec(in), selection(in)),
                                         format(in))));
     }
 

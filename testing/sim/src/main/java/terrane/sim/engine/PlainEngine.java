@@ -266,7 +266,7 @@ public final class PlainEngine implements RegionEngine {
 
     @Override
     public TextRows text(
-            ScanRequest request, RegionSources region, Function<List<Column>, RowWriter> writer) {
+            RowRequest request, RegionSources region, Function<List<Column>, RowWriter> writer) {
         throw new IllegalStateException("the simulation scans regions and writes no text");
     }
 
