@@ -1,5 +1,6 @@
 package terrane.cli.local;
 
+import terrane.cli.client.MetricsClient;
 import terrane.cli.config.Settings;
 import terrane.cli.process.Logs;
 import terrane.cli.role.BrokerMain;
@@ -16,6 +17,7 @@ import terrane.core.time.Clock;
 import terrane.engine.wal.broker.BrokerProcess;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,11 @@ import java.util.stream.IntStream;
 /// Starts and stops a whole cluster on this machine.
 public final class LocalCluster implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LocalCluster.class.getName());
+
+    /// A region with an unreadable record never opens, and the others must not wait for it.
+    private static final Duration REGIONS_TIMEOUT = Duration.ofSeconds(20);
+
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     private final Plan plan;
     private final DataFolder data;
@@ -102,6 +109,7 @@ public final class LocalCluster implements AutoCloseable {
         }
         try {
             cluster.startAll();
+            cluster.awaitRegions();
             return cluster;
         } catch (InterruptedException | RuntimeException e) {
             cluster.close();
@@ -160,6 +168,24 @@ public final class LocalCluster implements AutoCloseable {
                 killAll(tasks);
                 throw e;
             }
+        }
+    }
+
+    /// After a restart each region gets a leader by a procedure, which replays its log. Requests
+    /// would wait for seconds meanwhile.
+    private void awaitRegions() throws InterruptedException {
+        long deadline = clock().nanosAfter(REGIONS_TIMEOUT);
+        var metasrvs = IntStream.range(0, shape.metasrvs()).mapToObj(shape::metasrvHttp).toList();
+        try (var metrics = new MetricsClient(metasrvs)) {
+            while (metrics.read().getOrDefault("terrane_procedures_running", 0.0) > 0) {
+                if (clock().passed(deadline)) {
+                    events.accept("some regions may not be open yet; see: terrane procedure list");
+                    return;
+                }
+                clock().sleep(CHECK_INTERVAL);
+            }
+        } catch (TerraneException e) {
+            events.accept("cannot tell whether all regions are open: " + e.text());
         }
     }
 
