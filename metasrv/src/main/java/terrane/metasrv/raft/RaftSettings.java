@@ -101,8 +101,7 @@ final class RaftSettings {
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
         // Otherwise Ratis follows each entry with another one that only notes the commit index.
-        // Raft
-        // does not need it: a member that restarts learns the index from the leader.
+        // Raft does not need it: a member that restarts learns the index from the leader.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, BATCH_BYTES);
