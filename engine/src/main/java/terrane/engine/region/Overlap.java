@@ -53,7 +53,7 @@ final class Overlap {
 
     /// A file, or a memtable by its number.
     private static final class Source {
-        // Not a record: to hash all that a manifest says of a file took a tenth of a small query.
+        // Not a record: each query would hash all that the manifest says of each file.
         final TimeRange times;
         final Optional<SourceFile> file;
         final int memtable;

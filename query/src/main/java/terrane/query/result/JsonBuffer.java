@@ -166,7 +166,7 @@ public final class JsonBuffer {
             for (int column = 0; column < numbers.length; column++) {
                 at = copy(between[column], to, at);
                 long value = numbers[column][row];
-                // The compiler does not inline `digits`, and most numbers are small.
+                // Most numbers are small, and need no call of the recursive `digits`.
                 at =
                         value >= 0 && value < GROUP
                                 ? put(to, at, SHORT[(int) value])
