@@ -1,5 +1,6 @@
 package terrane.engine.memtable;
 
+import terrane.core.WalOffset;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.ColumnValues.Bytes;
 import terrane.core.rows.ColumnValues.Doubles;
@@ -7,7 +8,6 @@ import terrane.core.rows.ColumnValues.Longs;
 import terrane.core.rows.PackedBatch;
 import terrane.core.rows.RowBatchSplitter;
 import terrane.core.rows.TagBytes;
-import terrane.engine.parquet.FileColumn;
 
 import java.util.Arrays;
 import java.util.Optional;
@@ -32,6 +32,11 @@ public final class BatchColumns {
 
     PackedBatch packed() {
         return packed;
+    }
+
+    /// Where the record lies in the log.
+    public WalOffset offset() {
+        return batch.offset();
     }
 
     /// Whether the rows delete what has their tags and time.
@@ -130,22 +135,6 @@ public final class BatchColumns {
 
     /// The values of a column, one for each row; empty if all are null.
     public Optional<ColumnValues> column(StoredColumn column) {
-        int rows = packed.rowCount();
-        if (column.equals(StoredColumn.OFFSET)) {
-            long[] offsets = new long[rows];
-            Arrays.fill(offsets, batch.offset().value());
-            return Optional.of(longs(column, Optional.empty(), offsets));
-        }
-        if (column.equals(StoredColumn.ROW)) {
-            long[] numbers = new long[rows];
-            Arrays.setAll(numbers, row -> row);
-            return Optional.of(longs(column, Optional.empty(), numbers));
-        }
-        if (column.equals(StoredColumn.STATE)) {
-            long[] states = new long[rows];
-            Arrays.fill(states, packed.isDelete() ? FileColumn.DELETED : FileColumn.ORDINARY);
-            return Optional.of(longs(column, Optional.empty(), states));
-        }
         if (column.id() == packed.timeId()) {
             return Optional.of(longs(column, Optional.empty(), times()));
         }

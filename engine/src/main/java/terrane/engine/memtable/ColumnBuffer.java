@@ -114,18 +114,6 @@ public final class ColumnBuffer implements AutoCloseable {
         }
     }
 
-    void appendNulls(int count, int at) {
-        nullCount += count;
-        if (isText()) {
-            int end = textBytes(at);
-            for (int i = 1; i <= count; i++) {
-                cells.set(ValueLayout.JAVA_INT, (at + i) * 4L, end);
-            }
-        } else if (width > 0) {
-            cells.asSlice((long) at * width, (long) count * width).fill((byte) 0);
-        }
-    }
-
     private void validate(ColumnValues column, int from, int count, int at) {
         if (column.validity().isEmpty()) {
             setBits(validityBits, at, count);
@@ -221,7 +209,7 @@ public final class ColumnBuffer implements AutoCloseable {
     }
 
     /// How many bytes the rows' strings will take, written out.
-    static long added(ColumnValues.Bytes strings, int from, int count) {
+    public static long added(ColumnValues.Bytes strings, int from, int count) {
         long length = 0;
         for (int i = from; i < from + count; i++) {
             length += strings.isNull(i) ? 0 : strings.dictionary()[strings.codes()[i]].length;

@@ -1,10 +1,6 @@
 package terrane.engine.memtable;
 
-import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.ipc.ArrowReader;
-
 import terrane.core.WalOffset;
-import terrane.core.scan.Predicate;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableSchema;
 
@@ -151,20 +147,5 @@ public final class MemtableSnapshot {
                 .filter(batch -> batch.times().overlaps(wanted))
                 .filter(batch -> Arrays.stream(batch.series()).anyMatch(isWanted))
                 .map(batch -> new BatchColumns(batch, batch.packed(), series));
-    }
-
-    /// The rows as Arrow batches of up to 65,536 rows, in the order of their versions, for one
-    /// pass. Only the columns that are asked for are decoded.
-    ///
-    /// @param columns which to read, in this order; those that the rows do not have are null
-    /// @param times rows outside are left out
-    /// @param keys conditions on primary key columns. Rows that fail one may still be returned,
-    ///   where it is of a kind that only SQL can decide
-    public ArrowReader read(
-            BufferAllocator allocator,
-            List<StoredColumn> columns,
-            TimeRange times,
-            List<Predicate> keys) {
-        return new MemtableReader(allocator, columns, this, new SeriesFilter(series, keys), times);
     }
 }

@@ -9,6 +9,7 @@ import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
+import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Threads;
 import terrane.engine.aggregate.RegionAggregation;
@@ -316,7 +317,7 @@ final class AggregateScanner implements AutoCloseable {
     private static boolean isUnique(
             RegionAggregation aggregation, RegionEngine.RegionSources region, Overlap.Group part)
             throws IOException {
-        if (!MergeSql.merges(region.schema()) || part.isUnique(region.memtables())) {
+        if (region.schema().mergeMode() == MergeMode.APPEND || part.isUnique(region.memtables())) {
             return true;
         }
         var memtables = part.memtables().stream().map(region.memtables()::get).toList();

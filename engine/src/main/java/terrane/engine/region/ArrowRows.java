@@ -93,7 +93,7 @@ final class ArrowRows implements AutoCloseable {
         var field = Field.nullable(column.name(), StoredColumn.arrowType(column.type()));
         fields.add(field);
         vectors.add(field.createVector(allocator));
-        load(vectors.getLast(), values, from, count);
+        load(allocator, vectors.getLast(), values, from, count);
     }
 
     private void addTag(Column column, ColumnValues.Bytes tag) {
@@ -108,7 +108,7 @@ final class ArrowRows implements AutoCloseable {
         distinct.add(
                 Field.nullable(column.name(), StoredColumn.arrowType(column.type()))
                         .createVector(allocator));
-        load(distinct.getLast(), texts, 0, numbers.length);
+        load(allocator, distinct.getLast(), texts, 0, numbers.length);
         dictionaries.put(new Dictionary(distinct.getLast(), encoding));
         var field =
                 new Field(
@@ -124,7 +124,13 @@ final class ArrowRows implements AutoCloseable {
         }
     }
 
-    private void load(FieldVector vector, ColumnValues values, int first, int rows) {
+    /// Puts some rows into a vector, in place of those that it has.
+    static void load(
+            BufferAllocator allocator,
+            FieldVector vector,
+            ColumnValues values,
+            int first,
+            int rows) {
         try (var buffer = new ColumnBuffer(allocator, values.type(), rows)) {
             buffer.append(values, first, rows, 0);
             var node = new ArrowFieldNode(rows, buffer.nullCount());

@@ -34,7 +34,7 @@ public final class DuckEngine implements RegionEngine {
         this.duck = duck;
         this.writer = new ParquetFlushWriter();
         this.merger = new FileMerger();
-        this.scans = new RegionScanner(duck, allocator);
+        this.scans = new RegionScanner(duck, allocator, files);
         this.aggregates = new AggregateScanner(files);
         this.rows = new RowScanner(allocator, files);
         this.texts = new TextScanner(files);

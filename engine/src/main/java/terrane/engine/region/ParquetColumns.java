@@ -8,7 +8,6 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.TableSchema;
 import terrane.engine.memtable.StoredColumn;
-import terrane.engine.parquet.FileColumn;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -36,11 +35,9 @@ final class ParquetColumns {
                         column.id(),
                         column.name(),
                         fileType(column),
-                        column.equals(StoredColumn.STATE)
-                                ? "'" + FileColumn.ORDINARY + "'"
-                                : column.initialValue()
-                                        .map(initial -> text(column.type(), initial.value()))
-                                        .orElse("NULL"));
+                        column.initialValue()
+                                .map(initial -> text(column.type(), initial.value()))
+                                .orElse("NULL"));
     }
 
     /// As text, because all entries of the `schema` have one type.

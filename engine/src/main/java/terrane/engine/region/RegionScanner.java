@@ -5,6 +5,7 @@ import org.apache.arrow.memory.BufferAllocator;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.TableSchema;
 import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.series.FileCaches;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +15,10 @@ import java.util.List;
 public final class RegionScanner {
     private final Duck duck;
     private final BufferAllocator allocator;
+    private final FileCaches caches;
 
-    public RegionScanner(Duck duck, BufferAllocator allocator) {
+    public RegionScanner(Duck duck, BufferAllocator allocator, FileCaches caches) {
+        this.caches = caches;
         this.duck = duck;
         this.allocator = allocator;
     }
@@ -32,38 +35,24 @@ public final class RegionScanner {
             TableSchema schema,
             List<SourceFile> files,
             List<MemtableSnapshot> memtables) {
-        var plan = new ScanPlanner(spec, schema);
-        var groups = Overlap.groups(spec.times(), files, memtables);
-        var names = spec.columnIds().stream().map(id -> ParquetColumns.known(schema, id)).toList();
-        var sql = groups.isEmpty() ? "" : plan.sql(groups, memtables);
-        var source = source(sql, plan, groups, memtables);
-        return new ScanResult(duck.session(), allocator, source, ScanParts.format(names));
-    }
-
-    private static ScanSource source(
-            String sql,
-            ScanPlanner plan,
-            List<Overlap.Group> groups,
-            List<MemtableSnapshot> memtables) {
-        boolean hasDeletes = groups.stream().anyMatch(group -> group.hasDeletes(memtables));
-        var columns = plan.memoryColumns(hasDeletes);
-        return new ScanSource(sql, plan.memoryParts(), columns, plan.keys());
+        var plan =
+                new ScanPlanner(spec, new RegionEngine.RegionSources(schema, files, memtables), 0);
+        var query =
+                new DuckQuery(plan.sql(), plan.stream().stream().toList(), List.of(), true, caches);
+        var format = ScanParts.format(RowScanner.columns(spec, schema));
+        return new ScanResult(duck.session(), allocator, query, format);
     }
 
     /// As [RegionEngine#query].
     ScanResult query(String sql, List<RegionEngine.Relation> relations, boolean isReadOnce) {
-        var scans = new ArrayList<ScanSource>();
+        var streams = new ArrayList<SeriesStream.Source>();
         var views = new ArrayList<String>();
-        int streams = 0;
         for (var relation : relations) {
             var selects = new ArrayList<String>();
             for (var region : relation.regions()) {
-                var plan = new ScanPlanner(relation.spec(), region.schema(), streams);
-                var own = region.memtables();
-                var groups = Overlap.groups(relation.spec().times(), region.files(), own);
-                selects.add(plan.relation(groups, own));
-                scans.add(source("", plan, groups, own));
-                streams += plan.memoryParts().size();
+                var plan = new ScanPlanner(relation.spec(), region, streams.size());
+                selects.add(plan.relation());
+                plan.stream().ifPresent(streams::add);
             }
             views.add(
                     "CREATE TEMP VIEW %s AS %s"
@@ -74,7 +63,7 @@ public final class RegionScanner {
         return new ScanResult(
                 duck.session(),
                 allocator,
-                new StatementSource(sql, scans, views, isReadOnce),
+                new DuckQuery(sql, streams, views, isReadOnce, caches),
                 ScanParts.formatOfStatement());
     }
 }

@@ -4,19 +4,22 @@ import terrane.core.scan.Predicate;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
+import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
-import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.StoredColumn;
+import terrane.engine.series.SeriesRequest;
+import terrane.engine.series.SeriesSlice;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/// Generates the SQL of one scan. It merges only files and memtables whose time ranges overlap:
-/// merging everything took 75 times as long (7.3 s instead of 97 ms).
+/// Generates the SQL by which DuckDB scans one region. DuckDB itself reads the times in which a
+/// single file has all rows. It gets the others from one [SeriesStream], which merges the versions
+/// of each row (decision 0041).
 ///
 /// Conditions on key and time are applied before merging, because all versions of a row have the
 /// same key and time. Conditions on fields are applied after merging: otherwise an old version
@@ -30,30 +33,60 @@ final class ScanPlanner {
     private final List<Predicate> keys;
     private final List<Predicate> fields;
     private final List<StoredColumn> plain;
-    private final List<StoredColumn> versioned;
-    private final int firstStream;
-    private final List<ScanSource.MemoryPart> memoryParts = new ArrayList<>();
+    private final List<String> selects = new ArrayList<>();
+    private final Optional<SeriesStream.Source> stream;
 
-    ScanPlanner(ScanRequest spec, TableSchema schema) {
-        this(spec, schema, 0);
-    }
-
-    /// @param firstStream how many streams of other regions come before those of this one
-    ScanPlanner(ScanRequest spec, TableSchema schema, int firstStream) {
-        this.firstStream = firstStream;
+    /// @param number tells the region from the others of the query
+    ScanPlanner(ScanRequest spec, RegionEngine.RegionSources region, int number) {
         this.spec = spec;
-        this.schema = schema;
-        this.outputs = spec.columnIds().stream().map(this::stored).toList();
+        this.schema = region.schema();
+        this.outputs = RowScanner.columns(spec, schema).stream().map(StoredColumn::of).toList();
         this.keys = spec.predicates().stream().filter(p -> !isField(p.columnId())).toList();
         this.fields = spec.predicates().stream().filter(p -> isField(p.columnId())).toList();
         SequencedSet<StoredColumn> needed = new LinkedHashSet<>(outputs);
         fields.forEach(predicate -> needed.add(stored(predicate.columnId())));
         this.plain = List.copyOf(needed);
-        schema.tags().forEach(tag -> needed.add(StoredColumn.of(tag)));
-        needed.add(StoredColumn.of(schema.timeIndex()));
-        needed.add(StoredColumn.OFFSET);
-        needed.add(StoredColumn.ROW);
-        this.versioned = List.copyOf(needed);
+        var slices = addFiles(region);
+        this.stream = slices.isEmpty() ? Optional.empty() : Optional.of(source(number, slices));
+        stream.ifPresent(
+                source -> selects.add("SELECT %s FROM %s".formatted(names(plain), source.name())));
+    }
+
+    /// Adds a SELECT for the times that DuckDB reads itself.
+    ///
+    /// @return the other times
+    private List<SeriesSlice> addFiles(RegionEngine.RegionSources region) {
+        var whole = new ArrayList<SourceFile>();
+        var slices = new ArrayList<SeriesSlice>();
+        for (var group : Overlap.groups(spec.times(), region.files(), region.memtables())) {
+            boolean isUnique = schema.mergeMode() == MergeMode.APPEND || group.files().size() == 1;
+            if (!isUnique || !group.memtables().isEmpty() || group.hasDeletes(region.memtables())) {
+                slices.addAll(
+                        RowScanner.slices(group, region.memtables(), RowScanner.MEMTABLE_ROWS));
+            } else if (group.hasWholeFiles(spec.times())) {
+                whole.addAll(group.files());
+            } else {
+                selects.add(parquet(plain, group.files(), group.times()));
+            }
+        }
+        if (!whole.isEmpty()) {
+            selects.add(parquet(plain, whole, spec.times()));
+        }
+        return slices;
+    }
+
+    private SeriesStream.Source source(int number, List<SeriesSlice> slices) {
+        // A stream needs a column, also if its rows are only counted.
+        var ids =
+                plain.isEmpty()
+                        ? List.of(schema.timeIndex().id())
+                        : plain.stream().map(StoredColumn::id).toList();
+        var rows = new ScanRequest(ids, spec.times(), keys, ScanRequest.NO_LIMIT);
+        return new SeriesStream.Source(
+                "__rows_" + number,
+                SeriesRequest.of(rows, schema),
+                RowScanner.columns(rows, schema),
+                slices);
     }
 
     private StoredColumn stored(int id) {
@@ -64,39 +97,30 @@ final class ScanPlanner {
         return ParquetColumns.known(schema, id).semantic() == Column.Semantic.FIELD;
     }
 
-    List<Predicate> keys() {
-        return keys;
+    /// The stream that the SQL reads, if any.
+    Optional<SeriesStream.Source> stream() {
+        return stream;
     }
 
-    /// The rows in memory that the generated SQL reads, in the order of their streams.
-    List<ScanSource.MemoryPart> memoryParts() {
-        return memoryParts;
-    }
-
-    /// What each memtable must provide: what is asked for, and what conditions and merging need.
-    List<StoredColumn> memoryColumns(boolean hasDeletes) {
-        SequencedSet<StoredColumn> columns =
-                new LinkedHashSet<>(hasDeletes ? withState(versioned) : versioned);
-        keys.forEach(predicate -> columns.add(stored(predicate.columnId())));
-        return List.copyOf(columns);
-    }
-
-    /// @param groups from [Overlap#groups]
-    String sql(List<Overlap.Group> groups, List<MemtableSnapshot> snapshots) {
-        var found = select(names(outputs), groups, snapshots);
+    /// @return empty if no row has the times of the scan
+    String sql() {
+        if (selects.isEmpty()) {
+            return "";
+        }
+        var found = select(names(outputs));
         return outputs.isEmpty() ? "SELECT count(*) FROM (" + found + ")" : found;
     }
 
     /// As [#sql], with the names that users give the columns. Without columns the rows have one
     /// that no statement names.
-    String relation(List<Overlap.Group> groups, List<MemtableSnapshot> snapshots) {
+    String relation() {
         var names =
                 outputs.stream()
                         .map(column -> column.name() + " AS " + userName(column))
                         .collect(Collectors.joining(", "));
-        return groups.isEmpty()
+        return selects.isEmpty()
                 ? "SELECT %s WHERE false".formatted(nulls())
-                : select(names.isEmpty() ? NO_COLUMN : names, groups, snapshots);
+                : select(names.isEmpty() ? NO_COLUMN : names);
     }
 
     private String nulls() {
@@ -113,54 +137,16 @@ final class ScanPlanner {
         return Sql.name(ParquetColumns.known(schema, column.id()).name());
     }
 
-    private String select(
-            String columns, List<Overlap.Group> groups, List<MemtableSnapshot> snapshots) {
-        var alone = new ArrayList<SourceFile>();
-        var selects = new ArrayList<String>();
-        for (var group : groups) {
-            boolean hasDeletes = group.hasDeletes(snapshots);
-            boolean isUnique = !MergeSql.merges(schema) || group.isUnique(snapshots);
-            if (isUnique && !hasDeletes && group.hasWholeFiles(spec.times())) {
-                alone.addAll(group.files());
-            } else if (isUnique && !hasDeletes) {
-                selects.add(union(group, plain, snapshots));
-            } else if (isUnique) {
-                var rows = union(group, withState(plain), snapshots);
-                selects.add(
-                        "SELECT %s FROM (%s) WHERE %s"
-                                .formatted(names(plain), rows, MergeSql.EXISTS));
-            } else {
-                var rows = union(group, hasDeletes ? withState(versioned) : versioned, snapshots);
-                var merged = MergeSql.merged(schema, versioned, hasDeletes, rows);
-                selects.add("SELECT %s FROM (%s)".formatted(names(plain), merged));
-            }
-        }
-        if (!alone.isEmpty()) {
-            selects.add(parquet(plain, alone, spec.times()));
-        }
+    private String select(String columns) {
         var rows = "(" + String.join(" UNION ALL ", selects) + ")";
         var limit = spec.limit() == ScanRequest.NO_LIMIT ? "" : " LIMIT " + spec.limit();
         return "SELECT %s FROM %s%s%s".formatted(columns, rows, where(conditions()), limit);
     }
 
     private static String names(List<StoredColumn> columns) {
-        return columns.isEmpty() ? "1 AS one" : MergeSql.names(columns);
-    }
-
-    private static List<StoredColumn> withState(List<StoredColumn> columns) {
-        return Stream.concat(columns.stream(), Stream.of(StoredColumn.STATE)).toList();
-    }
-
-    private String union(
-            Overlap.Group group, List<StoredColumn> columns, List<MemtableSnapshot> snapshots) {
-        var selects = new ArrayList<String>();
-        if (!group.files().isEmpty()) {
-            selects.add(parquet(columns, group.files(), group.times()));
-        }
-        for (int number : group.memtables()) {
-            selects.add(memory(columns, snapshots.get(number), group.times()));
-        }
-        return String.join(" UNION ALL ", selects);
+        return columns.isEmpty()
+                ? "1 AS one"
+                : columns.stream().map(StoredColumn::name).collect(Collectors.joining(", "));
     }
 
     private List<String> conditions() {
@@ -180,16 +166,6 @@ final class ScanPlanner {
 
     private static String and(List<String> conditions) {
         return conditions.isEmpty() ? "" : " WHERE " + String.join(" AND ", conditions);
-    }
-
-    /// The stream has only rows of these times.
-    private String memory(List<StoredColumn> columns, MemtableSnapshot rows, TimeRange times) {
-        memoryParts.add(new ScanSource.MemoryPart(rows, times));
-        return "SELECT %s FROM %s%s"
-                .formatted(
-                        names(columns),
-                        MemoryStreams.name(firstStream + memoryParts.size() - 1),
-                        where(keys.stream().map(this::condition).toList()));
     }
 
     /// Columns are found by field id, so that a file which does not have one yet gives nulls.

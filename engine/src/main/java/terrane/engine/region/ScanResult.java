@@ -23,11 +23,10 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class ScanResult implements RegionEngine.Rows {
     private final DuckSession session;
     private final BufferAllocator allocator;
-    private final SqlSource source;
+    private final DuckQuery query;
     private final Format format;
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<ScanPart> ready = new ArrayDeque<>();
-    private @Nullable MemoryStreams streams;
     private @Nullable Statement statement;
 
     /// Kept until the end, because its finalizer would close the rows that `reader` has not read
@@ -49,12 +48,12 @@ public final class ScanResult implements RegionEngine.Rows {
         List<ScanPart> cut(VectorSchemaRoot rows) throws IOException;
     }
 
-    ScanResult(DuckSession session, BufferAllocator allocator, SqlSource source, Format format) {
+    ScanResult(DuckSession session, BufferAllocator allocator, DuckQuery query, Format format) {
         this.session = session;
         this.allocator = allocator;
-        this.source = source;
+        this.query = query;
         this.format = format;
-        this.ended = source.sql().isEmpty();
+        this.ended = query.sql().isEmpty();
     }
 
     /// The next part of up to 65,536 rows and about 1 MiB; a single row may be longer. A scan
@@ -70,8 +69,10 @@ public final class ScanResult implements RegionEngine.Rows {
             while (ready.isEmpty() && !ended && !closed) {
                 ended = !session.run(this::readOn);
             }
+            query.checkStreams();
             return Optional.ofNullable(ready.poll());
         } catch (TerraneException.Corrupt e) {
+            query.checkStreams();
             throw format.isStatement() ? DuckFailure.ofStatement(e) : DuckFailure.ofScan(e);
         } finally {
             lock.unlock();
@@ -97,10 +98,10 @@ public final class ScanResult implements RegionEngine.Rows {
     }
 
     private ArrowReader open(DuckDBConnection connection) throws SQLException {
-        streams = source.open(allocator, connection);
+        query.prepare(allocator, connection);
         var opened = connection.createStatement();
         statement = opened;
-        var rows = opened.executeQuery(source.sql()).unwrap(DuckDBResultSet.class);
+        var rows = opened.executeQuery(query.sql()).unwrap(DuckDBResultSet.class);
         result = rows;
         return (ArrowReader) rows.arrowExportStream(allocator, format.batchRows());
     }
@@ -129,7 +130,7 @@ public final class ScanResult implements RegionEngine.Rows {
 
     /// In this order, because each reads from the next.
     private void release() throws SQLException, IOException {
-        try (var _ = orNothing(streams);
+        try (var _ = query;
                 var _ = orNothing(statement);
                 var _ = orNothing(result);
                 var _ = orNothing(reader)) {

@@ -3,10 +3,6 @@ package terrane.engine.memtable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.apache.arrow.memory.RootAllocator;
-import org.apache.arrow.vector.UInt8Vector;
-import org.apache.arrow.vector.VarCharVector;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.ErrorCode;
@@ -22,10 +18,10 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -43,13 +39,6 @@ class MemtableTest {
                             column(3, ColumnType.UINT8, Column.Semantic.FIELD),
                             column(4, ColumnType.FLOAT64, Column.Semantic.FIELD)),
                     MergeMode.LAST_ROW);
-
-    private final RootAllocator allocator = new RootAllocator();
-
-    @AfterEach
-    void nothingIsLeftInMemory() {
-        allocator.close();
-    }
 
     private static Column column(int id, ColumnType type, Column.Semantic semantic) {
         return new Column(id, "c" + id, type, semantic, semantic != Column.Semantic.TIMESTAMP);
@@ -229,18 +218,12 @@ class MemtableTest {
         assertThat(memtable.snapshot().lastOffset()).isEmpty();
     }
 
-    private List<Long> offsets(MemtableSnapshot snapshot) throws IOException {
-        var found = new ArrayList<Long>();
-        try (var reader =
-                snapshot.read(allocator, List.of(StoredColumn.OFFSET), TimeRange.ALL, List.of())) {
-            while (reader.loadNextBatch()) {
-                var root = reader.getVectorSchemaRoot();
-                for (int i = 0; i < root.getRowCount(); i++) {
-                    found.add(((UInt8Vector) root.getVector(0)).get(i));
-                }
-            }
-        }
-        return found;
+    private static List<Long> offsets(MemtableSnapshot snapshot) {
+        return snapshot.batches(TimeRange.ALL, _ -> true)
+                .flatMap(record ->
+                        Collections.nCopies(record.times().length, record.offset().value())
+                                .stream())
+                .toList();
     }
 
     @Test
@@ -271,30 +254,23 @@ class MemtableTest {
     /// That all rows up to the last record are there, in order, with their own values.
     ///
     /// @return how many there are
-    private long assertWhole(MemtableSnapshot snapshot) throws IOException {
-        var columns = List.of(new StoredColumn(1, ColumnType.STRING), StoredColumn.OFFSET);
-        long offset = 1;
-        int row = 0;
+    private static long assertWhole(MemtableSnapshot snapshot) {
+        var host = StoredColumn.of(SCHEMA.tags().getFirst());
+        long offset = 0;
         long count = 0;
-        try (var reader = snapshot.read(allocator, columns, TimeRange.ALL, List.of())) {
-            while (reader.loadNextBatch()) {
-                var root = reader.getVectorSchemaRoot();
-                var hosts = (VarCharVector) root.getVector(0);
-                var offsets = (UInt8Vector) root.getVector(1);
-                for (int i = 0; i < root.getRowCount(); i++, row++, count++) {
-                    if (row == offset % 100) {
-                        row = 0;
-                        offset += (offset + 1) % 100 == 0 ? 2 : 1;
-                    }
-                    if (offsets.get(i) != offset
-                            || !Arrays.equals(hosts.get(i), utf8(label(offset, row)))) {
-                        throw new AssertionError("row %d of record %d".formatted(row, offset));
-                    }
+        for (var record : snapshot.batches(TimeRange.ALL, _ -> true).toList()) {
+            offset += (offset + 1) % 100 == 0 ? 2 : 1;
+            var hosts = (ColumnValues.Bytes) record.column(host).orElseThrow();
+            assertThat(record.offset().value()).isEqualTo(offset);
+            assertThat(hosts.codes()).hasSize((int) (offset % 100));
+            for (int row = 0; row < hosts.codes().length; row++, count++) {
+                if (!Arrays.equals(
+                        hosts.dictionary()[hosts.codes()[row]], utf8(label(offset, row)))) {
+                    throw new AssertionError("row %d of record %d".formatted(row, offset));
                 }
             }
         }
         assertThat(count).isEqualTo(snapshot.rowCount());
-        assertThat(count == 0 || row == offset % 100).isTrue();
         return count;
     }
 }

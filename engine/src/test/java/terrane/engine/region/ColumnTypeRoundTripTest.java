@@ -23,6 +23,7 @@ import terrane.core.table.TableSchema;
 import terrane.core.time.SystemClock;
 import terrane.engine.compaction.Compactor;
 import terrane.engine.memtable.Memtable;
+import terrane.engine.series.FileCaches;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -144,7 +145,7 @@ class ColumnTypeRoundTripTest {
                         Duration.ofMinutes(1));
         try (var allocator = new RootAllocator();
                 var duck = Duck.open(settings, new SystemClock())) {
-            var scanner = new RegionScanner(duck, allocator);
+            var scanner = new RegionScanner(duck, allocator, new FileCaches());
             var memtables = List.of(memtable.snapshot());
             var files = List.of(new SourceFile(path, file.named("f.parquet")));
             for (var scan :
@@ -203,7 +204,7 @@ class ColumnTypeRoundTripTest {
                         Duration.ofMinutes(1));
         try (var allocator = new RootAllocator();
                 var duck = Duck.open(settings, new SystemClock())) {
-            var scanner = new RegionScanner(duck, allocator);
+            var scanner = new RegionScanner(duck, allocator, new FileCaches());
             var scans = new ArrayList<ScanResult>();
             scans.add(scanner.scan(spec, schema, List.of(), List.of(memtable.snapshot())));
             for (var path : List.of(old, flushed, compacted)) {

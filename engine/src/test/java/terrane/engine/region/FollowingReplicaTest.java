@@ -2,9 +2,6 @@ package terrane.engine.region;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.arrow.memory.RootAllocator;
-import org.apache.arrow.vector.UInt8Vector;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,10 +24,10 @@ import terrane.core.wal.IdempotencyWindow;
 import terrane.core.wal.WalRecord;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.RegionPaths;
-import terrane.engine.memtable.StoredColumn;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -52,13 +49,6 @@ class FollowingReplicaTest {
                                     Column.Semantic.TIMESTAMP,
                                     false)),
                     MergeMode.APPEND);
-
-    private final RootAllocator allocator = new RootAllocator();
-
-    @AfterEach
-    void nothingIsLeftInMemory() {
-        allocator.close();
-    }
 
     private static Manifest first() {
         return new Manifest(
@@ -125,23 +115,13 @@ class FollowingReplicaTest {
                 RowBatchCodec.encodeTruncate(SCHEMA));
     }
 
-    private List<Long> offsets(RegionData replica) throws IOException {
-        var found = new ArrayList<Long>();
-        var view = replica.view();
-        for (var memtable : view.memtables()) {
-            try (var reader =
-                    memtable.read(
-                            allocator, List.of(StoredColumn.OFFSET), TimeRange.ALL, List.of())) {
-                while (reader.loadNextBatch()) {
-                    var root = reader.getVectorSchemaRoot();
-                    for (int i = 0; i < root.getRowCount(); i++) {
-                        found.add(((UInt8Vector) root.getVector(0)).get(i));
-                    }
-                }
-            }
-        }
-
-        return found;
+    private static List<Long> offsets(RegionData replica) {
+        return replica.view().memtables().stream()
+                .flatMap(memtable -> memtable.batches(TimeRange.ALL, _ -> true))
+                .flatMap(record ->
+                        Collections.nCopies(record.times().length, record.offset().value())
+                                .stream())
+                .toList();
     }
 
     /// A leader writes and flushes. A follower with a changing lag learns of some of the versions.

@@ -22,6 +22,7 @@ import terrane.core.time.Clock;
 import terrane.core.time.SystemClock;
 import terrane.engine.memtable.Memtable;
 import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.series.FileCaches;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -165,7 +166,7 @@ final class RegionBench {
                                 ? List.<MemtableSnapshot>of()
                                 : List.of(memtable.snapshot());
                 try (var result =
-                        new RegionScanner(duck, allocator)
+                        new RegionScanner(duck, allocator, new FileCaches())
                                 .scan(entry.getValue(), schema, files, snapshots)) {
                     for (var part = result.next(); part.isPresent(); part = result.next()) {
                         rows += part.get().rowCount();

@@ -155,7 +155,8 @@ class RegionScannerTest {
         var schema = new RandomRows(1).schema(MergeMode.LAST_ROW);
         var spec = new RandomRows(1).scan(schema);
         try (var result =
-                new RegionScanner(duck, allocator).scan(spec, schema, List.of(), List.of())) {
+                new RegionScanner(duck, allocator, new FileCaches())
+                        .scan(spec, schema, List.of(), List.of())) {
             assertThat(result.next()).isEmpty();
         }
     }
@@ -198,8 +199,33 @@ class RegionScannerTest {
         var at = new WalOffset(1);
         var file = new Manifest.DataFile("x", 1, 1, 0, 1, at, at, 1, false);
         var files = List.of(new SourceFile(Path.of("/etc/passwd"), file));
-        try (var result = new RegionScanner(duck, allocator).scan(spec, schema, files, List.of())) {
+        try (var result =
+                new RegionScanner(duck, allocator, new FileCaches())
+                        .scan(spec, schema, files, List.of())) {
             assertThatThrownBy(result::next).isInstanceOf(TerraneException.Corrupt.class);
+        }
+    }
+
+    /// DuckDB knows only the text of an error in a stream, and would blame the statement.
+    @Test
+    void damagedFileAmongMergedOnesFailsAStatement() throws Exception {
+        var schema = new RandomRows(1).schema(MergeMode.LAST_ROW);
+        var spec = new ScanRequest(List.of(1), TimeRange.ALL, List.of(), ScanRequest.NO_LIMIT);
+        var at = new WalOffset(1);
+        var path = Files.write(folder.resolve("damaged"), new byte[100]);
+        var file = new SourceFile(path, new Manifest.DataFile("x", 100, 1, 0, 1, at, at, 1, false));
+        var region = new RegionEngine.RegionSources(schema, List.of(file, file), List.of());
+        var relations = List.of(new RegionEngine.Relation("t", spec, List.of(region)));
+        var scans = new RegionScanner(duck, allocator, new FileCaches());
+        for (boolean isReadOnce : List.of(true, false)) {
+            try (var result = scans.query("SELECT count(*) FROM t", relations, isReadOnce)) {
+                assertThatThrownBy(
+                                () -> {
+                                    assertThat(result.next()).as("the columns").isPresent();
+                                    result.next();
+                                })
+                        .isInstanceOf(TerraneException.Corrupt.class);
+            }
         }
     }
 
@@ -243,7 +269,8 @@ class RegionScannerTest {
         memtable.append(new WalOffset(1), packed(new RowBatch(1, rows, columns), schema));
         var spec = new ScanRequest(List.of(2), TimeRange.ALL, List.of(), ScanRequest.NO_LIMIT);
         var snapshots = List.of(memtable.snapshot());
-        return new RegionScanner(duck, allocator).scan(spec, schema, List.of(), snapshots);
+        return new RegionScanner(duck, allocator, new FileCaches())
+                .scan(spec, schema, List.of(), snapshots);
     }
 
     /// One region with its model: a list of files, a frozen memtable now and then, an open one.
@@ -416,7 +443,7 @@ class RegionScannerTest {
                             memtables.stream()
                                     .flatMap(memtable -> memtable.snapshots().stream())
                                     .toList());
-            var duckScanner = new RegionScanner(duck, allocator);
+            var duckScanner = new RegionScanner(duck, allocator, new FileCaches());
             return new RowsBothWays(rowScanner, duckScanner, allocator, region, what);
         }
 
@@ -460,7 +487,7 @@ class RegionScannerTest {
                 List<List<@Nullable Object>> rows)
                 throws IOException, InterruptedException {
             long count = 0;
-            var scanner = new RegionScanner(duck, allocator);
+            var scanner = new RegionScanner(duck, allocator, new FileCaches());
             try (var copies = new ColumnCopies(random.oneIn(4), spec, schema)) {
                 var sources = new ArrayList<SourceFile>();
                 for (var file : step.files()) {

@@ -1,6 +1,7 @@
 package terrane.sim.cluster;
 
 import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.Address;
@@ -123,12 +124,12 @@ public final class DatanodeHost extends SimHost {
 
         @Override
         public BufferAllocator allocator() {
-            return environment.memory().allocator();
+            return new RootAllocator();
         }
 
         @Override
         public RegionEngine engine(Duck.Settings settings, BufferAllocator allocator) {
-            return new PlainEngine(process, allocator);
+            return new PlainEngine(process);
         }
 
         @Override

@@ -10,7 +10,6 @@ import terrane.core.catalog.Procedure;
 import terrane.core.catalog.RegionRecord;
 import terrane.datanode.AckMode;
 import terrane.datanode.DatanodeConfig.Cleanup;
-import terrane.sim.engine.WorldMemory;
 import terrane.sim.log.SimBroker;
 import terrane.sim.net.Network;
 import terrane.sim.raft.SimRaft;
@@ -121,7 +120,6 @@ public final class SimCluster implements AutoCloseable {
                         broker,
                         storage,
                         new SimRaft(world, network, metasrvNames),
-                        new WorldMemory(),
                         invariantChecker,
                         metasrvNames.stream().map(SimEnvironment::member).toList(),
                         IntStream.range(0, shape.partitions())
@@ -324,6 +322,5 @@ public final class SimCluster implements AutoCloseable {
                 process.kill();
             }
         }
-        environment.memory().close();
     }
 }

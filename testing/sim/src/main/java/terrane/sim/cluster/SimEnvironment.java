@@ -5,7 +5,6 @@ import terrane.core.WalPartition;
 import terrane.datanode.AckMode;
 import terrane.datanode.DatanodeConfig.Cleanup;
 import terrane.metasrv.raft.CatalogStore.Member;
-import terrane.sim.engine.WorldMemory;
 import terrane.sim.log.SimBroker;
 import terrane.sim.net.Network;
 import terrane.sim.raft.SimRaft;
@@ -27,7 +26,6 @@ public record SimEnvironment(
         SimBroker broker,
         SimStorage storage,
         SimRaft raft,
-        WorldMemory memory,
         InvariantChecker invariantChecker,
         List<Member> members,
         List<WalPartition> partitions,

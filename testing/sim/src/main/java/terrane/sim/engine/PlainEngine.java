@@ -1,16 +1,10 @@
 package terrane.sim.engine;
 
-import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.FieldVector;
-import org.apache.arrow.vector.IntVector;
-import org.apache.arrow.vector.UInt4Vector;
-import org.apache.arrow.vector.UInt8Vector;
-import org.apache.arrow.vector.VectorSchemaRoot;
-
 import terrane.core.Invariant;
 import terrane.core.WalOffset;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
+import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowWriter;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
@@ -18,9 +12,9 @@ import terrane.core.scan.RowRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
-import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
 import terrane.engine.compaction.TimeWindow;
+import terrane.engine.memtable.BatchColumns;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.StoredColumn;
 import terrane.engine.parquet.FileColumn;
@@ -32,6 +26,7 @@ import terrane.sim.world.SimProcess;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,11 +49,9 @@ public final class PlainEngine implements RegionEngine {
     private static final Duration READ_MAX = Duration.ofMillis(4);
 
     private final SimProcess process;
-    private final BufferAllocator allocator;
 
-    public PlainEngine(SimProcess process, BufferAllocator allocator) {
+    public PlainEngine(SimProcess process) {
         this.process = process;
-        this.allocator = allocator;
     }
 
     @Override
@@ -117,47 +110,38 @@ public final class PlainEngine implements RegionEngine {
                 merged.stream().anyMatch(row -> row.state() != FileColumn.ORDINARY));
     }
 
-    private List<PlainRow> rows(MemtableSnapshot snapshot, TableSchema schema) {
-        var columns = StoredColumn.all(schema);
+    private static List<PlainRow> rows(MemtableSnapshot snapshot, TableSchema schema) {
+        return snapshot.batches(TimeRange.ALL, _ -> true)
+                .flatMap(record -> rows(record, schema).stream())
+                .toList();
+    }
+
+    private static List<PlainRow> rows(BatchColumns record, TableSchema schema) {
+        var columns =
+                schema.columns().stream()
+                        .flatMap(column -> record.column(StoredColumn.of(column)).stream())
+                        .toList();
+        int state = record.isDelete() ? FileColumn.DELETED : FileColumn.ORDINARY;
+        long[] times = record.times();
         var rows = new ArrayList<PlainRow>();
-        try (var reader = snapshot.read(allocator, columns, TimeRange.ALL, List.of())) {
-            while (reader.loadNextBatch()) {
-                var batch = reader.getVectorSchemaRoot();
-                for (int i = 0; i < batch.getRowCount(); i++) {
-                    rows.add(row(batch, i, schema));
+        for (int row = 0; row < times.length; row++) {
+            var values = new TreeMap<Integer, String>();
+            for (var column : columns) {
+                if (!column.isNull(row)) {
+                    values.put(column.columnId(), text(column, row));
                 }
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            rows.add(new PlainRow(record.offset().value(), row, state, times[row], values));
         }
         return rows;
     }
 
-    private static PlainRow row(VectorSchemaRoot batch, int index, TableSchema schema) {
-        var values = new TreeMap<Integer, String>();
-        long time = 0;
-        int position = 0;
-        for (Column column : schema.columns()) {
-            var vector = batch.getVector(position++);
-            if (!vector.isNull(index)) {
-                var text = text(vector, column.type(), index);
-                values.put(column.id(), text);
-                if (column.id() == schema.timeIndex().id()) {
-                    time = Long.parseLong(text);
-                }
-            }
-        }
-        var offset = (UInt8Vector) batch.getVector(position);
-        var number = (UInt4Vector) batch.getVector(position + 1);
-        var state = (IntVector) batch.getVector(position + 2);
-        return new PlainRow(offset.get(index), number.get(index), state.get(index), time, values);
-    }
-
-    private static String text(FieldVector vector, ColumnType type, int index) {
-        return switch (type.kind()) {
-            case TIMESTAMP_MILLISECOND ->
-                    Long.toString(((org.apache.arrow.vector.TimeStampVector) vector).get(index));
-            default -> String.valueOf(vector.getObject(index));
+    private static String text(ColumnValues column, int row) {
+        return switch (column) {
+            case ColumnValues.Longs longs -> Long.toString(longs.values()[row]);
+            case ColumnValues.Doubles doubles -> Double.toString(doubles.values()[row]);
+            case ColumnValues.Bytes bytes ->
+                    new String(bytes.dictionary()[bytes.codes()[row]], StandardCharsets.UTF_8);
         };
     }
 
