@@ -20,6 +20,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
@@ -31,6 +33,7 @@ public final class RegionAggregation {
     private final GroupStates states;
     private final FileCaches files;
     private final WantedSeries wanted;
+    private final Map<SeriesTable.View, SeriesGroups> groupsOfSeries = new WeakHashMap<>();
     private final AggregationTasks tasks;
     private final BooleanSupplier isCancelled;
 
@@ -139,7 +142,8 @@ public final class RegionAggregation {
     }
 
     private SeriesGroups groups(Object source, SeriesTable.View series) {
-        return SeriesGroups.of(wanted.of(source, series), series, request, states);
+        return groupsOfSeries.computeIfAbsent(
+                series, _ -> SeriesGroups.of(wanted.of(source, series), series, request, states));
     }
 
     /// Adds rows of a data file. No other part may have versions of them.
@@ -156,7 +160,7 @@ public final class RegionAggregation {
             addKnown(counter.count(dataFile, index, times));
             return;
         }
-        var groups = groups(dataFile.name(), index.series());
+        var groups = groups(index.seriesName(), index.series());
         tasks.add(
                 groups,
                 states ->
@@ -164,7 +168,7 @@ public final class RegionAggregation {
                                 new DataFileRows(
                                         dataFile.name(),
                                         dataFile.path(),
-                                        index,
+                                        index(dataFile),
                                         timeId,
                                         files.pages()),
                                 timeId,

@@ -15,6 +15,9 @@ public final class FlushCut {
     /// Finding the best wider windows takes time that grows with the square of their number.
     private static final int WINDOWS_MAX = 512;
 
+    /// Rows are spread evenly if no window has more than this part of them.
+    private static final int EVEN_ONE_IN = 8;
+
     private FlushCut() {}
 
     /// @param first the number of the first 2 h window with rows
@@ -40,7 +43,10 @@ public final class FlushCut {
         List<Part> parts = new ArrayList<>();
         rowsByWindow.forEach(
                 (number, n) -> parts.add(new Part(new TimeWindow(number, 0), number, n[0])));
-        while (parts.size() > WINDOWS_MAX) {
+        // A backfill in no order spreads its rows evenly. Chance would decide which windows are the
+        // emptiest, and files of different widths keep each other from being merged.
+        boolean isEven = parts.stream().allMatch(part -> part.rows * EVEN_ONE_IN <= count);
+        while (parts.size() > (isEven ? FILES_MAX : WINDOWS_MAX)) {
             widenAll(parts);
         }
         while (parts.size() > FILES_MAX) {

@@ -33,6 +33,7 @@ public final class SeriesTable {
     private final int[] seen = new int[4 * SECTIONS_MAX];
 
     private int replaced;
+    private View view = new View(0, List.of());
     private final List<Tag> tags = new ArrayList<>();
     private int count;
 
@@ -72,7 +73,26 @@ public final class SeriesTable {
 
     /// The series as they were when it was taken. Later series do not appear in it; what it refers
     /// to does not change.
-    public record View(int count, List<TagView> tags) {
+    ///
+    /// A view equals only itself. Scans use views as weak keys, so that they do not keep the series
+    /// of all files that they have passed.
+    public static final class View {
+        private final int count;
+        private final List<TagView> tags;
+
+        public View(int count, List<TagView> tags) {
+            this.count = count;
+            this.tags = tags;
+        }
+
+        public int count() {
+            return count;
+        }
+
+        public List<TagView> tags() {
+            return tags;
+        }
+
         /// @return the tag column, or null in every series if it is not here
         public Optional<TagView> tag(int columnId) {
             return tags.stream().filter(tag -> tag.columnId() == columnId).findFirst();
@@ -90,7 +110,15 @@ public final class SeriesTable {
         return count;
     }
 
+    /// The same object until there are more series or tags.
     View view() {
+        if (view.count() != count || view.tags().size() != tags.size()) {
+            view = newView();
+        }
+        return view;
+    }
+
+    private View newView() {
         return new View(
                 count,
                 tags.stream()

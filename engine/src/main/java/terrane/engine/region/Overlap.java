@@ -20,6 +20,10 @@ final class Overlap {
     /// its own beside parts that are merged.
     private static final double SHARE_MIN = 0.05;
 
+    /// A scan has all sources of a group open at once. So parts become one only while that adds no
+    /// more than these to the sources that have rows at one time.
+    private static final int MORE_SOURCES_MAX = 4;
+
     private Overlap() {}
 
     /// @param times in which all these sources, and no others, may have rows
@@ -69,7 +73,8 @@ final class Overlap {
         }
     }
 
-    private record Part(TimeRange times, Set<Source> sources) {
+    /// @param depth the most sources that have rows at one time
+    private record Part(TimeRange times, Set<Source> sources, int depth) {
         boolean isMerged() {
             return sources.size() > 1;
         }
@@ -84,7 +89,8 @@ final class Overlap {
         Part with(Part next) {
             var all = new LinkedHashSet<>(sources);
             all.addAll(next.sources);
-            return new Part(new TimeRange(times.from(), next.times.to()), all);
+            return new Part(
+                    new TimeRange(times.from(), next.times.to()), all, Math.max(depth, next.depth));
         }
 
         Group group() {
@@ -114,7 +120,12 @@ final class Overlap {
                             && isAdjacent(merged.getLast(), part)
                             && (merged.getLast().isMerged() || merged.getLast().isSliver())
                             && (part.isMerged() || part.isSliver());
-            merged.add(joins ? merged.removeLast().with(part) : part);
+            var both = joins ? merged.getLast().with(part) : part;
+            if (joins && both.sources.size() <= both.depth + MORE_SOURCES_MAX) {
+                merged.set(merged.size() - 1, both);
+            } else {
+                merged.add(part);
+            }
         }
         return merged.stream().map(Part::group).toList();
     }
@@ -144,7 +155,10 @@ final class Overlap {
             if (!active.isEmpty()) {
                 long to = next == null ? Long.MAX_VALUE : next - 1;
                 parts.add(
-                        new Part(new TimeRange(change.getKey(), to), new LinkedHashSet<>(active)));
+                        new Part(
+                                new TimeRange(change.getKey(), to),
+                                new LinkedHashSet<>(active),
+                                active.size()));
             }
         }
         return parts;

@@ -29,7 +29,7 @@ final class SmallScan {
             if (index.isEmpty()) {
                 return false; // to read it takes some milliseconds
             }
-            rows += wanted.rowsOf(file.name(), index.get().series(), file.rowCount());
+            rows += wanted.rowsOf(index.get().seriesName(), index.get().series(), file.rowCount());
         }
         for (var memtable : region.memtables()) {
             rows += wanted.rowsOf(memtable.identity(), memtable.series(), memtable.rowCount());

@@ -1,5 +1,7 @@
 package terrane.engine.series;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.HeapLimit;
 import terrane.core.rows.TagBytes;
 import terrane.core.table.ColumnType;
@@ -13,35 +15,102 @@ import terrane.engine.parquet.SeriesIndex;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
 
 /// Remembers the footers and series of the data files that were read last: reading them takes some
 /// milliseconds for each file, most queries take less. Safe for many threads.
+///
+/// Most files of a region have the same series. These files share one copy of them, and so a query
+/// tests, groups and matches them once.
 public final class DataFileIndexCache {
-    private static final long BYTES_MAX = HeapLimit.of(64L << 20, 16);
+    private static final long BYTES_MAX = HeapLimit.of(256L << 20, 16);
+
+    /// About what a footer takes for each column of a row group.
+    private static final long CHUNK_BYTES = 400;
+
+    /// What the value of a tag takes besides its bytes.
+    private static final long VALUE_BYTES = 24;
 
     /// @param series as a memtable has them
-    public record DataFileIndex(ParquetFooter footer, SeriesIndex index, SeriesTable.View series) {
+    /// @param seriesName the same for all files that share `series`
+    public record DataFileIndex(
+            ParquetFooter footer, SeriesIndex index, SeriesTable.View series, String seriesName) {
+        /// Without the series.
         private long sizeBytes() {
-            return 4L * index.seriesCount() * (series.tags().size() + 2) + 10_000;
+            return 4L * index.seriesCount()
+                    + CHUNK_BYTES * (footer.groupCount() + 1) * footer.columns().size();
         }
     }
+
+    /// The series of some files. Equal to another one with the same tags in the same order.
+    private static final class SharedSeries {
+        private final SeriesTable.View series;
+        private final String name;
+        private final int hash;
+        private final long sizeBytes;
+        private int files;
+
+        SharedSeries(SeriesTable.View series, String name) {
+            this.series = series;
+            this.name = name;
+            int mixed = series.count();
+            long bytes = 0;
+            for (var tag : series.tags()) {
+                mixed =
+                        31 * (31 * mixed + Arrays.hashCode(tag.codes()))
+                                + Arrays.deepHashCode(tag.values());
+                bytes += 4L * series.count();
+                for (byte[] value : tag.values()) {
+                    bytes += VALUE_BYTES + value.length;
+                }
+            }
+            this.hash = mixed;
+            this.sizeBytes = bytes;
+        }
+
+        @Override
+        public int hashCode() {
+            return hash;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            var tags = series.tags();
+            return other instanceof SharedSeries that
+                    && series.count() == that.series.count()
+                    && tags.size() == that.series.tags().size()
+                    && IntStream.range(0, tags.size())
+                            .allMatch(i -> isSame(tags.get(i), that.series.tags().get(i)));
+        }
+
+        private static boolean isSame(SeriesTable.TagView one, SeriesTable.TagView other) {
+            return one.columnId() == other.columnId()
+                    && one.type().equals(other.type())
+                    && Arrays.equals(one.codes(), other.codes())
+                    && Arrays.deepEquals(one.values(), other.values());
+        }
+    }
+
+    private record Entry(DataFileIndex index, SharedSeries series) {}
 
     private final ReentrantLock lock = new ReentrantLock();
 
     /// By the names of the files, which are random, in the order of their last use.
-    private final LinkedHashMap<String, DataFileIndex> indexes =
-            new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<String, Entry> indexes = new LinkedHashMap<>(16, 0.75f, true);
 
+    private final Map<SharedSeries, SharedSeries> distinctSeries = new HashMap<>();
     private long sizeBytes;
 
     /// What is known of a file without reading it.
     public Optional<DataFileIndex> known(String name) {
         lock.lock();
         try {
-            return Optional.ofNullable(indexes.get(name));
+            return Optional.ofNullable(indexes.get(name)).map(Entry::index);
         } finally {
             lock.unlock();
         }
@@ -52,22 +121,35 @@ public final class DataFileIndexCache {
         if (known.isPresent()) {
             return known.get();
         }
-        var read = read(file, schema);
+        var read = read(name, file, schema);
+        var series = new SharedSeries(read.series(), name);
         lock.lock();
         try {
-            if (indexes.putIfAbsent(name, read) == null) {
-                sizeBytes += read.sizeBytes();
-            }
-            while (sizeBytes > BYTES_MAX && indexes.size() > 1) {
-                sizeBytes -= indexes.pollFirstEntry().getValue().sizeBytes();
-            }
+            return known(name).orElseGet(() -> add(name, read, series));
         } finally {
             lock.unlock();
         }
-        return read;
     }
 
-    private static DataFileIndex read(RangeReader file, TableSchema schema) throws IOException {
+    /// The caller holds the lock.
+    private DataFileIndex add(String name, DataFileIndex read, SharedSeries own) {
+        var shared = distinctSeries.computeIfAbsent(own, _ -> own);
+        var index = new DataFileIndex(read.footer(), read.index(), shared.series, shared.name);
+        indexes.put(name, new Entry(index, shared));
+        sizeBytes += index.sizeBytes() + (shared.files++ == 0 ? shared.sizeBytes : 0);
+        while (sizeBytes > BYTES_MAX && indexes.size() > 1) {
+            var oldest = indexes.pollFirstEntry().getValue();
+            sizeBytes -= oldest.index.sizeBytes();
+            if (--oldest.series.files == 0) {
+                distinctSeries.remove(oldest.series);
+                sizeBytes -= oldest.series.sizeBytes;
+            }
+        }
+        return index;
+    }
+
+    private static DataFileIndex read(String name, RangeReader file, TableSchema schema)
+            throws IOException {
         var footer = ParquetFooter.read(file);
         try (var reader = new ParquetReader(file, footer)) {
             var columns = schema.tags();
@@ -85,7 +167,10 @@ public final class DataFileIndexCache {
                 tags.add(new SeriesTable.TagView(ids[i], type, values, values.length, codes));
             }
             return new DataFileIndex(
-                    footer, index, new SeriesTable.View(index.seriesCount(), tags));
+                    footer,
+                    index.withoutTags(),
+                    new SeriesTable.View(index.seriesCount(), tags),
+                    name);
         }
     }
 

@@ -1,6 +1,7 @@
 package terrane.engine.series;
 
 import terrane.core.HeapLimit;
+import terrane.core.MemoryLimiter;
 import terrane.core.table.TableSchema;
 import terrane.engine.parquet.RangeReader;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
@@ -17,6 +18,8 @@ public final class FileCaches {
 
     private final DataFileIndexCache indexes = new DataFileIndexCache();
     private final ScanCache pages = new ScanCache(BYTES_MAX);
+    private final MemoryLimiter openFiles =
+            new MemoryLimiter("open data files", HeapLimit.of(4L << 30, 3));
 
     /// What all datanodes of this process use, so that together they take one part of its heap.
     public static FileCaches ofThisProcess() {
@@ -29,6 +32,11 @@ public final class FileCaches {
 
     public ScanCache pages() {
         return pages;
+    }
+
+    /// Counts the pages that running scans keep for themselves, one of each file and column.
+    public MemoryLimiter openFiles() {
+        return openFiles;
     }
 
     /// Opens the file only if its index is not known.

@@ -2,6 +2,9 @@ package terrane.engine.series;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.ErrorCode;
+import terrane.core.MemoryLimiter;
+import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.ColumnValues.Bytes;
 import terrane.core.rows.ColumnValues.Doubles;
@@ -17,6 +20,7 @@ import terrane.engine.parquet.RangeReader;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,6 +35,12 @@ final class FileSource implements SeriesSource {
     private final int timeId;
     private final TimeRange range;
     private final boolean hasState;
+    private final MemoryLimiter memory;
+    private final long pageBytes;
+    private long reservedBytes;
+
+    /// The columns for whose page there is memory.
+    private final BitSet reserved = new BitSet();
 
     /// Of columns that the file does not have.
     private final @Nullable ColumnValues[] constants;
@@ -43,7 +53,14 @@ final class FileSource implements SeriesSource {
             RangeReader file,
             DataFileIndex index,
             List<Column> columns,
-            TimeRange range) {
+            TimeRange range,
+            MemoryLimiter memory) {
+        this.memory = memory;
+        this.pageBytes =
+                (long) Long.BYTES
+                        * Math.min(
+                                PageLayout.PAGE_ROWS_MAX,
+                                index.index().endRow(index.series().count() - 1));
         this.name = name;
         this.file = file;
         this.index = index;
@@ -115,6 +132,7 @@ final class FileSource implements SeriesSource {
 
     @Override
     public long time(int row) throws IOException {
+        reserve(SeriesRequest.TIME);
         var page = reader.page(timeId, row);
         return page.longs()[row - page.firstRow()];
     }
@@ -140,11 +158,33 @@ final class FileSource implements SeriesSource {
 
     @Override
     public ColumnValues values(int number, int row) throws IOException {
+        reserve(number);
         var column = columns.get(number);
         if (!reader.footer().hasColumn(column.id())) {
             return constant(number, column);
         }
         return values(column, reader.page(column.id(), row));
+    }
+
+    private void reserve(int column) {
+        if (reserved.get(column)) {
+            return;
+        }
+        // The first column also pays for the buffers in which the reader unpacks pages.
+        long bytes = reserved.isEmpty() ? 3 * pageBytes : pageBytes;
+        try {
+            memory.acquire(bytes);
+        } catch (TerraneException.Unavailable e) {
+            throw new TerraneException.Unavailable(
+                    ErrorCode.OUT_OF_MEMORY,
+                    "queries read more files at once than the datanode has memory for: select fewer"
+                            + " columns, merge files with ADMIN compact_table, or give it a larger"
+                            + " heap",
+                    e.retryAfter(),
+                    e);
+        }
+        reserved.set(column);
+        reservedBytes += bytes;
     }
 
     private static ColumnValues values(Column column, ColumnPage page) {
@@ -176,6 +216,8 @@ final class FileSource implements SeriesSource {
 
     @Override
     public void close() throws IOException {
+        memory.release(reservedBytes);
+        reservedBytes = 0;
         reader.close();
         file.close();
     }

@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.stream.IntStream;
 
 /// Finds the last row of each group of series that have the same values of some tags. It goes from
@@ -38,7 +38,7 @@ public final class LastRows {
     private int[] sorted = new int[0];
 
     /// By source: for each series its group.
-    private final IdentityHashMap<SeriesTable.View, int[]> groupOfSeries = new IdentityHashMap<>();
+    private final WeakHashMap<SeriesTable.View, int[]> groupOfSeries = new WeakHashMap<>();
 
     /// @param groupTags at least one
     /// @param columns of the result

@@ -95,7 +95,7 @@ final class OpenSlice implements Closeable {
                         own.to() <= times.to() ? Long.MAX_VALUE : times.to());
         var known = files.indexes().known(name);
         if (known.isPresent()) {
-            var chosen = series.of(name, known.get().series());
+            var chosen = series.of(known.get().seriesName(), known.get().series());
             if (chosen.isEmpty()) {
                 return;
             }
@@ -116,13 +116,14 @@ final class OpenSlice implements Closeable {
         var file = RangeReader.open(local.path());
         try {
             var index = files.indexes().get(name, file, request.schema());
-            var chosen = series.of(name, index.series());
+            var chosen = series.of(index.seriesName(), index.series());
             if (chosen.isEmpty()) {
                 file.close();
                 return;
             }
             wanted.add(chosen);
-            sources.add(new FileSource(name, file, index, request.columns(), range));
+            sources.add(
+                    new FileSource(name, file, index, request.columns(), range, files.openFiles()));
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;
@@ -158,6 +159,15 @@ final class OpenSlice implements Closeable {
     private void match() {
         if (sources.size() <= 1) {
             seriesCount = sources.isEmpty() ? 0 : sources.getFirst().series().count();
+            return;
+        }
+        var first = sources.getFirst().series();
+        if (sources.stream().allMatch(source -> source.series().equals(first))) {
+            var chosen = wanted.getFirst();
+            int[] same = chosen.stream().toArray();
+            seriesCount = same.length;
+            numbers = new int[sources.size()][];
+            Arrays.fill(numbers, same);
             return;
         }
         var matcher = new SeriesMatcher(request.schema().tags());

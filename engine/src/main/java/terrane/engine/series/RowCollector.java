@@ -11,9 +11,9 @@ import terrane.engine.memtable.SeriesTable.TagView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.WeakHashMap;
 
 /// Collects rows of runs, column by column.
 public final class RowCollector {
@@ -26,8 +26,7 @@ public final class RowCollector {
     private final ValueCollector[] values;
 
     /// For each source the tags of its series, by column.
-    private final IdentityHashMap<SeriesTable.View, @Nullable Tag[]> tagsOfSource =
-            new IdentityHashMap<>();
+    private final WeakHashMap<SeriesTable.View, @Nullable Tag[]> tagsOfSource = new WeakHashMap<>();
 
     private int count;
 

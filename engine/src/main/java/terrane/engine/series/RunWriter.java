@@ -8,8 +8,8 @@ import terrane.core.table.Column;
 import terrane.engine.memtable.SeriesTable;
 
 import java.io.IOException;
-import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.WeakHashMap;
 import java.util.function.BooleanSupplier;
 
 /// Writes the rows of runs that meet all conditions. Stops wherever enough is written, because a
@@ -20,9 +20,6 @@ public final class RunWriter {
 
     /// About as many bytes are written together.
     private static final int BYTES_MAX = 1 << 17;
-
-    /// Tags of so many sources are kept.
-    private static final int SOURCES_MAX = 32;
 
     private final List<Column> columns;
 
@@ -35,7 +32,7 @@ public final class RunWriter {
     private final @Nullable ColumnValues[] fields;
 
     /// By source and column: the values of a tag, and for each series the place of its own.
-    private final IdentityHashMap<SeriesTable.View, Tags> tagsOfSource = new IdentityHashMap<>();
+    private final WeakHashMap<SeriesTable.View, Tags> tagsOfSource = new WeakHashMap<>();
 
     private record Tags(@Nullable ColumnValues[] values, int[][] codes) {}
 
@@ -120,9 +117,7 @@ public final class RunWriter {
     }
 
     private void beginSeries(SeriesRun current) {
-        if (tagsOfSource.size() > SOURCES_MAX) {
-            tagsOfSource.clear(); // the scan has left most of them behind
-        }
+
         var tags = tagsOfSource.computeIfAbsent(current.series(), this::tags);
         int[] rows = new int[places.length];
         var values = tags.values.clone();

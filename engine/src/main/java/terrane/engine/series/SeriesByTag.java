@@ -48,7 +48,9 @@ final class SeriesByTag implements ScanCache.Entry {
     static SeriesByTag of(
             Object source, SeriesTable.View series, SeriesTable.TagView tag, ScanCache cache) {
         var key = new ScanCache.Key(source, "series", tag.columnId());
+        // A query with a later snapshot may have left series here that this one does not have.
         if (cache.find(key) instanceof SeriesByTag known
+                && series.count() >= known.seriesCount
                 && series.count() <= 2 * known.seriesCount) {
             return known;
         }

@@ -8,15 +8,15 @@ import terrane.engine.memtable.SeriesTable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
-import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.WeakHashMap;
 
 /// The series of each source that meet all conditions on tags. They are found once for a source,
 /// which may be in many slices.
 public class WantedSeries {
     private final List<Predicate> conditions;
     private final ScanCache cache;
-    private final IdentityHashMap<SeriesTable.View, BitSet> known = new IdentityHashMap<>();
+    private final WeakHashMap<SeriesTable.View, BitSet> known = new WeakHashMap<>();
 
     /// @param conditions on tags
     public WantedSeries(List<Predicate> conditions, ScanCache cache) {
@@ -24,7 +24,7 @@ public class WantedSeries {
         this.cache = cache;
     }
 
-    /// @param source the name of a data file, or the identity of a memtable
+    /// @param source the name of the series of a data file, or the identity of a memtable
     /// @return stays this object's
     public BitSet of(Object source, SeriesTable.View series) {
         return known.computeIfAbsent(series, _ -> find(source, series));

@@ -47,4 +47,14 @@ class FlushCutTest {
             assertThat(starts[0]).isLessThanOrEqualTo(Arrays.stream(times).min().orElseThrow());
         }
     }
+
+    @Test
+    void flushesOfABackfillHaveTheSameWindows() {
+        for (int seed = 0; seed < 20; seed++) {
+            long[] starts =
+                    starts(new SplittableRandom(seed).longs(300, 0, 384 * WINDOW).toArray());
+            assertThat(Arrays.stream(starts).map(start -> start / (32 * WINDOW)).toArray())
+                    .containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
+        }
+    }
 }

@@ -61,6 +61,10 @@ import java.util.stream.Collectors;
 /// files and memtables.
 class RegionScannerTest {
     private static final int SEEDS = 40;
+
+    /// For tests that ask DuckDB several times in each step.
+    private static final int SLOW_SEEDS = Boolean.getBoolean("terrane.soak") ? 200 : 20;
+
     private static final int STEPS = 14;
 
     /// What [AggregateScanner] can add up.
@@ -73,6 +77,7 @@ class RegionScannerTest {
                     ColumnType.FLOAT64);
 
     @TempDir Path folder;
+    private final FileCaches learned = new FileCaches();
     private RootAllocator allocator;
     private Duck duck;
     private AggregateScanner scanner;
@@ -92,10 +97,9 @@ class RegionScannerTest {
                         List.of(folder),
                         Duration.ofMinutes(1));
         duck = Duck.open(settings, new SystemClock());
-        var files = new FileCaches();
-        scanner = new AggregateScanner(files);
-        rowScanner = new RowScanner(allocator, files);
-        textScanner = new TextScanner(files, 40, 2_000);
+        scanner = new AggregateScanner(learned);
+        rowScanner = new RowScanner(allocator, learned);
+        textScanner = new TextScanner(learned, 40, 2_000);
     }
 
     @AfterEach
@@ -107,6 +111,7 @@ class RegionScannerTest {
         scanner.close();
         duck.close();
         allocator.close();
+        assertThat(learned.openFiles().usedBytes()).isZero();
     }
 
     @ParameterizedTest
@@ -123,7 +128,7 @@ class RegionScannerTest {
     @ParameterizedTest
     @EnumSource(MergeMode.class)
     void rowsAreTheSameWithAndWithoutDuckDb(MergeMode mode) throws Exception {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < SLOW_SEEDS; seed++) {
             var run = new Run(seed, mode);
             run.random.withOddNumbers();
             for (int step = 0; step < STEPS; step++) {
@@ -137,7 +142,7 @@ class RegionScannerTest {
     @ParameterizedTest
     @EnumSource(MergeMode.class)
     void lastRowsAreRightWhileRowsCome(MergeMode mode) throws Exception {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < SLOW_SEEDS; seed++) {
             var run = new Run(seed, mode);
             for (int step = 0; step < 2 * STEPS; step++) {
                 if (run.random.oneIn(8)) {
@@ -151,11 +156,56 @@ class RegionScannerTest {
     }
 
     @Test
+    void scanWithoutMemoryForItsFilesIsRefused() throws Exception {
+        var run = new Run(1, MergeMode.LAST_ROW);
+        var batch = run.random.ascending(run.schema, 0);
+        for (int i = 0; i < 2; i++) {
+            run.append(packed(batch, run.schema));
+            run.flush();
+        }
+        var spec = new ScanRequest(List.of(), TimeRange.ALL, List.of(), ScanRequest.NO_LIMIT);
+        var scans = new RegionScanner(duck, allocator, learned);
+        try (var _ = learned.openFiles().take(1L << 40);
+                var result = scans.scan(spec, run.schema, run.files, List.of())) {
+            assertThatThrownBy(result::next)
+                    .isInstanceOf(TerraneException.Unavailable.class)
+                    .hasMessageContaining("compact_table");
+        }
+        var series =
+                run.files.stream()
+                        .map(source ->
+                                learned.indexes()
+                                        .known(source.file().name())
+                                        .orElseThrow()
+                                        .series());
+        assertThat(series.distinct()).as("files share equal series").hasSize(1);
+    }
+
+    /// A backfill leaves such files.
+    @Test
+    void fileOverAllTimesDoesNotOpenAllOthersAtOnce() {
+        var at = new WalOffset(1);
+        var files = new ArrayList<SourceFile>();
+        files.add(
+                new SourceFile(
+                        folder, new Manifest.DataFile("all", 1, 1, 0, 999, at, at, 1, false)));
+        for (int time = 0; time < 1_000; time += 10) {
+            files.add(
+                    new SourceFile(
+                            folder,
+                            new Manifest.DataFile(
+                                    "f" + time, 1, 1, time, time + 9, at, at, 1, false)));
+        }
+        assertThat(Overlap.groups(TimeRange.ALL, files, List.of()))
+                .allMatch(group -> group.files().size() <= 6);
+    }
+
+    @Test
     void scanOfNothingIsEmpty() throws Exception {
         var schema = new RandomRows(1).schema(MergeMode.LAST_ROW);
         var spec = new RandomRows(1).scan(schema);
         try (var result =
-                new RegionScanner(duck, allocator, new FileCaches())
+                new RegionScanner(duck, allocator, learned)
                         .scan(spec, schema, List.of(), List.of())) {
             assertThat(result.next()).isEmpty();
         }
@@ -200,8 +250,7 @@ class RegionScannerTest {
         var file = new Manifest.DataFile("x", 1, 1, 0, 1, at, at, 1, false);
         var files = List.of(new SourceFile(Path.of("/etc/passwd"), file));
         try (var result =
-                new RegionScanner(duck, allocator, new FileCaches())
-                        .scan(spec, schema, files, List.of())) {
+                new RegionScanner(duck, allocator, learned).scan(spec, schema, files, List.of())) {
             assertThatThrownBy(result::next).isInstanceOf(TerraneException.Corrupt.class);
         }
     }
@@ -216,7 +265,7 @@ class RegionScannerTest {
         var file = new SourceFile(path, new Manifest.DataFile("x", 100, 1, 0, 1, at, at, 1, false));
         var region = new RegionEngine.RegionSources(schema, List.of(file, file), List.of());
         var relations = List.of(new RegionEngine.Relation("t", spec, List.of(region)));
-        var scans = new RegionScanner(duck, allocator, new FileCaches());
+        var scans = new RegionScanner(duck, allocator, learned);
         for (boolean isReadOnce : List.of(true, false)) {
             try (var result = scans.query("SELECT count(*) FROM t", relations, isReadOnce)) {
                 assertThatThrownBy(
@@ -269,8 +318,7 @@ class RegionScannerTest {
         memtable.append(new WalOffset(1), packed(new RowBatch(1, rows, columns), schema));
         var spec = new ScanRequest(List.of(2), TimeRange.ALL, List.of(), ScanRequest.NO_LIMIT);
         var snapshots = List.of(memtable.snapshot());
-        return new RegionScanner(duck, allocator, new FileCaches())
-                .scan(spec, schema, List.of(), snapshots);
+        return new RegionScanner(duck, allocator, learned).scan(spec, schema, List.of(), snapshots);
     }
 
     /// One region with its model: a list of files, a frozen memtable now and then, an open one.
@@ -443,7 +491,7 @@ class RegionScannerTest {
                             memtables.stream()
                                     .flatMap(memtable -> memtable.snapshots().stream())
                                     .toList());
-            var duckScanner = new RegionScanner(duck, allocator, new FileCaches());
+            var duckScanner = new RegionScanner(duck, allocator, learned);
             return new RowsBothWays(rowScanner, duckScanner, allocator, region, what);
         }
 
@@ -487,7 +535,7 @@ class RegionScannerTest {
                 List<List<@Nullable Object>> rows)
                 throws IOException, InterruptedException {
             long count = 0;
-            var scanner = new RegionScanner(duck, allocator, new FileCaches());
+            var scanner = new RegionScanner(duck, allocator, learned);
             try (var copies = new ColumnCopies(random.oneIn(4), spec, schema)) {
                 var sources = new ArrayList<SourceFile>();
                 for (var file : step.files()) {

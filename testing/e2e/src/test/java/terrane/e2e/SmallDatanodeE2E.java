@@ -96,23 +96,21 @@ class SmallDatanodeE2E {
                         "--duration=" + DURATION));
     }
 
-    /// Has datanodes send the first rows of a table, up to the limit of the frontend for a result,
-    /// and read the others. The tables do not exist at first.
+    /// Has datanodes send all rows of each table, and has DuckDB read them. The tables do not exist
+    /// at first.
     private void readAll(TestCluster cluster) throws IOException, InterruptedException {
         var url = "http://" + cluster.frontendHttp() + "/v1/sql";
         for (var table : List.of("bench_steady", "bench_backfill")) {
             for (var columns : List.of("*", "max(usage_user + usage_idle), max(rack || os)")) {
                 var sql = "sql=SELECT " + columns + " FROM " + table;
                 var body = folder.resolve("reply").toString();
-                // DuckDB may need minutes to merge these rows with so little memory. Then the query
-                // ends with a clear error. One that has begun to send rows could only be cut off.
-                var time = "x-greptime-timeout: " + (columns.equals("*") ? "110s" : "20s");
+                var time = "x-greptime-timeout: 110s";
                 var reply =
                         Curl.request(
                                 url, "-m", "120", "-H", time, "-o", body, "--data-urlencode", sql);
                 assertThat(reply.status())
                         .as(() -> sql + ": " + beginning(Path.of(body)))
-                        .isIn(200, 404, 408, 413, 503);
+                        .isIn(200, 404);
             }
         }
     }
