@@ -12,6 +12,7 @@ import terrane.engine.manifest.RegionPaths;
 import terrane.engine.region.FlushedFile;
 import terrane.engine.region.RegionData;
 import terrane.engine.region.RegionEngine;
+import terrane.engine.region.SourceFile;
 import terrane.engine.storage.FileCache;
 import terrane.engine.storage.ObjectStore;
 
@@ -222,6 +223,8 @@ final class FlushScheduler implements AutoCloseable {
             for (var file : written.files()) {
                 files.add(file.named(newName(epoch)));
                 store.upload(paths.object(files.getLast()), file.path());
+                // Dashboards read the newest rows most.
+                engine.preload(new SourceFile(file.path(), files.getLast()), flushing.schema());
             }
         } catch (TerraneException.Unavailable e) {
             notUploaded.put(replica, written);

@@ -252,6 +252,9 @@ final class FlushFixture implements AutoCloseable {
         }
 
         @Override
+        public void preload(SourceFile file, TableSchema schema) {}
+
+        @Override
         public void prepare(SourceFile file, TableSchema schema) throws InterruptedException {
             engine.prepare(file, schema);
             prepared.add(file.file().name());

@@ -32,6 +32,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// Computes aggregates of a region: straight from files and memtables where each row has one
 /// version, and from merged rows elsewhere.
 final class AggregateScanner implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(AggregateScanner.class.getName());
+
     /// Queries that run or wait for a thread: as many as there may be scans.
     private static final int QUERIES_MAX = Duck.SESSIONS_MAX;
 
@@ -115,6 +117,27 @@ final class AggregateScanner implements AutoCloseable {
             pool.submit(() -> files.index(file.file().name(), file.path(), schema)).get();
         } catch (ExecutionException e) {
             throw failure(e.getCause());
+        }
+    }
+
+    /// See [RegionEngine#preload].
+    void preload(SourceFile file, TableSchema schema) throws InterruptedException {
+        long rows = file.file().rowCount();
+        if (rows <= SmallScan.ROWS_MAX || !files.pages().hasRoom(rows)) {
+            return;
+        }
+        try {
+            pool.submit(
+                            () -> {
+                                files.preload(file.file().name(), file.path(), schema);
+                                return null;
+                            })
+                    .get();
+        } catch (ExecutionException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "cannot preload a data file: path=" + file.path(),
+                    e.getCause());
         }
     }
 

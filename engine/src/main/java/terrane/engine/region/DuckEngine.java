@@ -98,6 +98,11 @@ public final class DuckEngine implements RegionEngine {
     }
 
     @Override
+    public void preload(SourceFile file, TableSchema schema) throws InterruptedException {
+        aggregates.preload(file, schema);
+    }
+
+    @Override
     public String parse(String sql) throws InterruptedException {
         try (var session = duck.session()) {
             return session.run(connection -> {

@@ -105,6 +105,10 @@ public interface RegionEngine extends AutoCloseable {
     /// @throws terrane.core.TerraneException.Corrupt if the file cannot be read
     void prepare(SourceFile file, TableSchema schema) throws InterruptedException;
 
+    /// Decodes the numbers of a file that queries will probably read, as far as the cache of pages
+    /// has free room. It replaces nothing there.
+    void preload(SourceFile file, TableSchema schema) throws InterruptedException;
+
     /// Parses a SELECT without running it.
     ///
     /// @return DuckDB's syntax tree as JSON; for another statement or a mistake, an error as JSON

@@ -14,7 +14,7 @@ import java.util.concurrent.Callable;
 /// platform threads carry all of these.
 final class SmallScan {
     /// Reading them takes about a millisecond if their pages must be unpacked.
-    private static final long ROWS_MAX = 1 << 16;
+    static final long ROWS_MAX = 1 << 16;
 
     private SmallScan() {}
 

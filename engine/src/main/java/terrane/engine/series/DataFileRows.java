@@ -6,6 +6,7 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.parquet.ColumnPage;
+import terrane.engine.parquet.PageLayout;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.ParquetReader;
 import terrane.engine.parquet.RangeReader;
@@ -41,6 +42,21 @@ public final class DataFileRows implements SortedSource {
         return index < 0
                 ? column.initialValue().isEmpty()
                 : footer.column(index).type().equals(column.type());
+    }
+
+    /// Decodes the pages of a column with numbers, until the cache has no free room.
+    void preload(Column column) throws IOException {
+        int id = column.id();
+        if (!hasColumn(id)
+                || !hasAsItIs(index.footer(), column)
+                || column.type().physical() == ColumnType.Physical.BYTES) {
+            return;
+        }
+        int row = 0;
+        while (row < endRow(series().count() - 1)
+                && cache.hasRoom((long) Long.BYTES * PageLayout.PAGE_ROWS_MAX)) {
+            row = id == timeId ? times(row).endRow() : values(id, row).endRow();
+        }
     }
 
     /// Whether the cache probably has all pages of these columns: it has the first and the last.

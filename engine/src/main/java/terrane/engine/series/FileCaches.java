@@ -49,4 +49,15 @@ public final class FileCaches {
             return indexes.get(name, file, schema);
         }
     }
+
+    /// Decodes the times and the fields with numbers, until the cache has no free room.
+    public void preload(String name, Path path, TableSchema schema) throws IOException {
+        var index = index(name, path, schema);
+        try (var rows = new DataFileRows(name, path, index, schema.timeIndex().id(), pages)) {
+            rows.preload(schema.timeIndex());
+            for (var field : schema.fields()) {
+                rows.preload(field);
+            }
+        }
+    }
 }

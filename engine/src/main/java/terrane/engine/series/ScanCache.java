@@ -52,6 +52,16 @@ public final class ScanCache {
         }
     }
 
+    /// Whether so many more bytes would replace nothing, and still leave a tenth for queries.
+    public boolean hasRoom(long bytes) {
+        lock.lock();
+        try {
+            return sizeBytes + bytes <= bytesMax - bytesMax / 10;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// With the key and the place in the map.
     private static long size(Entry entry) {
         return entry.sizeBytes() + 150;

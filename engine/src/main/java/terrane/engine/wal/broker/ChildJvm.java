@@ -94,6 +94,8 @@ public record ChildJvm(
                 .filter(flag ->
                         flag.startsWith("-XX:AOTCache=")
                                 || flag.startsWith("-Xlog:aot")
+                                || flag.startsWith("-XX:+Unlock")
+                                || flag.startsWith("-XX:+AOT")
                                 || flag.startsWith("-XX:Tier4"))
                 .toList();
     }

@@ -263,6 +263,9 @@ public final class PlainEngine implements RegionEngine {
     public void prepare(SourceFile file, TableSchema schema) {}
 
     @Override
+    public void preload(SourceFile file, TableSchema schema) {}
+
+    @Override
     public String parse(String sql) {
         throw new IllegalStateException("the simulation scans regions and runs no SQL");
     }
