@@ -49,7 +49,6 @@
     <errorprone.version>2.52.0</errorprone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <guava.version>33.6.0-jre</guava.version>
-    <grpc.version>1.85.1</grpc.version>
     <hadoop.version>3.4.2</hadoop.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <helm-java.version>0.0.21</helm-java.version>
@@ -90,13 +89,6 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-bom</artifactId>
-        <version>${grpc.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -15,8 +15,8 @@ import terrane.metasrv.raft.FormationDriver;
 import terrane.metasrv.raft.MemberFolder;
 import terrane.metasrv.raft.RaftCatalogStore;
 import terrane.metasrv.wal.WalTopics;
-import terrane.wire.GrpcTransport;
 import terrane.wire.Reply;
+import terrane.wire.TcpTransport;
 import terrane.wire.message.FrontendRequest;
 import terrane.wire.rpc.RequestHandler;
 import terrane.wire.rpc.RpcPeer;
@@ -40,7 +40,7 @@ final class LoneMetasrv implements AutoCloseable {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(40);
 
     final Clock clock = new SystemClock();
-    private final GrpcTransport transport = new GrpcTransport(clock);
+    private final TcpTransport transport = new TcpTransport(clock);
     private final Map<String, String> storage = new ConcurrentHashMap<>();
     private final MetasrvServer.Config config;
     private MetasrvServer server;

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 
 /// One end of a channel within a process. Messages are passed on without a copy.
 final class LocalChannel implements Transport.Channel {
-    /// A sender waits while the receiver has this much to read, as in [GrpcChannel].
-    private static final int RECEIVED_BYTES_MAX = GrpcChannel.RECEIVED_BYTES_MAX;
+    /// A sender waits while the receiver has this much to read, as in [TcpChannel].
+    private static final int RECEIVED_BYTES_MAX = TcpChannel.RECEIVED_BYTES_MAX;
 
     private final String peer;
     private final Clock clock;
@@ -147,7 +147,7 @@ final class LocalChannel implements Transport.Channel {
     }
 
     private static long sizeBytes(byte[] message) {
-        return (long) message.length + GrpcChannel.MESSAGE_OVERHEAD_BYTES;
+        return (long) message.length + TcpChannel.MESSAGE_OVERHEAD_BYTES;
     }
 
     private void refuseIfClosed() {

@@ -5,7 +5,7 @@ import terrane.core.Address;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// Carries messages between processes over ordered, bidirectional channels. [GrpcTransport]
+/// Carries messages between processes over ordered, bidirectional channels. [TcpTransport]
 /// implements it for production; the simulation has its own.
 public interface Transport extends AutoCloseable {
     /// Opens a channel; blocks until it is open.
@@ -52,9 +52,9 @@ public interface Transport extends AutoCloseable {
         /// @throws terrane.core.TerraneException.Unavailable once the channel is closed or lost
         byte[] receive() throws InterruptedException;
 
-        /// Lets each message go straight to `receiver`, on the thread that sends it, if the peer is
-        /// in this process: waking another thread would take longer than a small request. Then
-        /// [#receive] only waits until the channel is closed. Other channels do nothing.
+        /// Lets each message go straight to `receiver`, on the thread that brings it: waking
+        /// another thread would take longer than a small request. Then [#receive] only waits until
+        /// the channel is closed. A channel may ignore this.
         ///
         /// @param receiver never blocks
         default void passTo(Consumer<byte[]> receiver) {}

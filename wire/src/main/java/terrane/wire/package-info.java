@@ -1,4 +1,4 @@
-/// The [Transport] that carries messages between processes, and its implementation by gRPC.
+/// The [Transport] that carries messages between processes, and its implementation over TCP.
 /// `docs/formats/rpc.md` describes the bytes.
 @org.jspecify.annotations.NullMarked
 package terrane.wire;

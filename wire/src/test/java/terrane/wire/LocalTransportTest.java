@@ -26,7 +26,7 @@ class LocalTransportTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 
     private final SystemClock clock = new SystemClock();
-    private final Transport transport = new LocalTransport(new GrpcTransport(clock), clock);
+    private final Transport transport = new LocalTransport(new TcpTransport(clock), clock);
     private final BlockingQueue<Transport.Channel> accepted = new LinkedBlockingQueue<>();
     private final CountDownLatch done = new CountDownLatch(1);
 
@@ -66,7 +66,7 @@ class LocalTransportTest {
 
     @Test
     void otherProcessesAreReachedThroughTheOtherTransport() throws InterruptedException {
-        try (var elsewhere = new GrpcTransport(clock)) {
+        try (var elsewhere = new TcpTransport(clock)) {
             var client = transport.dial(listen(elsewhere).address(), LONG);
             client.send(new byte[] {7});
             assertThat(accepted.take().receive()).containsExactly(7);
@@ -81,7 +81,7 @@ class LocalTransportTest {
     void senderWaitsForASlowReceiver() throws InterruptedException {
         var client = transport.dial(listen(transport).address(), LONG);
         var server = accepted.take();
-        client.send(new byte[GrpcChannel.RECEIVED_BYTES_MAX]);
+        client.send(new byte[TcpChannel.RECEIVED_BYTES_MAX]);
         assertThat(client.send(new byte[] {1}, Duration.ofMillis(20))).isFalse();
         var sending = Threads.virtual("sender", () -> sendQuietly(client, new byte[] {2}));
         server.receive();

@@ -10,7 +10,7 @@ import terrane.core.TerraneException;
 import terrane.core.lease.LeaseTerms;
 import terrane.core.time.Clock;
 import terrane.core.time.SystemClock;
-import terrane.wire.GrpcTransport;
+import terrane.wire.TcpTransport;
 import terrane.wire.Transport;
 
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ final class MetasrvBench {
         var datanodes = new ArrayList<SimulatedDatanode>();
         progress.accept("starting three metasrvs and a broker");
         try (var status = new SimulatedStatus(clock);
-                var transport = new GrpcTransport(clock);
+                var transport = new TcpTransport(clock);
                 var group =
                         MetasrvGroup.start(
                                 folder,
@@ -210,7 +210,7 @@ final class MetasrvBench {
                 var left = datanodes.get(i).leaseLeft(0);
                 hasLost[i] |= left.isZero();
                 leastLeft = left.compareTo(leastLeft) < 0 ? left : leastLeft;
-                renewed += now + left.minus(lease).toNanos() > killed ? 1 : 0;
+                renewed += left.isPositive() && now + left.minus(lease).toNanos() > killed ? 1 : 0;
             }
         }
         var length = Duration.ofNanos(clock.nanos() - killed);

@@ -17,7 +17,6 @@ public final class TextTable {
     private final List<Column> columns = new ArrayList<>();
     private final List<List<String>> rows = new ArrayList<>();
 
-    @com.google.errorprone.annotations.CanIgnoreReturnValue
     public TextTable column(String name, Align align) {
         columns.add(new Column(name, align));
         return this;

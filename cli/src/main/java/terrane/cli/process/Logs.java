@@ -29,8 +29,7 @@ public final class Logs {
             List.of(
                     "org.apache.kafka.clients.NetworkClient",
                     "org.apache.kafka.clients.Metadata",
-                    "org.apache.ratis",
-                    "io.grpc");
+                    "org.apache.ratis");
 
     /// The logging library holds loggers weakly and would lose their levels.
     private static final List<Logger> CONFIGURED = new CopyOnWriteArrayList<>();

@@ -14,8 +14,8 @@ import terrane.engine.storage.StorageConfig;
 import terrane.engine.wal.KafkaWal;
 import terrane.engine.wal.KafkaWalConfig;
 import terrane.engine.wal.Wal;
-import terrane.wire.GrpcTransport;
 import terrane.wire.LocalTransport;
+import terrane.wire.TcpTransport;
 import terrane.wire.Transport;
 
 /// What all roles in one process share: the clock, the connections to other nodes, and compiled
@@ -30,7 +30,7 @@ public record SharedResources(
     public static SharedResources open(Settings settings) {
         var clock = new SystemClock();
         var transport =
-                new LocalTransport(new GrpcTransport(clock, settings.clusterTls(clock)), clock);
+                new LocalTransport(new TcpTransport(clock, settings.clusterTls(clock)), clock);
         var randomness = Randomness.system();
         var warmUp = new JvmWarmUp(HostPlatform.system(clock), clock, randomness);
         return new SharedResources(settings, clock, randomness, transport, warmUp);

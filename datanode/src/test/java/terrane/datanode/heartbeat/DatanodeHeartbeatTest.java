@@ -16,7 +16,7 @@ import terrane.core.TerraneException;
 import terrane.core.lease.LeaseTerms;
 import terrane.core.time.PlatformThreads;
 import terrane.core.time.SystemClock;
-import terrane.wire.GrpcTransport;
+import terrane.wire.TcpTransport;
 import terrane.wire.message.DatanodeRequest;
 import terrane.wire.rpc.RequestHandler;
 
@@ -34,7 +34,7 @@ class DatanodeHeartbeatTest {
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
 
     private final SystemClock clock = new SystemClock();
-    private final GrpcTransport transport = new GrpcTransport(clock);
+    private final TcpTransport transport = new TcpTransport(clock);
     private final FakeMetasrv first = new FakeMetasrv(transport, clock, LEASE);
     private final FakeMetasrv second = new FakeMetasrv(transport, clock, LEASE);
     private final LeaseTable leases = new LeaseTable(clock);

@@ -13,7 +13,7 @@ import terrane.core.Node;
 import terrane.core.PeerId;
 import terrane.core.TerraneException;
 import terrane.core.time.SystemClock;
-import terrane.wire.GrpcTransport;
+import terrane.wire.TcpTransport;
 import terrane.wire.rpc.RequestHandler;
 
 import java.time.Duration;
@@ -24,7 +24,7 @@ import java.util.Optional;
 /// connections.
 class MetasrvSessionTest {
     private final SystemClock clock = new SystemClock();
-    private final GrpcTransport transport = new GrpcTransport(clock);
+    private final TcpTransport transport = new TcpTransport(clock);
     private final FakeMetasrv first = new FakeMetasrv(transport, clock, Duration.ofSeconds(3));
     private final FakeMetasrv second = new FakeMetasrv(transport, clock, Duration.ofSeconds(3));
     private final MetasrvSession session = session();

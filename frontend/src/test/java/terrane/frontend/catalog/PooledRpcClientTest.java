@@ -16,9 +16,9 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.time.SystemClock;
 import terrane.frontend.FakeCluster;
-import terrane.wire.GrpcTransport;
 import terrane.wire.Reply;
 import terrane.wire.Request;
+import terrane.wire.TcpTransport;
 import terrane.wire.Transport;
 import terrane.wire.message.FrontendRequest.ListNodes;
 import terrane.wire.message.FrontendRequest.Nodes;
@@ -39,7 +39,7 @@ class PooledRpcClientTest {
     private static final Duration SOON = Duration.ofSeconds(5);
 
     private final SystemClock clock = new SystemClock();
-    private final GrpcTransport transport = new GrpcTransport(clock);
+    private final TcpTransport transport = new TcpTransport(clock);
     private final Connections connections =
             new Connections(transport, RequestHandler.none(), clock, SOON);
     private final PooledRpcClient calls = new PooledRpcClient(connections);

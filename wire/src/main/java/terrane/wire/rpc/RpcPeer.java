@@ -184,12 +184,12 @@ public final class RpcPeer implements AutoCloseable {
         }
     }
 
-    /// Takes a message on the thread of a peer in this process, which must not get the error.
+    /// Takes a message on the thread that has brought it, which must not get the error.
     private void take(byte[] message) {
         try {
             dispatch(Frame.decode(message));
         } catch (RuntimeException e) {
-            LOG.log(System.Logger.Level.ERROR, "malformed message from this process", e);
+            LOG.log(System.Logger.Level.ERROR, "malformed message: peer=" + peer(), e);
             channel.close();
         }
     }

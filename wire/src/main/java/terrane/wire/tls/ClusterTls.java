@@ -1,6 +1,5 @@
 package terrane.wire.tls;
 
-import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -42,7 +41,10 @@ public record ClusterTls(KeyManager key, TrustManager trust) {
 
     private SslContext build(SslContextBuilder builder) {
         try {
-            return GrpcSslContexts.configure(builder.trustManager(trust), SslProvider.JDK).build();
+            return builder.trustManager(trust)
+                    .sslProvider(SslProvider.JDK)
+                    .protocols("TLSv1.3")
+                    .build();
         } catch (SSLException e) {
             throw new IllegalStateException("every JDK has TLS", e);
         }

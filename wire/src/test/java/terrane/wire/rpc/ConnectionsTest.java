@@ -12,7 +12,7 @@ import terrane.core.Address;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.time.SystemClock;
-import terrane.wire.GrpcTransport;
+import terrane.wire.TcpTransport;
 import terrane.wire.Transport;
 import terrane.wire.rpc.Connections.Lane;
 
@@ -24,7 +24,7 @@ class ConnectionsTest {
     private static final Address ANY = new Address("127.0.0.1", 0);
 
     private final SystemClock clock = new SystemClock();
-    private final GrpcTransport transport = new GrpcTransport(clock);
+    private final TcpTransport transport = new TcpTransport(clock);
     private final Connections connections =
             new Connections(transport, RequestHandler.none(), clock, Duration.ofSeconds(10));
 

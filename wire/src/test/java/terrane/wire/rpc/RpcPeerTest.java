@@ -23,9 +23,9 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.time.SystemClock;
 import terrane.core.time.Threads;
-import terrane.wire.GrpcTransport;
 import terrane.wire.Reply;
 import terrane.wire.Request;
+import terrane.wire.TcpTransport;
 import terrane.wire.Transport;
 import terrane.wire.message.ErrorParts;
 import terrane.wire.message.Instruction;
@@ -49,8 +49,8 @@ class RpcPeerTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 
     private final SystemClock clock = new SystemClock();
-    private final GrpcTransport transport = new GrpcTransport(clock);
-    private final GrpcTransport serverTransport = new GrpcTransport(clock);
+    private final TcpTransport transport = new TcpTransport(clock);
+    private final TcpTransport serverTransport = new TcpTransport(clock);
     private final EchoServer server = new EchoServer();
     private final BlockingQueue<RpcPeer> accepted = new LinkedBlockingQueue<>();
     private Transport.Listener listener;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import terrane.core.Address;
 import terrane.core.TerraneException;
 import terrane.core.time.SystemClock;
-import terrane.wire.GrpcTransport;
+import terrane.wire.TcpTransport;
 import terrane.wire.Transport;
 
 import java.nio.file.Path;
@@ -28,10 +28,10 @@ class ClusterTlsTest {
     private final SystemClock clock = new SystemClock();
 
     /// A node with a certificate for some host that is not its own.
-    private GrpcTransport node(String cluster) throws InterruptedException {
+    private TcpTransport node(String cluster) throws InterruptedException {
         var authority = CertificateAuthority.open(folder.resolve(cluster));
         var issued = authority.issue(List.of("elsewhere"));
-        return new GrpcTransport(
+        return new TcpTransport(
                 clock,
                 Optional.of(
                         ClusterTls.of(
@@ -57,7 +57,7 @@ class ClusterTlsTest {
         try (var server = node("ours");
                 var friend = node("ours");
                 var stranger = node("theirs");
-                var plain = new GrpcTransport(clock)) {
+                var plain = new TcpTransport(clock)) {
             var address = server.listen(ANY, ClusterTlsTest::echo).address();
             var channel = friend.dial(address, Duration.ofSeconds(30));
             channel.send(new byte[] {7});

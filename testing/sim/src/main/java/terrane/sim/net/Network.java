@@ -17,7 +17,7 @@ import java.util.Set;
 /// The network of a simulated world: which host reaches which, how fast, and all open channels.
 public final class Network {
     /// A channel is closed when its peer has been silent for this long, as in
-    /// [terrane.wire.GrpcTransport].
+    /// [terrane.wire.TcpTransport].
     static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);

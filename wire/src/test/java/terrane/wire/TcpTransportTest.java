@@ -13,10 +13,13 @@ import terrane.core.time.SystemClock;
 import terrane.core.time.Threads;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -24,13 +27,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 /// Channels over real sockets on loopback: ordered, bounded, and closed when the other side is gone
 /// or silent.
 @Timeout(60)
-class GrpcTransportTest {
+class TcpTransportTest {
     private static final Address ANY = new Address("127.0.0.1", 0);
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final Duration KEEPALIVE_TIMEOUT = Duration.ofMillis(300);
 
     private final SystemClock clock = new SystemClock();
-    private final GrpcTransport transport = new GrpcTransport(clock, KEEPALIVE_TIMEOUT);
+    private final TcpTransport transport = new TcpTransport(clock, KEEPALIVE_TIMEOUT);
     private final BlockingQueue<Transport.Channel> accepted = new LinkedBlockingQueue<>();
     private final CountDownLatch done = new CountDownLatch(1);
 
@@ -88,8 +91,8 @@ class GrpcTransportTest {
         while (client.send(message, KEEPALIVE_TIMEOUT.multipliedBy(3))) {
             sent++;
         }
-        // What is read ahead, one window each way, and what gRPC itself buffers.
-        assertThat(sent * 100_000L).isLessThan(12 << 20);
+        // What is read ahead, the buffers of both sockets, and what waits for the socket.
+        assertThat(sent * 100_000L).isLessThan(48 << 20);
         for (int i = 0; i < sent; i++) {
             assertThat(server.receive()).hasSize(message.length);
         }
@@ -127,7 +130,7 @@ class GrpcTransportTest {
 
     @Test
     void closedTransportEndsItsPeers() throws InterruptedException {
-        var other = new GrpcTransport(clock);
+        var other = new TcpTransport(clock);
         var client = other.dial(listen().address(), LONG);
         var server = accepted.take();
         other.close();
@@ -154,6 +157,28 @@ class GrpcTransportTest {
             assertThatThrownBy(() -> transport.dial(address, Duration.ofMillis(100)))
                     .isInstanceOf(TerraneException.Unavailable.class)
                     .hasMessageContaining("no answer");
+        }
+    }
+
+    @Test
+    void clientOfAnotherProtocolIsNotAccepted() throws IOException {
+        var address = listen().address();
+        for (var text : List.of("GET / HTTP/1.1\r\n\r\n", "\0\0\0\2v2")) {
+            try (var socket = new Socket(address.host(), address.port())) {
+                socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
+                socket.getInputStream()
+                        .transferTo(OutputStream.nullOutputStream()); // until it is closed
+            }
+        }
+        assertThat(accepted).isEmpty();
+    }
+
+    @Test
+    void portOfAClosedListenerIsFreeAtOnce() {
+        var listener = listen();
+        for (int i = 0; i < 100; i++) {
+            listener.close();
+            listener = transport.listen(listener.address(), _ -> {});
         }
     }
 

@@ -1,13 +1,14 @@
 package terrane.wire;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Grpc;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,19 +17,20 @@ import terrane.core.Invariant;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
-/// One gRPC stream, seen from either end.
+/// One TCP connection, seen from either end. It is open when the peer's greeting has arrived.
 ///
-/// gRPC does the flow control: a sender waits while the stream is not ready, and this class
-/// requests the next message only while the received messages that wait here have less than
-/// [#RECEIVED_BYTES_MAX].
-final class GrpcChannel implements Transport.Channel {
+/// TCP does the flow control: a sender waits while the socket takes no more, and this class reads
+/// only while the received messages that wait here have less than [#RECEIVED_BYTES_MAX].
+final class TcpChannel implements Transport.Channel {
     /// Half the largest message. One more message may arrive on top, so a channel with a slow
     /// receiver takes up to 12 MiB.
     static final int RECEIVED_BYTES_MAX = 4 << 20;
@@ -39,23 +41,43 @@ final class GrpcChannel implements Transport.Channel {
     /// Never given to a receiver.
     private static final byte[] KEEPALIVE = {};
 
+    /// The first message of each side. It names the version of the frames.
+    private static final byte[] GREETING = "terrane.Mailbox/v1".getBytes(StandardCharsets.US_ASCII);
+
+    private static final String STRANGER =
+            "the peer speaks another protocol; check the port, and tls.nodes.* on both sides";
+
+    /// Enough for a TLS handshake on a busy machine. Whoever dials mostly gives up earlier.
+    private static final Duration GREETING_TIMEOUT = Duration.ofSeconds(30);
+
+    private final SocketChannel socket;
+    private final Consumer<TcpChannel> opened;
     private final String peer;
     private final Clock clock;
-    private final Consumer<GrpcChannel> ended;
+    private final Consumer<TcpChannel> ended;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition(); // opened, closed, or ready to send
     private final Condition arrived =
             lock.newCondition(); // a message has arrived, or the channel is closed
     private final ArrayDeque<byte[]> received = new ArrayDeque<>();
     private long receivedBytes;
-    private boolean paused; // requests no messages because the receiver is slow
+    private boolean paused; // reads nothing because the receiver is slow
     private boolean open;
+    private @Nullable Consumer<byte[]> receiver;
     private @Nullable String closed; // the reason
-    private @Nullable Stream stream;
+
     private volatile long lastReceivedNanos;
     private volatile long lastSentNanos;
 
-    GrpcChannel(String peer, Clock clock, Consumer<GrpcChannel> ended) {
+    /// @param opened runs on an event loop, so it must not block
+    TcpChannel(
+            SocketChannel socket,
+            String peer,
+            Clock clock,
+            Consumer<TcpChannel> opened,
+            Consumer<TcpChannel> ended) {
+        this.socket = socket;
+        this.opened = opened;
         this.peer = peer;
         this.clock = clock;
         this.ended = ended;
@@ -63,37 +85,19 @@ final class GrpcChannel implements Transport.Channel {
         lastSentNanos = lastReceivedNanos;
     }
 
-    /// A gRPC call, seen from the client or the server. Only `request` is thread-safe.
-    private interface Stream {
-        boolean isReady();
-
-        void send(byte[] message);
-
-        void request(int count);
-
-        void end(String reason);
+    /// Takes whole messages from the socket.
+    ChannelHandler events() {
+        return new Events();
     }
 
-    /// Starts the client's end. The channel is open when the server's headers have arrived.
-    void begin(ManagedChannel managed, MethodDescriptor<byte[], byte[]> method) {
-        var call = managed.newCall(method, CallOptions.DEFAULT);
-        stream = new ClientStream(managed, call);
-        call.start(new ClientEvents(), new Metadata());
-        call.request(1);
+    void endIfFailed(Future<?> done) {
+        if (!done.isSuccess()) {
+            end(reason(done.cause()));
+        }
     }
 
-    /// Starts the server's end.
-    ServerCall.Listener<byte[]> begin(ServerCall<byte[], byte[]> call) {
-        stream = new ServerStream(call);
-        open = true;
-        call.sendHeaders(new Metadata());
-        call.request(1);
-        return new ServerEvents();
-    }
-
-    static String peerOf(ServerCall<?, ?> call) {
-        var remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-        return remote == null ? "unknown" : remote.toString();
+    private static String reason(Throwable cause) {
+        return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
     }
 
     void awaitOpen(Duration timeout) throws InterruptedException {
@@ -122,15 +126,15 @@ final class GrpcChannel implements Transport.Channel {
 
     @Override
     public void send(byte[] message) throws InterruptedException {
-        var to = admitted(message);
+        check(message);
         lock.lockInterruptibly();
         try {
             refuseIfClosed();
-            while (!to.isReady()) {
+            while (!socket.isWritable()) {
                 changed.await();
                 refuseIfClosed();
             }
-            write(to, message);
+            write(message);
         } finally {
             lock.unlock();
         }
@@ -138,22 +142,22 @@ final class GrpcChannel implements Transport.Channel {
 
     @Override
     public boolean send(byte[] message, Duration timeout) throws InterruptedException {
-        var to = admitted(message);
-        lock.lockInterruptibly(); // other senders hold it only while they copy a message
+        check(message);
+        lock.lockInterruptibly(); // other senders hold it only while they queue a message
         try {
             refuseIfClosed();
-            if (!to.isReady() && !becomesReady(to, clock.nanosAfter(timeout))) {
+            if (!socket.isWritable() && !becomesReady(clock.nanosAfter(timeout))) {
                 return false;
             }
-            write(to, message);
+            write(message);
             return true;
         } finally {
             lock.unlock();
         }
     }
 
-    private boolean becomesReady(Stream to, long deadlineNanos) throws InterruptedException {
-        while (!to.isReady()) {
+    private boolean becomesReady(long deadlineNanos) throws InterruptedException {
+        while (!socket.isWritable()) {
             if (clock.passed(deadlineNanos)) {
                 return false;
             }
@@ -163,7 +167,7 @@ final class GrpcChannel implements Transport.Channel {
         return true;
     }
 
-    private Stream admitted(byte[] message) {
+    private static void check(byte[] message) {
         if (message.length > MESSAGE_BYTES_MAX) {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
@@ -172,12 +176,11 @@ final class GrpcChannel implements Transport.Channel {
                     MESSAGE_BYTES_MAX);
         }
         Invariant.check(message.length > 0, "empty message");
-        return Objects.requireNonNull(stream);
     }
 
-    private void write(Stream to, byte[] message) {
+    private void write(byte[] message) {
         lastSentNanos = clock.nanos();
-        to.send(message);
+        var _ = socket.writeAndFlush(Unpooled.wrappedBuffer(message), socket.voidPromise());
     }
 
     @Override
@@ -194,11 +197,32 @@ final class GrpcChannel implements Transport.Channel {
                 paused = false;
                 lastReceivedNanos =
                         clock.nanos(); // the peer was silent because this side was paused
-                Objects.requireNonNull(stream).request(1);
+                socket.config().setAutoRead(true);
             }
             return message;
         } finally {
             lock.unlock();
+        }
+    }
+
+    @Override
+    public void passTo(Consumer<byte[]> newReceiver) {
+        while (true) {
+            byte[] message;
+            lock.lock();
+            try {
+                message = received.poll();
+                if (message == null) {
+                    receiver = newReceiver;
+                    receivedBytes = 0;
+                    paused = false;
+                    socket.config().setAutoRead(true);
+                    return;
+                }
+            } finally {
+                lock.unlock();
+            }
+            newReceiver.accept(message);
         }
     }
 
@@ -225,13 +249,19 @@ final class GrpcChannel implements Transport.Channel {
         boolean silent;
         lock.lock();
         try {
-            if (!open || closed != null) {
-                return; // awaitOpen has a timeout of its own
+            if (closed != null) {
+                return;
             }
-            silent = !paused && now - lastReceivedNanos > keepaliveTimeout.toNanos();
-            var to = Objects.requireNonNull(stream);
-            if (!silent && now - lastSentNanos > interval.toNanos() / 2 && to.isReady()) {
-                write(to, KEEPALIVE);
+            silent =
+                    !paused
+                            && now - lastReceivedNanos
+                                    > (open ? keepaliveTimeout : GREETING_TIMEOUT).toNanos();
+
+            if (open
+                    && !silent
+                    && now - lastSentNanos > interval.toNanos()
+                    && socket.isWritable()) {
+                write(KEEPALIVE);
             }
         } finally {
             lock.unlock();
@@ -243,26 +273,28 @@ final class GrpcChannel implements Transport.Channel {
 
     private void arrived(byte[] message) {
         lastReceivedNanos = clock.nanos();
+        Consumer<byte[]> to;
         lock.lock();
         try {
-            if (closed != null) {
+            if (closed != null || message.length == 0) {
                 return;
             }
-            if (message.length > 0) {
+            to = receiver;
+            if (to == null) {
                 received.add(message);
                 receivedBytes += message.length + MESSAGE_OVERHEAD_BYTES;
                 arrived.signal();
-            }
-            paused = receivedBytes >= RECEIVED_BYTES_MAX;
-            if (!paused) {
-                Objects.requireNonNull(stream).request(1);
+                paused = receivedBytes >= RECEIVED_BYTES_MAX;
+                socket.config().setAutoRead(!paused);
+                return;
             }
         } finally {
             lock.unlock();
         }
+        to.accept(message); // without the lock, because the receiver takes locks that senders hold
     }
 
-    private void opened() {
+    private void open() {
         lock.lock();
         try {
             open = true;
@@ -271,6 +303,7 @@ final class GrpcChannel implements Transport.Channel {
         } finally {
             lock.unlock();
         }
+        opened.accept(this);
     }
 
     private void writable() {
@@ -291,117 +324,49 @@ final class GrpcChannel implements Transport.Channel {
             closed = reason;
             changed.signalAll();
             arrived.signalAll();
-            if (stream != null) {
-                stream.end(reason);
-            }
+
         } finally {
             lock.unlock();
         }
+        var _ = socket.close();
         ended.accept(this);
     }
 
-    private record ClientStream(ManagedChannel managed, ClientCall<byte[], byte[]> call)
-            implements Stream {
+    /// Runs on the socket's event loop.
+    private final class Events extends SimpleChannelInboundHandler<ByteBuf> {
+        private boolean isGreeted;
+
         @Override
-        public boolean isReady() {
-            return call.isReady();
+        public void channelActive(ChannelHandlerContext context) {
+            write(GREETING);
         }
 
         @Override
-        public void send(byte[] message) {
-            call.sendMessage(message);
-        }
-
-        @Override
-        public void request(int count) {
-            call.request(count);
-        }
-
-        @Override
-        public void end(String reason) {
-            call.cancel(reason, null);
-            managed.shutdownNow();
-        }
-    }
-
-    private record ServerStream(ServerCall<byte[], byte[]> call) implements Stream {
-        @Override
-        public boolean isReady() {
-            return call.isReady();
-        }
-
-        @Override
-        public void send(byte[] message) {
-            call.sendMessage(message);
-        }
-
-        @Override
-        public void request(int count) {
-            call.request(count);
-        }
-
-        @Override
-        public void end(String reason) {
-            if (!call.isCancelled()) {
-                // An error, because a regular end would wait for a peer that may not read.
-                call.close(Status.UNAVAILABLE.withDescription(reason), new Metadata());
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+            byte[] message = ByteBufUtil.getBytes(bytes);
+            if (isGreeted) {
+                arrived(message);
+            } else if (Arrays.equals(message, GREETING)) {
+                isGreeted = true;
+                open();
+            } else {
+                end(STRANGER);
             }
         }
-    }
-
-    private final class ClientEvents extends ClientCall.Listener<byte[]> {
-        @Override
-        public void onHeaders(Metadata headers) {
-            opened();
-        }
 
         @Override
-        public void onMessage(byte[] message) {
-            arrived(message);
-        }
-
-        @Override
-        public void onReady() {
+        public void channelWritabilityChanged(ChannelHandlerContext context) {
             writable();
         }
 
         @Override
-        public void onClose(Status status, Metadata trailers) {
-            end(reason(status));
-        }
-
-        private static String reason(Status status) {
-            var cause = status.getCause();
-            return status.getDescription() != null && cause != null
-                    ? status.getDescription() + ": " + cause.getMessage()
-                    : String.valueOf(status.getDescription());
-        }
-    }
-
-    private final class ServerEvents extends ServerCall.Listener<byte[]> {
-        @Override
-        public void onMessage(byte[] message) {
-            arrived(message);
-        }
-
-        @Override
-        public void onReady() {
-            writable();
-        }
-
-        @Override
-        public void onHalfClose() {
-            end("closed by the peer");
-        }
-
-        @Override
-        public void onCancel() {
+        public void channelInactive(ChannelHandlerContext context) {
             end("closed or lost by the peer");
         }
 
         @Override
-        public void onComplete() {
-            end("closed");
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            end(cause instanceof TooLongFrameException ? STRANGER : reason(cause));
         }
     }
 }
