@@ -33,6 +33,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /// A node that is neither alive nor lost may come back and keep its regions. So a broken connection
 /// or a pause of this metasrv does not cause a failover.
 final class NodeHealth {
+    /// Datanodes that are started together register within this time.
+    private static final Duration START_WAIT = Duration.ofSeconds(5);
+
     private final CatalogStore store;
     private final Mailbox mailbox;
     private final LeaseLedger ledger;
@@ -41,6 +44,9 @@ final class NodeHealth {
 
     /// The newest epoch of each region that its leader gave up. Removed when the table is dropped.
     private final ConcurrentHashMap<RegionId, Epoch> givenUp = new ConcurrentHashMap<>();
+
+    /// While the whole cluster starts: until when the regions of each datanode wait for it.
+    private final ConcurrentHashMap<PeerId, Long> awaited = new ConcurrentHashMap<>();
 
     NodeHealth(
             CatalogStore store,
@@ -108,6 +114,33 @@ final class NodeHealth {
                         "leader gave up its epoch: node=%s epoch=%s"
                                 .formatted(led.leader(), led.epoch()))
                 : Optional.empty();
+    }
+
+    // ------------------------------------------------------------ the start of the whole cluster
+
+    /// If a datanode has just started and no other one can lead, the others are probably starting
+    /// too. Their regions wait for them, or this one would get them all.
+    void recordRegistration(Node node) {
+        if (!store.read(catalog -> catalog.fit(node)) && countFitNodes() == 0) {
+            long deadline = clock.nanosAfter(START_WAIT);
+            store.read(catalog -> List.copyOf(catalog.nodes()))
+                    .forEach(each -> awaited.put(each.node().peer(), deadline));
+        }
+    }
+
+    void recordHeartbeat(Node node) {
+        awaited.remove(node.peer());
+    }
+
+    /// Whether the regions of this datanode should not go to another one yet.
+    boolean isAwaited(PeerId peer) {
+        var deadline = awaited.get(peer);
+        return deadline != null && !clock.passed(deadline) && fitNode(peer).isEmpty();
+    }
+
+    /// As [#fitNode], unless the datanode is drained.
+    Optional<Node> placeableNode(PeerId peer) {
+        return fitNode(peer).filter(_ -> !store.read(catalog -> catalog.isDraining(peer)));
     }
 
     // ------------------------------------------------------------ nodes that can lead

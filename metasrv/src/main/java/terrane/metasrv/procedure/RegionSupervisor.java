@@ -62,6 +62,9 @@ final class RegionSupervisor implements DatanodeListener {
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
+    /// With more, checks take a noticeable part of a processor, so there is a pause after each.
+    private static final int MANY_NODES = 200;
+
     private final CatalogStore store;
     private final NodeHealth nodeHealth;
     private final FollowerAllocator followerAllocator;
@@ -100,6 +103,7 @@ final class RegionSupervisor implements DatanodeListener {
 
     @Override
     public void registered(Node node) {
+        nodeHealth.recordRegistration(node);
         failureDetector.recordHeartbeat(node);
         // The node may replace a leader, or be the only one that can lead the waiting regions.
         events.offer(true);
@@ -107,6 +111,7 @@ final class RegionSupervisor implements DatanodeListener {
 
     @Override
     public void heartbeat(Node node, long nanos) {
+        nodeHealth.recordHeartbeat(node);
         failureDetector.recordHeartbeat(node);
     }
 
@@ -143,12 +148,20 @@ final class RegionSupervisor implements DatanodeListener {
             failureDetector.tick();
             checkOnce();
             clock.poll(events, untilNextCheck());
+            // After a change of leader all datanodes register at once, and each check looks at all
+            // of them.
+            if (leaders.size() > MANY_NODES) {
+                clock.sleep(CHECK_INTERVAL);
+            }
         }
     }
 
     /// If the leases of a silent leader expire before the next regular check, the next check is at
     /// that moment: the failover starts up to 100 ms earlier.
     private Duration untilNextCheck() {
+        if (leaders.size() > MANY_NODES) {
+            return CHECK_INTERVAL;
+        }
         return leaders.stream()
                 .map(nodeHealth::untilLeasesExpire)
                 .filter(Duration::isPositive)
@@ -269,7 +282,8 @@ final class RegionSupervisor implements DatanodeListener {
     }
 
     /// Chooses the old leader if it only gave up this region and is alive, because it has the files
-    /// in its cache; else a datanode that follows the region; else the next of `claimants`.
+    /// in its cache; else a datanode that follows the region; else the same datanode if it was
+    /// restarted; else the next of `claimants`.
     ///
     /// While an operator has stopped failovers, only the datanode that led the region can lead it
     /// again, once it is back.
@@ -282,8 +296,12 @@ final class RegionSupervisor implements DatanodeListener {
                 && nodeHealth.fitNode(leader.peer()).isPresent()) {
             return Optional.of(leader);
         }
+        if (nodeHealth.isAwaited(leader.peer())) {
+            return Optional.empty();
+        }
         return followerAllocator
                 .findFollower(leaderless.region().id(), Optional.of(leader))
+                .or(() -> nodeHealth.placeableNode(leader.peer()))
                 .or(() -> claimants.allocate(leaderless.region().wal(), leader));
     }
 

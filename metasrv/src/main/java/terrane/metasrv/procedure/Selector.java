@@ -75,7 +75,19 @@ final class Selector {
 
     /// Prefers the target of the plan, which may have replayed the log already; then the source;
     /// then a follower of the region; then the node that leads the fewest regions.
+    ///
+    /// If the claimant of a failover has failed too, as when the whole cluster is stopped, the
+    /// region returns to the datanode that led it.
     private Optional<Node> claimant(MigrationPlan plan, Optional<Node> avoid) {
+        if (plan.cause() == MigrationPlan.Cause.FAILED_OVER && avoid.isPresent()) {
+            if (plan.source().filter(nodeHealth::isAwaited).isPresent()) {
+                return Optional.empty();
+            }
+            var home = plan.source().flatMap(nodeHealth::placeableNode);
+            if (home.isPresent() && !home.equals(avoid)) {
+                return home;
+            }
+        }
         return nodeHealth
                 .fitNode(plan.target())
                 .filter(node -> !avoid.equals(Optional.of(node)))

@@ -9,13 +9,17 @@ import static terrane.metasrv.procedure.MetasrvFixture.THIRD;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import terrane.core.Incarnation;
 import terrane.core.Node;
 import terrane.core.WalPartition;
+import terrane.core.catalog.Change;
+import terrane.core.catalog.Leadership;
 import terrane.core.lease.PhiAccrualFailureDetector;
 import terrane.metasrv.procedure.RegionSupervisor.ClaimantAllocator;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Tests how the regions of a lost datanode are spread over the others.
 class RegionSupervisorTest {
@@ -68,5 +72,32 @@ class RegionSupervisorTest {
         fixture.nodes.kill(THIRD);
         assertThat(new ClaimantAllocator(nodeHealth, 1).allocate(new WalPartition("a", 0), FIRST))
                 .isEmpty();
+    }
+
+    @Test
+    void regionWaitsForItsDatanodeWhenTheWholeClusterStarts() throws InterruptedException {
+        fixture.nodes.kill(SECOND);
+        fixture.nodes.kill(THIRD);
+        fixture.store.commit(new Change.NodeLeft(FIRST));
+        try (var procedures = fixture.procedures()) {
+            var supervisor = (RegionSupervisor) procedures.datanodeListener();
+            restart(SECOND, supervisor);
+            supervisor.checkOnce();
+            var first = restart(FIRST, supervisor);
+            supervisor.checkOnce();
+            var region =
+                    fixture.store
+                            .read(catalog -> catalog.region(MetasrvFixture.REGION))
+                            .orElseThrow();
+            assertThat(((Leadership.Reclaiming) region.leadership()).claimant()).isEqualTo(first);
+        }
+    }
+
+    private Node restart(Node before, RegionSupervisor supervisor) {
+        var node = new Node(before.peer(), new Incarnation(9, before.peer().value()));
+        fixture.register(node, Optional.of(before));
+        supervisor.registered(node);
+        fixture.store.commit(new Change.StorageProven(node));
+        return node;
     }
 }
