@@ -19,7 +19,7 @@ import java.util.function.Consumer;
         name = "all",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs each of the other benchmarks for some seconds on one cluster, to see whether it"
+            "Runs migration, ingest and query for some seconds on one cluster, to see whether it"
                     + " works. Figures to compare come from each benchmark by itself.",
             "%nThe exit code is 1 if one of them failed."
         },

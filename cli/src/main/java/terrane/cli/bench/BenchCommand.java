@@ -11,6 +11,7 @@ import terrane.cli.process.ExitCode;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             MigrationCommand.class,
+            DrainCommand.class,
             IngestCommand.class,
             QueryCommand.class,
             MetasrvCommand.class,

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 
 /// Several [closed-loop writers][ClosedLoopWriter] of one table.
 final class BenchWriters implements AutoCloseable {
@@ -26,11 +27,18 @@ final class BenchWriters implements AutoCloseable {
     /// @param count how many writers
     /// @param rows in each request
     BenchWriters(Address frontend, String table, int count, int rows, Clock clock) {
+        this(
+                frontend,
+                IntStream.range(0, count)
+                        .mapToObj(i -> List.of(new TsbsCpuData(table, i * rows, rows, 0)))
+                        .toList(),
+                clock);
+    }
+
+    /// @param hosts for each writer the groups that it writes in turn
+    BenchWriters(Address frontend, List<List<TsbsCpuData>> hosts, Clock clock) {
         this.client = new LineProtocolClient(frontend);
-        for (int i = 0; i < count; i++) {
-            var data = new TsbsCpuData(table, i * rows, rows, 0);
-            writers.add(new ClosedLoopWriter(client, data, counter, clock));
-        }
+        hosts.forEach(own -> writers.add(new ClosedLoopWriter(client, own, counter, clock)));
     }
 
     void start() {
@@ -48,6 +56,14 @@ final class BenchWriters implements AutoCloseable {
         double seconds = writers.size() * rowsPerRequest / rowsPerSecond;
         var interval = Duration.ofNanos(Math.round(seconds * 1e9));
         writers.forEach(writer -> writer.pace(interval));
+    }
+
+    /// Waits, and returns how many rows were written in a second meanwhile.
+    double measure(Duration time, Clock clock) throws InterruptedException {
+        long rows = rows();
+        long began = clock.nanos();
+        clock.sleep(time);
+        return (rows() - rows) * 1e9 / Math.max(1, clock.nanos() - began);
     }
 
     /// How many rows were acknowledged so far.

@@ -7,6 +7,7 @@ import terrane.cli.client.LineProtocolClient;
 import terrane.core.time.Clock;
 
 import java.time.Duration;
+import java.util.List;
 
 /// Writes one batch after the other, and waits for each reply before it sends the next. Other
 /// threads may read its timeline and latencies when [#run] has returned.
@@ -14,7 +15,7 @@ final class ClosedLoopWriter {
     private static final long FIRST_MILLIS = 1_700_000_000_000L;
 
     private final LineProtocolClient client;
-    private final TsbsCpuData data;
+    private final List<TsbsCpuData> hosts;
     private final WriteCounter counter;
     private final Clock clock;
     private final AckTimeline timeline = new AckTimeline();
@@ -22,11 +23,11 @@ final class ClosedLoopWriter {
     private volatile @Nullable FixedRateTicker ticker;
     private volatile boolean stopping;
 
-    /// @param data of hosts that no other writer writes
+    /// @param hosts that no other writer writes; each request has the next of these groups
     ClosedLoopWriter(
-            LineProtocolClient client, TsbsCpuData data, WriteCounter counter, Clock clock) {
+            LineProtocolClient client, List<TsbsCpuData> hosts, WriteCounter counter, Clock clock) {
         this.client = client;
-        this.data = data;
+        this.hosts = hosts;
         this.counter = counter;
         this.clock = clock;
     }
@@ -37,6 +38,7 @@ final class ClosedLoopWriter {
             if (pace != null) {
                 pace.await();
             }
+            var data = hosts.get((int) (request % hosts.size()));
             long began = clock.nanos();
             var reply = client.write(data.at(FIRST_MILLIS + request));
             long ended = clock.nanos();

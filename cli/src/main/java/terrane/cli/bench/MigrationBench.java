@@ -60,12 +60,12 @@ final class MigrationBench {
     /// @param warmUp how long to write before the first move
     MigrationReport run(Duration warmUp, int migrations, Load load) throws InterruptedException {
         sql.run("DROP TABLE IF EXISTS " + TABLE + " NOW", "public");
-        sql.run(createTable(), "public");
+        sql.run(createTable(TABLE, ""), "public");
         try (var writers =
                 new BenchWriters(cluster.frontend(), TABLE, load.writers(), load.rows(), clock)) {
             writers.start();
             clock.sleep(warmUp.dividedBy(2));
-            double rowsPerSecond = measure(writers, warmUp.dividedBy(2));
+            double rowsPerSecond = writers.measure(warmUp.dividedBy(2), clock);
             if (load.percent() < 100) {
                 writers.limit(rowsPerSecond * load.percent() / 100, load.rows());
             }
@@ -76,22 +76,17 @@ final class MigrationBench {
         }
     }
 
-    /// Returns how many rows the writers write in a second.
-    private double measure(BenchWriters writers, Duration time) throws InterruptedException {
-        long rows = writers.rows();
-        long began = clock.nanos();
-        clock.sleep(time);
-        return (writers.rows() - rows) * 1e9 / Math.max(1, clock.nanos() - began);
-    }
-
     /// The table is in append mode, because otherwise it hides rows that were written twice.
-    private static String createTable() {
+    ///
+    /// @param partitions the clause, or nothing
+    static String createTable(String table, String partitions) {
         return ("CREATE TABLE %s (%s STRING, greptime_timestamp TIMESTAMP(3) TIME INDEX,"
-                        + " PRIMARY KEY (%s)) WITH (append_mode = 'true')")
+                        + " PRIMARY KEY (%s)) %s WITH (append_mode = 'true')")
                 .formatted(
-                        TABLE,
+                        table,
                         String.join(" STRING, ", TsbsCpuData.TAGS),
-                        String.join(", ", TsbsCpuData.TAGS));
+                        String.join(", ", TsbsCpuData.TAGS),
+                        partitions);
     }
 
     private void moveRegion(int migrations) throws InterruptedException {

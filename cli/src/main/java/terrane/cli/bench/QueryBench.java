@@ -82,16 +82,7 @@ final class QueryBench implements AutoCloseable {
             if (regions == 1) {
                 return "";
             }
-            var first = firstHosts();
-            var rules = new ArrayList<String>();
-            rules.add("hostname < '%s'".formatted(first.getFirst()));
-            for (int i = 1; i < first.size(); i++) {
-                rules.add(
-                        "hostname >= '%s' AND hostname < '%s'"
-                                .formatted(first.get(i - 1), first.get(i)));
-            }
-            rules.add("hostname >= '%s'".formatted(first.getLast()));
-            return " PARTITION ON COLUMNS (hostname) (%s)".formatted(String.join(", ", rules));
+            return TsbsCpuData.partitions(firstHosts());
         }
     }
 

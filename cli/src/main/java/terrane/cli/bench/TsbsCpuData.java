@@ -105,4 +105,19 @@ final class TsbsCpuData {
         }
         return lines;
     }
+
+    /// The clause that divides a table by host.
+    ///
+    /// @param first the first host of each region but the first region
+    static String partitions(List<String> first) {
+        var rules = new ArrayList<String>();
+        rules.add("hostname < '%s'".formatted(first.getFirst()));
+        for (int i = 1; i < first.size(); i++) {
+            rules.add(
+                    "hostname >= '%s' AND hostname < '%s'"
+                            .formatted(first.get(i - 1), first.get(i)));
+        }
+        rules.add("hostname >= '%s'".formatted(first.getLast()));
+        return " PARTITION ON COLUMNS (hostname) (%s)".formatted(String.join(", ", rules));
+    }
 }

@@ -60,6 +60,16 @@ final class DrainDriver {
 
     private static final Duration REPLAY_TIMEOUT = Duration.ofMinutes(5);
 
+    /// An ordered drain begins its moves a few at a time, over about this time. At full speed 64
+    /// regions left in 1.3 s, but clients on the same two cores wrote half as much meanwhile.
+    private static final Duration SPREAD = Duration.ofMillis(4_200);
+
+    /// So many regions take all of [#SPREAD], and fewer take a part of it.
+    private static final int SPREAD_REGIONS = 64;
+
+    /// Into how many groups the moves of these are divided.
+    private static final int SPREAD_GROUPS = 16;
+
     private final CatalogStore store;
     private final Mailbox mailbox;
     private final RegionMigrationManager migrations;
@@ -69,6 +79,9 @@ final class DrainDriver {
     /// The last move of each region that this driver has begun or tried to begin. At most one for
     /// each region of the cluster.
     private final ConcurrentHashMap<RegionId, Attempt> attempts = new ConcurrentHashMap<>();
+
+    /// When the next moves of each drain may begin.
+    private final Map<PeerId, Long> nextMovesNanos = new ConcurrentHashMap<>();
 
     /// @param procedure empty if the migration was refused
     /// @param refusal why; empty if it was not refused
@@ -93,18 +106,27 @@ final class DrainDriver {
         while (true) {
             long version = store.read(Catalog::version);
             checkOnce();
-            store.awaitChange(version, CHECK_INTERVAL);
+            store.awaitChange(
+                    version,
+                    nextMovesNanos.values().stream()
+                            .map(clock::until)
+                            .min(Duration::compareTo)
+                            .orElse(CHECK_INTERVAL));
         }
     }
 
     /// Begins all moves that can begin now.
     void checkOnce() throws InterruptedException {
+        nextMovesNanos.values().removeIf(clock::passed);
         var drains = store.read(catalog -> List.copyOf(catalog.drains()));
         if (drains.isEmpty()) {
             attempts.clear();
             return;
         }
         for (var drain : drains) {
+            if (nextMovesNanos.containsKey(drain.peer())) {
+                continue;
+            }
             switch (drain.phase()) {
                 case ORDERED, LEAVING -> moveAway(drain);
                 case RETURNING -> moveBack(drain);
@@ -117,7 +139,11 @@ final class DrainDriver {
         var leaving = store.read(catalog -> leaving(catalog, drain.peer(), followers));
         var targets = targets();
         var moves = DrainPlanner.plan(leaving.waiting(), leaving.moving(), targets);
-        begin(moves, leaving.leaders(), Cause.DRAINED, drain.phase() != Drain.Phase.LEAVING);
+        begin(
+                nextGroup(drain, moves),
+                leaving.leaders(),
+                Cause.DRAINED,
+                drain.phase() != Drain.Phase.LEAVING);
     }
 
     private void moveBack(Drain drain) throws InterruptedException {
@@ -129,7 +155,19 @@ final class DrainDriver {
         }
         var home = targets().stream().filter(each -> each.peer().equals(drain.peer())).toList();
         var moves = DrainPlanner.plan(away.waiting(), away.moving(), home);
-        begin(moves, away.leaders(), Cause.RETURNED, true);
+        begin(nextGroup(drain, moves), away.leaders(), Cause.RETURNED, true);
+    }
+
+    /// Returns the moves that begin now, and notes when the next ones may. A datanode that shuts
+    /// down has no time for that.
+    private List<Move> nextGroup(Drain drain, List<Move> moves) {
+        int regions = Math.max(SPREAD_REGIONS, drain.regions().size());
+        int count = regions / SPREAD_GROUPS;
+        if (drain.phase() == Drain.Phase.LEAVING || moves.size() <= count) {
+            return moves;
+        }
+        nextMovesNanos.put(drain.peer(), clock.nanosAfter(SPREAD.dividedBy(SPREAD_GROUPS)));
+        return moves.subList(0, count);
     }
 
     /// Submits the migrations together, so that they share the round trips of the catalog's log and
