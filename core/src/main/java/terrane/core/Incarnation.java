@@ -17,4 +17,15 @@ public record Incarnation(long high, long low) implements Comparable<Incarnation
     public String toString() {
         return "%016x%016x".formatted(high, low);
     }
+
+    /// Written out, because the generated method is slow until the JVM has compiled it thoroughly.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Incarnation that && high == that.high && low == that.low;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(high) + Long.hashCode(low);
+    }
 }

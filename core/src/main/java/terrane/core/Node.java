@@ -7,4 +7,17 @@ public record Node(PeerId peer, Incarnation incarnation) {
     public String toString() {
         return peer + "@" + incarnation.toString().substring(0, 8);
     }
+
+    /// Written out, because the generated method is slow until the JVM has compiled it thoroughly.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Node that
+                && peer.equals(that.peer)
+                && incarnation.equals(that.incarnation);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * peer.hashCode() + incarnation.hashCode();
+    }
 }

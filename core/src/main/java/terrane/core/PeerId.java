@@ -18,4 +18,15 @@ public record PeerId(long value) implements Comparable<PeerId> {
     public String toString() {
         return Long.toUnsignedString(value);
     }
+
+    /// Written out, because the generated method is slow until the JVM has compiled it thoroughly.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof PeerId that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(value);
+    }
 }

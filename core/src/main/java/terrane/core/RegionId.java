@@ -23,6 +23,17 @@ public record RegionId(long value) implements Comparable<RegionId> {
         return Long.compareUnsigned(value, other.value);
     }
 
+    /// The hash of a `long` is the same for region 1 of table 2 and region 2 of table 1.
+    @Override
+    public int hashCode() {
+        return table().value() * 0x9E3779B9 + number();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof RegionId that && value == that.value;
+    }
+
     @Override
     public String toString() {
         return Long.toUnsignedString(value);

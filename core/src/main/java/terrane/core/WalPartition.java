@@ -12,4 +12,17 @@ public record WalPartition(String topic, int partition) implements Comparable<Wa
     public String toString() {
         return topic + "-" + partition;
     }
+
+    /// Written out, because the generated method is slow until the JVM has compiled it thoroughly.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof WalPartition that
+                && partition == that.partition
+                && topic.equals(that.topic);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * topic.hashCode() + partition;
+    }
 }

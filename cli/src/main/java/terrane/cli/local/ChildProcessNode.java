@@ -64,11 +64,16 @@ final class ChildProcessNode implements LocalNode {
     }
 
     private static ChildJvm jvm(Program program) {
+        // A heap that grows does so by full collections. Memory that is never used costs nothing.
         var flags =
-                List.of(
-                        "-Xms32m",
-                        "-Xmx" + program.heap(),
-                        "--add-opens=java.base/java.nio=ALL-UNNAMED");
+                new ArrayList<>(
+                        List.of(
+                                "-Xmx" + program.heap(),
+                                "--add-opens=java.base/java.nio=ALL-UNNAMED"));
+        flags.addAll(
+                program.role().equals("metasrv")
+                        ? List.of("-Xms" + program.heap(), "-Xmn40m", "-XX:TieredStopAtLevel=1")
+                        : List.of("-Xms192m", "-XX:NewSize=64m"));
         var arguments = new ArrayList<String>();
         arguments.addAll(List.of("terrane.cli.Terrane", program.role(), "--with-parent"));
         for (var setting : program.settings().asFlags()) {

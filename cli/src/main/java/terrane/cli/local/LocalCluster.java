@@ -232,7 +232,7 @@ public final class LocalCluster implements AutoCloseable {
                 program(
                         "datanode",
                         "datanode " + i,
-                        "384m",
+                        "640m",
                         settings.datanode(i),
                         shape.datanodeHttp(i));
         return node(program, DatanodeRole::start);

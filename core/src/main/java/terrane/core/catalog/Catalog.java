@@ -322,16 +322,17 @@ public final class Catalog {
         return node(node.peer()).map(record -> new TableRoute.Leader(node, record.rpc()));
     }
 
-    /// The offset below which the partition may be pruned, because all regions have flushed the
-    /// records and no procedure needs them. Empty if no region uses the partition.
-    public Optional<WalOffset> pruneFloor(WalPartition partition) {
-        var flushed =
-                regions.values().stream()
-                        .filter(region -> region.wal().equals(partition))
-                        .map(RegionRecord::flushed)
-                        .min(WalOffset::compareTo);
-        var pinned = pinned(partition);
-        return flushed.map(offset -> pinned.map(pin -> WalOffset.min(pin, offset)).orElse(offset));
+    /// For each partition that a region uses, the offset below which it may be pruned, because all
+    /// regions have flushed the records and no procedure needs them.
+    public Map<WalPartition, WalOffset> pruneFloors() {
+        var floors = new LinkedHashMap<WalPartition, WalOffset>();
+        regions.values()
+                .forEach(region -> floors.merge(region.wal(), region.flushed(), WalOffset::min));
+        for (var floor : floors.entrySet()) {
+            pinned(floor.getKey())
+                    .ifPresent(pin -> floor.setValue(WalOffset.min(pin, floor.getValue())));
+        }
+        return floors;
     }
 
     /// The lowest offset that a procedure needs; empty if none needs the partition.

@@ -27,7 +27,7 @@ public final class LeaseLedger {
 
     private final LeaseTerms terms;
     private final long unknownUntilNanos;
-    private final TreeMap<RegionId, TreeMap<Epoch, LeaseGroup>> granted = new TreeMap<>();
+    private final Map<RegionId, TreeMap<Epoch, LeaseGroup>> granted = new HashMap<>();
     private final TreeMap<RegionId, TreeSet<Epoch>> finals = new TreeMap<>();
     private final HashMap<Node, Long> nodeDeadlines = new HashMap<>();
     private long finalCount;
@@ -91,7 +91,11 @@ public final class LeaseLedger {
                 group.deadlineNanos = later(group.deadlineNanos, before.deadlineNanos);
                 before.isWhole = false;
             }
-            known.headMap(epoch).values().removeIf(lower -> forgetExpired(lower, repliedAtNanos));
+            if (known.size() > 1) {
+                known.headMap(epoch)
+                        .values()
+                        .removeIf(lower -> forgetExpired(lower, repliedAtNanos));
+            }
         });
         return group;
     }

@@ -231,16 +231,16 @@ class CatalogTest {
     @Test
     void nothingIsPrunedThatARegionHasNotFlushedOrAProcedureHolds() {
         var wal = town.region().wal();
-        assertThat(town.catalog.pruneFloor(wal)).contains(WalOffset.ZERO);
+        assertThat(town.catalog.pruneFloors().get(wal)).isEqualTo(WalOffset.ZERO);
         town.done(flushed(100));
         town.submit(9);
         town.done(new Change.Pin(procedure(9)));
         town.done(flushed(500));
-        assertThat(town.catalog.pruneFloor(wal)).contains(new WalOffset(100));
+        assertThat(town.catalog.pruneFloors().get(wal)).isEqualTo(new WalOffset(100));
         town.done(flushed(300));
         assertThat(town.region().flushed()).isEqualTo(new WalOffset(500));
         town.done(new Change.Unpin(procedure(9)));
-        assertThat(town.catalog.pruneFloor(wal)).contains(new WalOffset(500));
+        assertThat(town.catalog.pruneFloors().get(wal)).isEqualTo(new WalOffset(500));
     }
 
     @Test

@@ -32,8 +32,13 @@ public final class DatanodeHeartbeat implements AutoCloseable {
     /// the requests of a thousand datanodes do not delay the election.
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    /// An eighth of a lease.
-    private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(400);
+    /// A twelfth of a lease.
+    private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(250);
+
+    /// Reports about files in one heartbeat, or a tenth of the regions if that is more.
+    private static final int REPORTS_MAX = 16;
+
+    private static final int FIRST_REPORTS_MAX = 4;
 
     private final MetasrvSession session;
     private final LeaseTable leases;
@@ -109,7 +114,7 @@ public final class DatanodeHeartbeat implements AutoCloseable {
             retryDelay = RETRY_DELAY;
             clock.poll(nudges, terms.heartbeatInterval());
         } catch (TerraneException.Rejected e) {
-            session.close();
+            session.disconnect();
             if (e.code() == ErrorCode.PEER_UNFIT) {
                 end(e);
             } else {
@@ -118,12 +123,12 @@ public final class DatanodeHeartbeat implements AutoCloseable {
             }
         } catch (TerraneException e) {
             logFailure(e);
-            session.close();
+            session.disconnect();
             pause();
         } catch (RuntimeException e) {
             // If this thread ended, the datanode would never hold a lease again.
             LOG.log(Level.ERROR, "a heartbeat failed unexpectedly and is tried again", e);
-            session.close();
+            session.disconnect();
             pause();
         }
     }
@@ -163,7 +168,8 @@ public final class DatanodeHeartbeat implements AutoCloseable {
     }
 
     private void sendHeartbeat() throws InterruptedException {
-        if (session.registrations() != registration) {
+        boolean isFirst = session.registrations() != registration;
+        if (isFirst) {
             registration = session.registrations();
             leases.newSession();
             reported.clear();
@@ -172,7 +178,16 @@ public final class DatanodeHeartbeat implements AutoCloseable {
         var leading = report.regions();
         reported.keySet()
                 .retainAll(leading.stream().map(FlushedRegion::region).collect(Collectors.toSet()));
-        var flushed = leading.stream().filter(this::isUnreported).toList();
+        // A new metasrv leader gets the first heartbeats of all datanodes at once, and their leases
+        // are about to expire. Reports can wait.
+        var flushed =
+                leading.stream()
+                        .filter(this::isUnreported)
+                        .limit(
+                                isFirst
+                                        ? FIRST_REPORTS_MAX
+                                        : Math.max(REPORTS_MAX, leading.size() / 10))
+                        .toList();
         var heartbeat =
                 new DatanodeRequest.Heartbeat(
                         session.node(),

@@ -19,7 +19,9 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// The connection to the metasrv leader. Finds the leader among the metasrvs, and again when it
 /// changes. Only [#call] may be used by several threads.
@@ -43,6 +45,11 @@ public final class MetasrvSession implements AutoCloseable {
     private volatile @Nullable RpcPeer peer;
     private Optional<Address> leader = Optional.empty();
     private long registrations;
+
+    /// Connections to metasrvs that did not lead, while this datanode looks for a leader. A
+    /// thousand datanodes that connected anew for each attempt would delay the election.
+    private final Map<Address, RpcPeer> asked = new ConcurrentHashMap<>();
+
     private Duration registerTimeout = FIRST_REGISTER_TIMEOUT;
 
     /// What this datanode registers.
@@ -91,9 +98,10 @@ public final class MetasrvSession implements AutoCloseable {
     /// @throws TerraneException.Unavailable if none of them leads, or the leader cannot accept this
     ///   datanode yet: another process has its peer id, or the shared storage is not available
     public DatanodeRequest.Registered connect() throws InterruptedException {
-        close();
+        disconnect();
         var candidates = new ArrayList<Address>();
         leader.ifPresent(candidates::add);
+        metasrvs.stream().filter(asked::containsKey).forEach(candidates::add);
         metasrvs.stream().filter(address -> !candidates.contains(address)).forEach(candidates::add);
         try {
             return registerWithOneOf(candidates, Optional.empty());
@@ -119,6 +127,7 @@ public final class MetasrvSession implements AutoCloseable {
                     Level.INFO,
                     "the metasrv does not reply, and no other one leads: {0}",
                     e.getMessage());
+            closeAsked();
             return false;
         }
         if (silent != null) {
@@ -165,8 +174,12 @@ public final class MetasrvSession implements AutoCloseable {
     }
 
     private DatanodeRequest.Registered register(Address address) throws InterruptedException {
+        var known = asked.remove(address);
         var candidate =
-                RpcPeer.start(transport.dial(address, CONNECT_TIMEOUT), instructions, clock);
+                known != null && known.isOpen()
+                        ? known
+                        : RpcPeer.start(
+                                transport.dial(address, CONNECT_TIMEOUT), instructions, clock);
         try {
             var registered =
                     candidate.call(
@@ -182,7 +195,11 @@ public final class MetasrvSession implements AutoCloseable {
             leader = Optional.of(address);
             registrations++;
             LOG.log(Level.INFO, "registered: node={0} metasrv={1}", identity.node(), address);
+            closeAsked();
             return registered;
+        } catch (TerraneException.NotLeader e) {
+            asked.put(address, candidate);
+            throw e;
         } catch (TerraneException | InterruptedException e) {
             candidate.close();
             throw e;
@@ -231,6 +248,17 @@ public final class MetasrvSession implements AutoCloseable {
 
     @Override
     public void close() {
+        disconnect();
+        closeAsked();
+    }
+
+    private void closeAsked() {
+        asked.values().forEach(RpcPeer::close);
+        asked.clear();
+    }
+
+    /// Closes the connection to the leader.
+    void disconnect() {
         var before = peer;
         peer = null;
         if (before != null) {

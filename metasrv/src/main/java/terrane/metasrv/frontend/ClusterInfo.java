@@ -48,6 +48,10 @@ public final class ClusterInfo {
     private final Clock clock;
     private final TreeMap<Incarnation, Frontend> frontends = new TreeMap<>(); // guarded by itself
 
+    private volatile RegionCounts regionCounts = new RegionCounts(-1, Map.of());
+
+    private record RegionCounts(long leadershipsVersion, Map<Node, Integer> byNode) {}
+
     /// What this metasrv knows about itself, and not about the others.
     public record ThisMetasrv(String id, String version, Instant started) {}
 
@@ -95,13 +99,25 @@ public final class ClusterInfo {
         for (var member : store.members()) {
             nodes.add(metasrv(nodes.size(), member));
         }
-        var datanodes = store.read(Datanodes::of);
-        var led = datanodes.led();
-        for (var record : datanodes.records()) {
-            nodes.add(datanode(record, led.getOrDefault(record.node(), List.of()).size(), drained));
+        var counts = regionCounts();
+        for (var record : store.read(catalog -> List.copyOf(catalog.nodes()))) {
+            nodes.add(datanode(record, counts.getOrDefault(record.node(), 0), drained));
         }
         frontends().forEach(frontend -> nodes.add(frontend(nodes.size(), frontend)));
         return List.copyOf(nodes);
+    }
+
+    /// Counts again only if some region has another leader.
+    private Map<Node, Integer> regionCounts() {
+        long version = store.read(Catalog::leadershipsVersion);
+        var known = regionCounts;
+        if (known.leadershipsVersion() != version) {
+            var counts = new HashMap<Node, Integer>();
+            store.read(Datanodes::of).led().forEach((node, led) -> counts.put(node, led.size()));
+            known = new RegionCounts(version, counts);
+            regionCounts = known;
+        }
+        return known.byNode();
     }
 
     private List<Frontend> frontends() {

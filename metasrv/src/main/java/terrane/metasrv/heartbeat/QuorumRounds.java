@@ -23,8 +23,8 @@ final class QuorumRounds {
 
     private static final Duration COUNT_PERIOD = Duration.ofMillis(100);
 
-    /// A hundredth of a lease.
-    private static final Duration BUSY_INTERVAL = Duration.ofMillis(30);
+    /// A thirtieth of a lease.
+    private static final Duration BUSY_INTERVAL = Duration.ofMillis(100);
 
     private final CatalogStore store;
     private final Clock clock;

@@ -7,7 +7,10 @@ import terrane.core.balance.AverageLoad;
 import terrane.wire.message.DatanodeRequest.Measurement;
 import terrane.wire.message.DatanodeRequest.RegionWork;
 
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,7 +29,10 @@ public final class RegionLoads {
     /// The latest measurement of each datanode.
     private final TreeMap<PeerId, NodeMeasurement> nodes = new TreeMap<>();
 
-    private final TreeMap<RegionId, RegionLoad> regions = new TreeMap<>();
+    private final Map<RegionId, RegionLoad> regions = new HashMap<>();
+
+    /// The work of each datanode in a second, by its process.
+    private final Map<ProcessName, Map<PeerId, Double>> processes = new HashMap<>();
 
     /// @param host where the datanode runs, so that processes of several hosts are told apart
     public record NodeMeasurement(Node node, String host, Measurement measurement) {
@@ -37,11 +43,12 @@ public final class RegionLoads {
                     : measurement.regions().stream().mapToDouble(RegionLoads::work).sum() / seconds;
         }
 
-        private boolean sharesProcessWith(NodeMeasurement other) {
-            return host.equals(other.host())
-                    && measurement.cpu().processId() == other.measurement().cpu().processId();
+        private ProcessName process() {
+            return new ProcessName(host, measurement.cpu().processId());
         }
     }
+
+    private record ProcessName(String host, long id) {}
 
     /// @param latest from the datanode that led the region then
     public record RegionLoad(AverageLoad average, RegionWork latest) {}
@@ -55,7 +62,19 @@ public final class RegionLoads {
     }
 
     synchronized void add(NodeMeasurement latest) {
-        nodes.put(latest.node().peer(), latest);
+        var peer = latest.node().peer();
+        var earlier = nodes.put(peer, latest);
+        if (earlier != null) {
+            processes.computeIfPresent(
+                    earlier.process(),
+                    (_, peers) -> {
+                        peers.remove(peer);
+                        return peers.isEmpty() ? null : peers;
+                    });
+        }
+        processes
+                .computeIfAbsent(latest.process(), _ -> new TreeMap<>())
+                .put(peer, latest.workPerSecond());
         var measurement = latest.measurement();
         double seconds = seconds(measurement);
         double work = processWork(latest) * seconds;
@@ -75,9 +94,8 @@ public final class RegionLoads {
     /// The work for each second of all datanodes in the process: with `terrane up` there are
     /// several, and each of them reports the processor time of the whole process.
     private double processWork(NodeMeasurement latest) {
-        return nodes.values().stream()
-                .filter(latest::sharesProcessWith)
-                .mapToDouble(NodeMeasurement::workPerSecond)
+        return processes.getOrDefault(latest.process(), Map.of()).values().stream()
+                .mapToDouble(Double::doubleValue)
                 .sum();
     }
 
@@ -95,7 +113,9 @@ public final class RegionLoads {
 
     /// In the order of their ids.
     public synchronized List<RegionLoad> all() {
-        return List.copyOf(regions.values());
+        return regions.values().stream()
+                .sorted(Comparator.comparing(load -> load.latest().region()))
+                .toList();
     }
 
     synchronized void forget(Set<RegionId> dropped) {

@@ -35,6 +35,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -110,7 +111,7 @@ public final class BalanceDriver {
     ///
     /// @throws TerraneException.NotLeader if this metasrv is no longer the leader
     public void run() throws InterruptedException {
-        var nodes = reportingNodes();
+        var nodes = knownNodes();
         long due = clock.nanosAfter(ROUND_INTERVAL);
         while (true) {
             clock.sleep(CHECK_INTERVAL);
@@ -119,8 +120,14 @@ public final class BalanceDriver {
                 runRound();
                 due = clock.nanosAfter(ROUND_INTERVAL);
             }
-            nodes = nodesNow;
+            nodes.addAll(nodesNow);
+            nodes.retainAll(knownNodes());
         }
+    }
+
+    /// These have not joined just because they report to a new leader for the first time.
+    private Set<Node> knownNodes() {
+        return new HashSet<>(store.read(NodeHealth::fitNodes));
     }
 
     /// The datanodes that can lead regions, and whose processors and memory are known.

@@ -3,7 +3,6 @@ package terrane.metasrv.wal;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 import terrane.core.catalog.Catalog;
-import terrane.core.catalog.RegionRecord;
 import terrane.core.time.Clock;
 import terrane.metasrv.raft.CatalogStore;
 
@@ -53,14 +52,8 @@ public final class WalPruner {
     }
 
     private static SortedMap<WalPartition, WalOffset> floors(Catalog catalog) {
-        var floors = new TreeMap<WalPartition, WalOffset>();
-        catalog.regions().stream()
-                .map(RegionRecord::wal)
-                .distinct()
-                .forEach(wal ->
-                        catalog.pruneFloor(wal)
-                                .filter(WalOffset.ZERO::isBelow)
-                                .ifPresent(floor -> floors.put(wal, floor)));
+        var floors = new TreeMap<>(catalog.pruneFloors());
+        floors.values().removeIf(WalOffset.ZERO::equals);
         return floors;
     }
 }

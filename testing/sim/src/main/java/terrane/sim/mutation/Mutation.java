@@ -105,7 +105,7 @@ record Mutation(String name, List<MethodPatch> cuts) {
                             "prune-pin",
                             cut(
                                     "terrane.core.catalog.Catalog",
-                                    "pruneFloor",
+                                    "pruneFloors",
                                     "WalOffset.min",
                                     "flushedOnly")),
                     of(
