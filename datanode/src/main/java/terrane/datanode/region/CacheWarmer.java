@@ -62,8 +62,15 @@ final class CacheWarmer {
             throws InterruptedException {
         permits.acquire();
         try {
+            long before = follower.data().memoryBytes();
             for (byte[] query : queries) {
                 run(follower, query);
+            }
+            // Otherwise the first client would sort the rows that have come during this slow round.
+            if (follower.data().memoryBytes() != before) {
+                for (byte[] query : queries) {
+                    run(follower, query);
+                }
             }
             return null;
         } finally {
