@@ -2,6 +2,7 @@ package terrane.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.time.Clock;
@@ -24,13 +25,14 @@ import java.util.stream.Stream;
 /// Runs a cluster under load with random faults during migrations, and then without faults. In both
 /// cases no row may be lost, and no process may grow.
 ///
-/// With `-Dterrane.soak=true` each part takes ten minutes. The test prints its seed;
-/// `-Dterrane.seed` repeats which process is hit, how and when.
+/// Each part takes ten minutes. The test prints its seed; `-Dterrane.seed` repeats which process is
+/// hit, how and when.
+@Tag("soak")
 class SoakE2E {
-    private static final boolean LONG = Boolean.getBoolean("terrane.soak");
+
     private static final long SEED = Long.getLong("terrane.seed", System.nanoTime() % 1_000_000);
-    private static final Duration FAULTS = LONG ? Duration.ofMinutes(10) : Duration.ofSeconds(40);
-    private static final Duration QUIET = LONG ? Duration.ofMinutes(10) : Duration.ofSeconds(15);
+    private static final Duration FAULTS = Duration.ofMinutes(10);
+    private static final Duration QUIET = Duration.ofMinutes(10);
 
     /// Of a table in [#checkExpiry], in milliseconds.
     private static final long TTL = 2_000;
