@@ -1,7 +1,6 @@
 package terrane.cli.bench;
 
 import terrane.cli.client.MetricsClient;
-import terrane.cli.config.Settings;
 import terrane.cli.local.MetasrvGroup;
 import terrane.core.Address;
 import terrane.core.ErrorCode;
@@ -37,13 +36,20 @@ final class MetasrvBench {
     private final Consumer<String> progress;
     private final Clock clock = new SystemClock();
     private final Randomness randomness = Randomness.system();
-    private final Duration lease = Settings.defaults().leases().duration();
+    private final Duration lease;
 
     /// @param regions of all datanodes together
-    record Load(int datanodes, int regions, Duration warmUp, Duration duration, int portOffset) {}
+    record Load(
+            int datanodes,
+            int regions,
+            Duration warmUp,
+            Duration duration,
+            Duration lease,
+            int portOffset) {}
 
     MetasrvBench(Load load, Consumer<String> progress) {
         this.load = load;
+        this.lease = load.lease();
         this.progress = progress;
     }
 
@@ -63,6 +69,7 @@ final class MetasrvBench {
                                 folder,
                                 load.portOffset(),
                                 HEAP,
+                                lease,
                                 catalog.catalog(),
                                 clock,
                                 progress)) {

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+import terrane.cli.config.Settings;
 import terrane.cli.process.ExitCode;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
@@ -59,6 +60,12 @@ final class MetasrvCommand implements Callable<Integer> {
     private String duration = "";
 
     @Option(
+            names = "--lease",
+            paramLabel = "TIME",
+            description = "the setting lease.duration; default ${DEFAULT-VALUE}")
+    private String lease = Durations.format(Settings.defaults().lease());
+
+    @Option(
             names = "--data",
             paramLabel = "DIR",
             description = "keep the metasrvs' files and logs in this folder, which must be empty")
@@ -83,6 +90,7 @@ final class MetasrvCommand implements Callable<Integer> {
                         regions,
                         Durations.parse("--warm-up", warmUp),
                         Durations.parse("--duration", duration),
+                        Durations.parse("--lease", lease),
                         portOffset);
         var given = data;
         var folder =

@@ -8,6 +8,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.catalog.Catalog;
 import terrane.core.time.Clock;
+import terrane.core.time.Durations;
 import terrane.engine.wal.broker.BrokerProcess;
 import terrane.metasrv.raft.CatalogBackup;
 import terrane.metasrv.raft.CatalogStore.Member;
@@ -45,6 +46,7 @@ public final class MetasrvGroup implements AutoCloseable {
             Path folder,
             int portOffset,
             String heap,
+            Duration lease,
             Catalog catalog,
             Clock clock,
             Consumer<String> events)
@@ -53,7 +55,9 @@ public final class MetasrvGroup implements AutoCloseable {
         var shape = new ClusterShape(METASRVS, 1, portOffset);
         try {
             shape.checkPortsAreFree();
-            var settings = NodeSettings.of(shape, data, List.of());
+            var settings =
+                    NodeSettings.of(
+                            shape, data, List.of("lease.duration=" + Durations.format(lease)));
             var group = new MetasrvGroup(data, shape, settings.metasrv(0).members());
             try {
                 group.startAll(settings, heap, catalog, clock, events);
