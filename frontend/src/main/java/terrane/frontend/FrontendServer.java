@@ -13,6 +13,7 @@ import terrane.core.access.Access;
 import terrane.core.access.Authenticator;
 import terrane.core.access.Protection;
 import terrane.core.time.Clock;
+import terrane.core.time.Threads;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.catalog.MetasrvClient;
@@ -81,6 +82,7 @@ public final class FrontendServer implements AutoCloseable {
     private final Optional<PostgresServer> postgres;
     private final FrontendHeartbeat frontendHeartbeat;
     private final ConnectionWarmer connectionWarmer;
+    private final Thread flows;
 
     /// Starts it.
     ///
@@ -158,6 +160,7 @@ public final class FrontendServer implements AutoCloseable {
         postgres = config.postgres().map(port -> listen(port, authenticator, sql, changer, budget));
         frontendHeartbeat = new FrontendHeartbeat(metasrv, clock, self, address());
         connectionWarmer = new ConnectionWarmer(metasrv, rpcClient, clock);
+        flows = Threads.virtual("flow-scheduler", sql.flows()::run);
         LOG.log(Level.INFO, () -> "frontend listens: http=" + address());
     }
 
@@ -291,12 +294,14 @@ public final class FrontendServer implements AutoCloseable {
     /// Refuses new requests, waits for those that are being answered, and ends.
     @Override
     public void close() {
+        flows.interrupt();
         postgres.ifPresent(PostgresServer::stop);
         try {
             boolean isDrained = requestGate.drain(config.drain());
             if (postgres.isPresent()) {
                 isDrained &= postgres.get().awaitEnd(config.drain());
             }
+            isDrained &= flows.join(CONNECT_TIMEOUT);
             if (!isDrained) {
                 LOG.log(
                         Level.WARNING,

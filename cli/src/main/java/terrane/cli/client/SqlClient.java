@@ -76,7 +76,11 @@ public final class SqlClient implements AutoCloseable {
 
     /// Runs a query in the database `public`.
     public SqlResult.Rows query(String sql) throws InterruptedException {
-        if (run(sql, "public").getFirst() instanceof SqlResult.Rows rows) {
+        return query(sql, "public");
+    }
+
+    public SqlResult.Rows query(String sql, String database) throws InterruptedException {
+        if (run(sql, database).getFirst() instanceof SqlResult.Rows rows) {
             return rows;
         }
         throw TerraneException.rejected(

@@ -10,6 +10,7 @@ import terrane.cli.command.TextTable.Align;
 import terrane.cli.process.ExitCode;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.table.TableName;
 import terrane.engine.backup.Backup;
 import terrane.engine.backup.Backup.TableBackup;
 import terrane.engine.backup.BackupStore;
@@ -153,7 +154,13 @@ public final class BackupCommand {
     }
 
     static List<String> tables(Backup backup) {
-        return backup.tables().stream().map(part -> part.table().name().table()).toList();
+        return backup.tables().stream()
+                .map(part -> part.table().name())
+                .map(name ->
+                        name.schema().equals(TableName.SCHEMA)
+                                ? name.table()
+                                : name.schema() + "." + name.table())
+                .toList();
     }
 
     static ObjectNode json(Backup backup) {

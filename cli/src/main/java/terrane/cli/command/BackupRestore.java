@@ -50,6 +50,12 @@ final class BackupRestore implements Callable<Integer> {
     private String table = "";
 
     @Option(
+            names = "--db",
+            paramLabel = "NAME",
+            description = "the database of the table, which must exist; default is public")
+    private String database = TableName.SCHEMA;
+
+    @Option(
             names = "--as",
             paramLabel = "NAME",
             description = "the new name; default is the old one")
@@ -91,7 +97,7 @@ final class BackupRestore implements Callable<Integer> {
     }
 
     private TableBackup find(Backup backup) {
-        return backup.table(TableName.of(table))
+        return backup.table(TableName.of(database, table))
                 .orElseThrow(() ->
                         TerraneException.rejected(
                                 ErrorCode.TABLE_NOT_FOUND,
@@ -102,12 +108,12 @@ final class BackupRestore implements Callable<Integer> {
     }
 
     /// Before the files are copied, which may take long.
-    private static void checkFree(SqlClient client, String name) throws InterruptedException {
+    private void checkFree(SqlClient client, String name) throws InterruptedException {
         var sql =
-                "SELECT table_name FROM information_schema.tables WHERE table_schema = 'public' AND"
-                        + " table_name = "
+                "SELECT table_name FROM information_schema.tables WHERE table_schema ="
+                        + " current_schema() AND table_name = "
                         + quoted(name);
-        if (!client.query(sql).rows().isEmpty()) {
+        if (!client.query(sql, database).rows().isEmpty()) {
             throw TerraneException.rejected(
                     ErrorCode.TABLE_EXISTS,
                     "there is a table '%s'; choose another name with --as",
@@ -120,7 +126,7 @@ final class BackupRestore implements Callable<Integer> {
     }
 
     /// Blocks until every region has copied its files.
-    private static void create(
+    private void create(
             SqlClient client, TableBackup part, String name, String target, Screen screen)
             throws InterruptedException {
         var definition = new ByteWriter();
@@ -128,25 +134,26 @@ final class BackupRestore implements Callable<Integer> {
         var encoded = Base64.getEncoder().encodeToString(definition.toBytes());
         try {
             client.query(
-                    "ADMIN restore_table(%s, '%s', '%s')".formatted(quoted(name), encoded, target));
+                    "ADMIN restore_table(%s, '%s', '%s')".formatted(quoted(name), encoded, target),
+                    database);
         } catch (TerraneException.Uncertain e) {
             awaitLeaders(client, part.regions().size(), name, screen);
         }
     }
 
     /// The metasrv does not wait until the files of a large table are copied, but continues.
-    private static void awaitLeaders(SqlClient client, int regions, String name, Screen screen)
+    private void awaitLeaders(SqlClient client, int regions, String name, Screen screen)
             throws InterruptedException {
         var clock = new SystemClock();
         var sql =
                 "SELECT count(*) FROM information_schema.region_peers WHERE is_leader = 'Yes' AND"
-                        + " table_schema = 'public' AND table_name = "
+                        + " table_schema = current_schema() AND table_name = "
                         + quoted(name);
         int leaders = 0;
         while (leaders < regions) {
             screen.progress("%s: %d of %d regions".formatted(name, leaders, regions));
             clock.sleep(CHECK_INTERVAL);
-            leaders = client.query(sql).rows().getFirst().getFirst().asInt();
+            leaders = client.query(sql, database).rows().getFirst().getFirst().asInt();
         }
     }
 }

@@ -14,6 +14,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
 import terrane.core.catalog.Snapshot;
+import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
 import terrane.core.time.Threads;
 import terrane.engine.backup.Backup;
@@ -69,6 +70,12 @@ final class BackupRun implements Callable<Integer> {
             description = "only this table; may be given several times")
     private @Nullable List<String> tables;
 
+    @Option(
+            names = "--db",
+            paramLabel = "NAME",
+            description = "the database of --table; default is public")
+    private String database = TableName.SCHEMA;
+
     private int copiedFiles;
     private long copiedBytes;
 
@@ -82,7 +89,10 @@ final class BackupRun implements Callable<Integer> {
                 var folder = WorkFolder.create()) {
             var backups = new BackupStore(store);
             var parts = new ArrayList<TableBackup>();
-            for (var table : tables == null ? allTables(client) : tables) {
+            for (var table :
+                    tables == null
+                            ? allTables(client)
+                            : tables.stream().map(each -> TableName.of(database, each)).toList()) {
                 var snapshot = "backup-%s-%d".formatted(name, parts.size());
                 SnapshotCommand.take(client, snapshot, table, true);
                 var renewal = Threads.virtual("snapshot-renewal", () -> renew(client, snapshot));
@@ -145,11 +155,13 @@ final class BackupRun implements Callable<Integer> {
                         copiedBytes);
     }
 
-    private static List<String> allTables(SqlClient client) throws InterruptedException {
+    private static List<TableName> allTables(SqlClient client) throws InterruptedException {
         var sql =
-                "SELECT table_name FROM information_schema.tables WHERE table_schema = 'public'"
-                        + " ORDER BY table_name";
-        return client.query(sql).rows().stream().map(row -> row.getFirst().asString()).toList();
+                "SELECT table_schema, table_name FROM information_schema.tables WHERE table_type ="
+                        + " 'BASE TABLE' AND table_schema <> 'dropped' ORDER BY 1, 2";
+        return client.query(sql).rows().stream()
+                .map(row -> TableName.of(row.getFirst().asString(), row.getLast().asString()))
+                .toList();
     }
 
     /// The table, and the manifest versions that the snapshot keeps.

@@ -9,6 +9,7 @@ import terrane.cli.client.SqlClient;
 import terrane.cli.client.SqlResult;
 import terrane.cli.process.ExitCode;
 import terrane.core.TerraneException;
+import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
 
 import java.time.Duration;
@@ -36,10 +37,16 @@ public final class SnapshotCommand {
     int create(
             @Mixin FrontendOptions options,
             @Parameters(paramLabel = "NAME", description = "a name for the snapshot") String name,
-            @Option(names = "--table", paramLabel = "NAME", required = true) String table)
+            @Option(names = "--table", paramLabel = "NAME", required = true) String table,
+            @Option(
+                            names = "--db",
+                            paramLabel = "NAME",
+                            defaultValue = "public",
+                            description = "the database of the table; default ${DEFAULT-VALUE}")
+                    String database)
             throws InterruptedException {
         try (var client = options.open()) {
-            options.print(take(client, name, table, false));
+            options.print(take(client, name, TableName.of(database, table), false));
         }
         return ExitCode.OK;
     }
@@ -82,13 +89,16 @@ public final class SnapshotCommand {
     ///
     /// @param isTemporary whether it ends by itself, a while after nobody asks for it any more
     /// @return the snapshot, as `SHOW SNAPSHOTS` shows it
-    static SqlResult.Rows take(SqlClient client, String name, String table, boolean isTemporary)
+    static SqlResult.Rows take(SqlClient client, String name, TableName table, boolean isTemporary)
             throws InterruptedException {
         try {
             return client.query(
-                    "CREATE %sSNAPSHOT %s ON %s"
+                    "CREATE %sSNAPSHOT %s ON %s.%s"
                             .formatted(
-                                    isTemporary ? "TEMPORARY " : "", quoted(name), quoted(table)));
+                                    isTemporary ? "TEMPORARY " : "",
+                                    quoted(name),
+                                    quoted(table.schema()),
+                                    quoted(table.table())));
         } catch (TerraneException.Uncertain e) {
             return await(client, name, e);
         }

@@ -61,6 +61,15 @@ public final class Catalog {
     final TreeMap<RegionId, RegionOrigin> origins = new TreeMap<>();
     final TreeMap<PeerId, Drain> drains = new TreeMap<>();
     final TreeMap<String, Maintenance> maintenance = new TreeMap<>();
+    final TreeMap<CatalogObject.Key, ObjectChanges.Stored> objects =
+            new TreeMap<>(
+                    Map.of(
+                            CatalogObject.PUBLIC.key(),
+                            ObjectChanges.Stored.of(CatalogObject.PUBLIC, 0)));
+
+    /// The version in which one of `objects` was dropped last.
+    long objectDroppedVersion;
+
     Access access = Access.OPEN;
 
     /// The version of the catalog in which `access` has changed last.
@@ -86,6 +95,7 @@ public final class Catalog {
             case Change.SubmitAlter c -> TableChanges.submitAlter(this, c);
             case Change.AlterDone c -> TableChanges.alterDone(this, c);
             case Change.RenameTable c -> TableChanges.rename(this, c);
+            case Change.ReplaceObject c -> ObjectChanges.replace(this, c.replacement());
             case Change.DropTable c -> TableChanges.drop(this, c);
             case Change.KeepDropped c -> TableChanges.keepDropped(this, c);
             case Change.Undrop c -> TableChanges.undrop(this, c);
@@ -169,6 +179,14 @@ public final class Catalog {
     /// What operators have decided about balancing.
     public BalancePolicy balancePolicy() {
         return balancePolicy;
+    }
+
+    public Optional<CatalogObject> object(CatalogObject.Key key) {
+        return Optional.ofNullable(objects.get(key)).map(ObjectChanges.Stored::object);
+    }
+
+    public Optional<CatalogObject.Database> database(String name) {
+        return object(CatalogObject.Key.database(name)).map(CatalogObject.Database.class::cast);
     }
 
     public Optional<TableRecord> table(TableId id) {
@@ -347,7 +365,13 @@ public final class Catalog {
     public CatalogDelta changesSince(long since) {
         boolean unknown = since < droppedFloor || since > version;
         if (since == 0 || unknown) {
-            return new CatalogDelta(version, true, List.copyOf(tables.keySet()), List.of(), true);
+            return new CatalogDelta(
+                    version,
+                    true,
+                    List.copyOf(tables.keySet()),
+                    List.of(),
+                    true,
+                    ObjectChanges.since(this, -1));
         }
         var changed =
                 tables.values().stream()
@@ -359,7 +383,8 @@ public final class Catalog {
                 false,
                 changed,
                 List.copyOf(dropped.tailMap(since, false).values()),
-                accessVersion > since);
+                accessVersion > since,
+                ObjectChanges.since(this, since));
     }
 
     ChangeResult done() {

@@ -50,6 +50,13 @@ final class CatalogCodec {
         out.list(catalog.maintenance.values(), OrderCodec::maintenance);
         out.list(catalog.access.users(), AccessCodec::user).varint(catalog.accessVersion);
         catalog.balancePolicy.encode(out);
+        out.list(
+                catalog.objects.values(),
+                (o, stored) -> {
+                    CatalogObjectCodec.object(o, stored.object());
+                    o.varint(stored.changedAt());
+                });
+        out.varint(catalog.objectDroppedVersion);
     }
 
     static Catalog decode(ByteReader in) {
@@ -87,6 +94,9 @@ final class CatalogCodec {
         catalog.access = new Access(in.list(AccessCodec::user));
         catalog.accessVersion = in.varint();
         catalog.balancePolicy = BalancePolicy.decode(in);
+        in.list(each -> ObjectChanges.Stored.of(CatalogObjectCodec.object(each), each.varint()))
+                .forEach(each -> catalog.objects.put(each.object().key(), each));
+        catalog.objectDroppedVersion = in.varint();
         return catalog;
     }
 

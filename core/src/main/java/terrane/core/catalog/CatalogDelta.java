@@ -14,8 +14,13 @@ public record CatalogDelta(
         boolean complete,
         List<TableId> changed,
         List<TableId> dropped,
-        boolean accessChanged) {
+        boolean accessChanged,
+        CatalogObject.Delta objects) {
     public boolean empty() {
-        return !complete && changed.isEmpty() && dropped.isEmpty() && !accessChanged;
+        return !complete
+                && changed.isEmpty()
+                && dropped.isEmpty()
+                && !accessChanged
+                && objects.equals(CatalogObject.Delta.NONE);
     }
 }

@@ -124,6 +124,8 @@ public sealed interface Change {
     /// Gives a table another name.
     record RenameTable(TableId table, TableName name) implements Change {}
 
+    record ReplaceObject(CatalogObject.Replacement replacement) implements Change {}
+
     /// Removes the table from the catalog and ends its procedures. Stale while one of its regions
     /// is handed over.
     record DropTable(ProcedureId procedure, TableId table, Instant submitted) implements Change {}

@@ -87,11 +87,14 @@ public final class ChangeCodec {
             case Change.BeginMaintenance c -> OrderCodec.maintenance(out.u8(44), c.maintenance());
             case Change.EndMaintenance c -> out.u8(45).string(c.id());
             case Change.CountDown c -> OrderCodec.countDown(out.u8(46), c);
-            case Change.SetBalancePolicy c -> {
-                c.expected().encode(out.u8(31));
-                c.policy().encode(out);
-            }
+            case Change.SetBalancePolicy c -> balancePolicy(out.u8(31), c);
+            case Change.ReplaceObject(var c) -> CatalogObjectCodec.replacement(out.u8(32), c);
         }
+    }
+
+    private static void balancePolicy(ByteWriter out, Change.SetBalancePolicy c) {
+        c.expected().encode(out);
+        c.policy().encode(out);
     }
 
     private static void ended(ByteWriter out, ProcedureId procedure, Instant at) {
@@ -158,6 +161,7 @@ public final class ChangeCodec {
             case 30 -> new Change.AlterUsers(AccessCodec.change(in));
             case 31 ->
                     new Change.SetBalancePolicy(BalancePolicy.decode(in), BalancePolicy.decode(in));
+            case 32 -> new Change.ReplaceObject(CatalogObjectCodec.replacement(in));
             default -> throw in.corrupt("unknown change " + tag);
         };
     }

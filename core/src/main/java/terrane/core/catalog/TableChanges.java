@@ -29,9 +29,12 @@ final class TableChanges {
         }
         var id = catalog.nextTable;
         catalog.nextTable = id.next();
-        var table =
-                new Table(
-                        id, change.name(), change.schema(), change.partitions(), change.options());
+        var schema = change.schema().withOptions(change.options());
+        // The regions of a copy begin with the schema of their origin.
+        if (change.placements().stream().allMatch(each -> each.origin().isEmpty())) {
+            schema = catalog.database(change.name().schema()).orElseThrow().inherit(schema);
+        }
+        var table = new Table(id, change.name(), schema, change.partitions());
         for (int i = 0; i < change.placements().size(); i++) {
             place(catalog, id.region(i), change.placements().get(i), change.submitted());
         }
@@ -42,9 +45,11 @@ final class TableChanges {
 
     private static Optional<ChangeResult> createObstacle(
             Catalog catalog, Change.CreateTable change) {
-        if (catalog.names.containsKey(change.name())) {
-            return refused(ErrorCode.TABLE_EXISTS, "the table exists: " + change.name());
+        var obstacle = ObjectChanges.nameObstacle(catalog, change.name());
+        if (obstacle.isPresent()) {
+            return obstacle;
         }
+
         if (change.placements().size() != change.partitions().regionCount()) {
             return refused(ErrorCode.INTERNAL, "not one placement for each region");
         }
@@ -181,10 +186,11 @@ final class TableChanges {
         if (record == null) {
             return noTable(change.table());
         }
-        if (catalog.names.containsKey(change.name())) {
-            return new ChangeResult.Refused(
-                    ErrorCode.TABLE_EXISTS, "the table exists: " + change.name());
+        var obstacle = ObjectChanges.nameObstacle(catalog, change.name());
+        if (obstacle.isPresent()) {
+            return obstacle.get();
         }
+
         return rename(catalog, record.table(), change.name());
     }
 
@@ -220,6 +226,10 @@ final class TableChanges {
                     "there is a table of this name; choose another one, as in UNDROP TABLE cpu AS"
                             + " cpu_old: "
                             + change.name());
+        }
+        var obstacle = ObjectChanges.nameObstacle(catalog, change.name());
+        if (obstacle.isPresent()) {
+            return obstacle.get();
         }
         catalog.keptTables.remove(change.table());
         return rename(catalog, record.table(), change.name());

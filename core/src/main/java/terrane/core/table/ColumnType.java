@@ -5,6 +5,7 @@ import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 
 import java.math.BigInteger;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -155,6 +156,14 @@ public final class ColumnType {
     /// Every type but the decimals.
     public static List<ColumnType> plain() {
         return PLAIN;
+    }
+
+    /// The time that a value of this timestamp type stands for.
+    public Instant instant(long value) {
+        long units = unitsPerSecond();
+        return Instant.ofEpochSecond(
+                Math.floorDiv(value, units),
+                Math.floorMod(value, units) * (1_000_000_000L / units));
     }
 
     /// @param precision the number of digits, from 1 to [#PRECISION_MAX]

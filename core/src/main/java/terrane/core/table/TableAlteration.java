@@ -44,7 +44,7 @@ public sealed interface TableAlteration {
     static void encode(ByteWriter out, TableAlteration alteration) {
         switch (alteration) {
             case AddColumn(var column, var after, boolean ifNotExists) -> {
-                TableSchema.encode(out.u8(1), column);
+                TableSchema.encodeColumn(out.u8(1), column);
                 out.optional(after, ByteWriter::string).bool(ifNotExists);
             }
             case DropColumn(var column, boolean ifExists) ->

@@ -16,6 +16,10 @@ public record TableName(String catalog, String schema, String table)
         return new TableName(CATALOG, SCHEMA, table);
     }
 
+    public static TableName of(String schema, String table) {
+        return new TableName(CATALOG, schema, table);
+    }
+
     /// The name of a table while it is kept after its drop. The id makes it unique.
     public TableName whileDropped(TableId id) {
         return new TableName(catalog, DROPPED, table + "_" + id);

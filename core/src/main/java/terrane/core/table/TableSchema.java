@@ -29,6 +29,9 @@ public record TableSchema(
     /// The option with the time that rows live.
     public static final String TTL = "ttl";
 
+    /// The option in which the metasrv keeps the [#TTL] of the table's database.
+    public static final String DATABASE_TTL = "database.ttl";
+
     /// The value of [#TTL] with which rows never expire.
     public static final String FOREVER = "forever";
 
@@ -83,7 +86,7 @@ public record TableSchema(
 
     /// How long rows live, by the option `ttl`; empty for ever.
     public Optional<Duration> ttl() {
-        return Optional.ofNullable(options.get(TTL))
+        return Optional.ofNullable(options.getOrDefault(TTL, options.get(DATABASE_TTL)))
                 .filter(text -> !text.equals(FOREVER))
                 .map(text -> Durations.parse(TTL, text));
     }
@@ -121,11 +124,11 @@ public record TableSchema(
 
     public void encode(ByteWriter out) {
         out.u8(FORM).varint(version).u8(mergeMode.tag()).varint(nextColumnId);
-        out.list(columns, TableSchema::encode);
+        out.list(columns, TableSchema::encodeColumn);
         TableCodec.options(out, options);
     }
 
-    static void encode(ByteWriter out, Column column) {
+    public static void encodeColumn(ByteWriter out, Column column) {
         column.type().encode(out.varint(column.id()).string(column.name()));
         out.u8(column.semantic().tag()).bool(column.nullable());
         out.optional(column.defaultValue(), ColumnDefault::encode);
@@ -148,7 +151,7 @@ public record TableSchema(
                 TableCodec.options(in));
     }
 
-    static Column decodeColumn(ByteReader in) {
+    public static Column decodeColumn(ByteReader in) {
         int id = in.varint32();
         String name = in.string();
         var type = ColumnType.decode(in);

@@ -81,6 +81,10 @@ final class RegionRequestHandler implements RequestHandler {
     public Reply handle(Request<?> request, RpcPeer from) throws InterruptedException {
         return switch (request) {
             case RegionRequest.Write write -> write(write);
+            case RegionRequest.ListChanges(var region, var epoch, var since) -> {
+                var view = regionMap.get(region).read(epoch);
+                yield new RegionRequest.ChangedTimes(view.timesSince(since), view.applied());
+            }
             case RegionRequest.Describe describe -> regionMap.get(describe.region()).describe();
             default -> throw RequestHandler.unsupported(request);
         };

@@ -6,9 +6,11 @@ import terrane.core.table.TableSchema;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
@@ -94,6 +96,32 @@ public final class MemtableSnapshot {
     /// No row of a series is before this time. Only if [#isUnique].
     public long firstTime(int number) {
         return number < firstTimes.length ? firstTimes[number] : Long.MAX_VALUE;
+    }
+
+    /// The times of the rows from an offset on: the first and the last in each hour. So one late
+    /// row does not make the whole time since then count as changed.
+    public Collection<TimeRange> timesSince(WalOffset since) {
+        long hour = 3_600 * schema.timeIndex().type().unitsPerSecond();
+        var byHour = new TreeMap<Long, TimeRange>();
+        for (var batch : batches) {
+            if (batch.offset().isBelow(since) || batch.rowCount() == 0) {
+                continue;
+            }
+            long[] written = {batch.times().from(), batch.times().to()};
+            if (Math.floorDiv(written[0], hour) != Math.floorDiv(written[1], hour)) {
+                written = new long[batch.rowCount()];
+                batch.packed().readTimes(written, 0);
+            }
+            for (long time : written) {
+                byHour.merge(
+                        Math.floorDiv(time, hour),
+                        new TimeRange(time, time),
+                        (known, _) ->
+                                new TimeRange(
+                                        Math.min(known.from(), time), Math.max(known.to(), time)));
+            }
+        }
+        return byHour.values();
     }
 
     public int batchCount() {

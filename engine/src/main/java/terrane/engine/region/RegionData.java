@@ -8,6 +8,7 @@ import terrane.core.Invariant;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.rows.PackedBatch;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.TableSchema;
 import terrane.core.wal.IdempotencyKey;
 import terrane.core.wal.IdempotencyWindow;
@@ -19,6 +20,7 @@ import terrane.engine.manifest.ManifestCodec;
 import terrane.engine.memtable.Memtable;
 import terrane.engine.memtable.MemtableSnapshot;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -80,7 +82,17 @@ public final class RegionData implements AutoCloseable {
             TableSchema schema,
             List<Manifest.DataFile> files,
             List<MemtableSnapshot> memtables,
-            WalOffset applied) {}
+            WalOffset applied) {
+        /// Covers the times of all rows that were written or deleted from an offset on.
+        public List<TimeRange> timesSince(WalOffset since) {
+            var times = new ArrayList<TimeRange>();
+            memtables.forEach(memtable -> times.addAll(memtable.timesSince(since)));
+            files.stream()
+                    .filter(file -> !file.lastOffset().isBelow(since))
+                    .forEach(file -> times.add(new TimeRange(file.minTime(), file.maxTime())));
+            return TimeRange.union(times);
+        }
+    }
 
     /// Opens the region as of a manifest. The caller must apply the log from `manifest.flushed()`
     /// on.

@@ -9,6 +9,7 @@ import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.access.Access;
+import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
@@ -210,6 +211,16 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
     @Override
     public List<Table> all() {
         return locked(CatalogView::tables);
+    }
+
+    @Override
+    public Optional<CatalogObject> object(CatalogObject.Key key) {
+        return locked(known -> known.object(key));
+    }
+
+    @Override
+    public List<CatalogObject> objects() {
+        return locked(CatalogView::objects);
     }
 
     /// Who may do what.

@@ -4,6 +4,7 @@ import terrane.core.LeaderHint;
 import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.access.Access;
+import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.wire.message.FrontendRequest.CatalogChanges;
@@ -23,6 +24,7 @@ final class CatalogView {
     private final TreeMap<TableName, Table> names = new TreeMap<>();
     private final Map<RegionId, RegionLeader> leaders = new HashMap<>();
     private final Map<RegionId, UnreadableRecordReport> waiting = new HashMap<>();
+    private final TreeMap<CatalogObject.Key, CatalogObject> objects = new TreeMap<>();
     private Access access = Access.OPEN;
     private long version;
     private boolean loaded;
@@ -47,6 +49,14 @@ final class CatalogView {
 
     Optional<Table> table(TableId id) {
         return Optional.ofNullable(tables.get(id));
+    }
+
+    Optional<CatalogObject> object(CatalogObject.Key key) {
+        return Optional.ofNullable(objects.get(key));
+    }
+
+    List<CatalogObject> objects() {
+        return List.copyOf(objects.values());
     }
 
     List<Table> tables() {
@@ -77,6 +87,10 @@ final class CatalogView {
         changes.dropped().forEach(this::forget);
         changes.changed().forEach(this::put);
         changes.users().ifPresent(users -> access = new Access(users));
+        if (changes.objects().isComplete()) {
+            objects.clear();
+        }
+        changes.objects().changed().forEach(object -> objects.put(object.key(), object));
         waiting.clear();
         changes.unreadableRecords()
                 .forEach(unreadableRecord ->

@@ -3,9 +3,12 @@ package terrane.frontend.catalog;
 import terrane.core.ErrorCode;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
+import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
+import terrane.query.select.InformationSchemaTable;
+import terrane.wire.message.FrontendRequest;
 import terrane.wire.message.FrontendRequest.AlterTable;
 import terrane.wire.message.FrontendRequest.CloneTable;
 import terrane.wire.message.FrontendRequest.CreateTable;
@@ -15,7 +18,9 @@ import terrane.wire.message.FrontendRequest.TableDescription;
 import terrane.wire.message.FrontendRequest.UndropTable;
 
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// Changes tables at the metasrv and answers when this frontend's own cache has the change, so that
 /// a client's next statement sees it.
@@ -133,5 +138,57 @@ public final class DdlClient {
         return known.orElseThrow(() ->
                 TerraneException.rejected(
                         ErrorCode.TABLE_NOT_FOUND, "table '%s' does not exist", name.table()));
+    }
+
+    /// Creates, replaces or drops a database, view or flow.
+    ///
+    /// @return false if it was not as expected; the cache then has it as it is
+    public boolean replace(CatalogObject.Replacement replacement) throws InterruptedException {
+        boolean isDone =
+                metasrv.call(new FrontendRequest.ReplaceObject(replacement), atMost).isDone();
+        cache.refresh(atMost);
+        return isDone;
+    }
+
+    /// @param change computes what is wanted from what there is; is called again if another client
+    ///   was faster
+    public void change(CatalogObject.Key key, UnaryOperator<Optional<CatalogObject>> change)
+            throws InterruptedException {
+        long deadline = clock.nanosAfter(atMost);
+        cache.refresh(atMost);
+        while (!clock.passed(deadline)) {
+            var known = cache.object(key);
+            if (replace(new CatalogObject.Replacement(key, known, change.apply(known)))) {
+                return;
+            }
+        }
+        throw TerraneException.unavailable(
+                ErrorCode.OVERLOADED, "%s changes all the time; try again", key);
+    }
+
+    /// Looks an object up, asking the metasrv before it says that there is none.
+    public Optional<CatalogObject> find(CatalogObject.Key key) throws InterruptedException {
+        if (cache.object(key).isEmpty()) {
+            cache.refresh(LOOKUP_MAX);
+        }
+        return cache.object(key);
+    }
+
+    /// @param name as a client sends it; GreptimeDB's clients may put `greptime-` before it
+    /// @return the schema
+    /// @throws TerraneException.Rejected if there is no such database
+    public String database(String name) throws InterruptedException {
+        var schema =
+                name.startsWith(TableName.CATALOG + "-")
+                        ? name.substring(TableName.CATALOG.length() + 1)
+                        : name;
+        if (InformationSchemaTable.isSystem(schema)) {
+            return schema.toLowerCase(Locale.ROOT);
+        }
+        var key = CatalogObject.Key.database(schema);
+        if (!schema.equals(TableName.SCHEMA) && !key.name().isDropped() && find(key).isEmpty()) {
+            throw key.notFound();
+        }
+        return schema;
     }
 }

@@ -186,8 +186,8 @@ public final class FrontendHttp implements AutoCloseable {
                 response,
                 TerraneException.rejected(
                         ErrorCode.UNSUPPORTED,
-                        "InfluxQL is not supported, send SQL to /v1/sql. There is one"
-                                + " database, 'public'; the first point creates its table"));
+                        "InfluxQL is not supported, send SQL to /v1/sql. The database 'public'"
+                                + " exists from the start; the first point creates its table"));
     }
 
     private void nothing(ServerRequest request, ServerResponse response) {

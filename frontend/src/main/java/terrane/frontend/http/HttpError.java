@@ -84,6 +84,7 @@ record HttpError(int status, int code, String word, String text, Optional<Durati
             case TABLE_NOT_FOUND -> 4001;
             case COLUMN_NOT_FOUND -> 4002;
             case COLUMN_EXISTS -> 4003;
+            case DATABASE_NOT_FOUND -> 4004;
             case REGION_NOT_FOUND -> 4005;
             case REGION_ELSEWHERE, NO_METASRV_LEADER, NOT_READY, UNREACHABLE, TIMED_OUT -> 4009;
             case STORAGE_UNAVAILABLE, WAL_UNAVAILABLE, FOLDER_FAILED -> 5000;

@@ -75,7 +75,7 @@ public final class LineEndpoint {
     void write(Session.Client client, ServerRequest request, ServerResponse response)
             throws InterruptedException {
         try {
-            Parameters.checkDatabase(request);
+            var schema = tables.database(Parameters.database(request));
             var precision = Precision.parse(Parameters.query(request, "precision").orElse(""));
             var clientKey = Parameters.idempotencyKey(request);
             List<List<RegionBatch>> batches;
@@ -83,6 +83,7 @@ public final class LineEndpoint {
                 batches =
                         read(
                                 client,
+                                schema,
                                 body,
                                 precision,
                                 clientKey.isPresent(),
@@ -108,6 +109,7 @@ public final class LineEndpoint {
     ///   it
     private List<List<RegionBatch>> read(
             Session.Client client,
+            String schema,
             Body body,
             Precision precision,
             boolean isRepeatable,
@@ -119,45 +121,48 @@ public final class LineEndpoint {
         var batches =
                 isRepeatable
                         ? Optional.<List<List<RegionBatch>>>empty()
-                        : parsers.parse(clientPort, bytes, body.length(), precision, nanos);
+                        : parsers.parse(clientPort, schema, bytes, body.length(), precision, nanos);
         if (batches.isPresent()) {
-            return checked(client, batches.get());
+            return checked(client, schema, batches.get());
         }
         try (var _ = parsing.reserve(2L * body.length(), clock, PARSE_TIMEOUT)) {
             if (!isRepeatable) {
                 // Another request may have created the table while this one waited.
-                batches = parsers.parse(clientPort, bytes, body.length(), precision, nanos);
+                batches = parsers.parse(clientPort, schema, bytes, body.length(), precision, nanos);
             }
             return batches.isPresent()
-                    ? checked(client, batches.get())
+                    ? checked(client, schema, batches.get())
                     : writer.split(
-                            bind(client, LineParser.parse(bytes, body.length(), precision, nanos)));
+                            bind(
+                                    client,
+                                    schema,
+                                    LineParser.parse(bytes, body.length(), precision, nanos)));
         }
     }
 
     /// Checks that the client may write to each table.
     private static List<List<RegionBatch>> checked(
-            Session.Client client, List<List<RegionBatch>> batches) {
+            Session.Client client, String schema, List<List<RegionBatch>> batches) {
         if (!client.allows(Privilege.WRITE, new AccessScope.Everything())) {
-            batches.forEach(ofRegion -> checkWrite(client, ofRegion.getFirst().table()));
+            batches.forEach(ofRegion -> checkWrite(client, schema, ofRegion.getFirst().table()));
         }
         return batches;
     }
 
-    private static void checkWrite(Session.Client client, String table) {
-        client.check(Privilege.WRITE, new AccessScope.OneTable(TableName.of(table)));
+    private static void checkWrite(Session.Client client, String schema, String table) {
+        client.check(Privilege.WRITE, new AccessScope.OneTable(TableName.of(schema, table)));
     }
 
     /// Creates missing tables and checks every row before the first row is written.
-    private List<TableRows> bind(Session.Client client, List<Points> points)
+    private List<TableRows> bind(Session.Client client, String schema, List<Points> points)
             throws InterruptedException {
         for (var measurement : points) {
-            checkWrite(client, measurement.measurement());
-            tables.check(measurement);
+            checkWrite(client, schema, measurement.measurement());
+            tables.check(schema, measurement);
         }
         var rows = new ArrayList<TableRows>(points.size());
         for (var measurement : points) {
-            rows.add(tables.bind(measurement));
+            rows.add(tables.bind(schema, measurement));
         }
         return rows;
     }

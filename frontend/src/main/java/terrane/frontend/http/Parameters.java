@@ -6,7 +6,6 @@ import io.helidon.webserver.http.ServerRequest;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.TableName;
-import terrane.query.select.InformationSchemaTable;
 
 import java.util.Optional;
 
@@ -20,29 +19,9 @@ final class Parameters {
         return request.query().first(name).asOptional().filter(value -> !value.isEmpty());
     }
 
-    /// Checks that a write names the one database that exists, by any of the parameters that
-    /// clients use.
-    static void checkDatabase(ServerRequest request) {
-        var given = query(request, "db").or(() -> query(request, "bucket"));
-        given.ifPresent(name -> checkDatabase(name, false));
-    }
-
-    /// @param reading whether a database that cannot be written will do
-    /// @return the schema
-    static String checkDatabase(String name, boolean reading) {
-        var schema =
-                name.startsWith(TableName.CATALOG + "-")
-                        ? name.substring(TableName.CATALOG.length() + 1)
-                        : name;
-        if (schema.equals(TableName.SCHEMA)
-                || (reading && InformationSchemaTable.isVirtual(schema))) {
-            return schema;
-        }
-        throw TerraneException.rejected(
-                ErrorCode.INVALID_ARGUMENT,
-                "database '%s' does not exist; there is one, '%s'",
-                name,
-                TableName.SCHEMA);
+    /// The database of a write, by any of the parameters that clients use.
+    static String database(ServerRequest request) {
+        return query(request, "db").or(() -> query(request, "bucket")).orElse(TableName.SCHEMA);
     }
 
     /// The client's own key. A request that is repeated with it is carried out once.

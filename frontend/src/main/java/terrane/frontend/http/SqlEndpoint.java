@@ -44,7 +44,11 @@ public final class SqlEndpoint {
                             sql.options(),
                             sql.limit(),
                             () -> millisSince(began));
-            run(sql, sql.session(client, timeout), request, results);
+            run(
+                    sql,
+                    sql.session(client, service.database(sql.database()), timeout),
+                    request,
+                    results);
         } catch (TerraneException e) {
             fail(response, HttpError.of(e), millisSince(began));
         }

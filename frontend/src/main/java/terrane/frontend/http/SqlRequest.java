@@ -155,13 +155,12 @@ final class SqlRequest {
         return Long.parseLong(text);
     }
 
+    String database() {
+        return parameter("db").or(() -> header("x-greptime-db-name")).orElse(TableName.SCHEMA);
+    }
+
     /// @param timeout of a query, if the client names none
-    Session session(Session.Client client, Duration timeout) {
-        var schema =
-                parameter("db")
-                        .or(() -> header("x-greptime-db-name"))
-                        .map(name -> Parameters.checkDatabase(name, true))
-                        .orElse(TableName.SCHEMA);
+    Session session(Session.Client client, String schema, Duration timeout) {
         var session =
                 new Session(
                         client,

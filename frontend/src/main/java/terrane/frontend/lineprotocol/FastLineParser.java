@@ -33,8 +33,12 @@ public final class FastLineParser {
     public static final int SPARE_BYTES = 64;
 
     private final TableLookup tables;
-    private final SeriesCache cache;
-    private final Map<String, KnownTable> known = new HashMap<>();
+    private final long seed;
+
+    /// For each database, because the same text means another series there.
+    private final Map<String, SeriesCache> caches = new HashMap<>();
+
+    private final Map<TableName, KnownTable> known = new HashMap<>();
     private final ValueReader values = new ValueReader();
     private final TimeReader times = new TimeReader();
     private final PackedBatchWriter out = new PackedBatchWriter();
@@ -45,9 +49,14 @@ public final class FastLineParser {
 
     private Map<RegionId, List<RegionBatch>> batches = new LinkedHashMap<>();
 
+    // Of the request that is being read.
+    private String schema = TableName.SCHEMA;
+    private SeriesCache cache;
+
     /// @param seed random, for the hashes
     public FastLineParser(TableLookup tables, long seed) {
         this.tables = tables;
+        this.seed = seed;
         this.cache = new SeriesCache(seed);
     }
 
@@ -58,10 +67,12 @@ public final class FastLineParser {
     /// @return for each region its batches in the order in which they must be written; empty if
     ///   [LineParser] must read this request
     public Optional<List<List<RegionBatch>>> parse(
-            byte[] in, int length, Precision precision, long nowNanos) {
-        if (cache.isFull()) {
+            String database, byte[] in, int length, Precision precision, long nowNanos) {
+        if (SeriesCache.areFull(caches.values())) {
             forget();
         }
+        schema = database;
+        cache = caches.computeIfAbsent(database, _ -> new SeriesCache(seed));
         batches = new LinkedHashMap<>();
         times.begin(precision, nowNanos);
         in[length] = '\n';
@@ -78,7 +89,7 @@ public final class FastLineParser {
     }
 
     private void forget() {
-        cache.clear();
+        caches.clear();
         known.clear();
         tagSections.clear();
     }
@@ -130,12 +141,14 @@ public final class FastLineParser {
         if (cursor.length == 0 || cursor.in[at] == '#') {
             return -1;
         }
-        var name = new String(cursor.text, cursor.from, cursor.length, StandardCharsets.UTF_8);
+        var name =
+                TableName.of(
+                        schema,
+                        new String(
+                                cursor.text, cursor.from, cursor.length, StandardCharsets.UTF_8));
         var table = known.get(name);
         if (table == null) {
-            var created =
-                    tables.table(TableName.of(name))
-                            .map(found -> new KnownTable(found, tagSections));
+            var created = tables.table(name).map(found -> new KnownTable(found, tagSections));
             if (created.isEmpty()) {
                 return -1;
             }

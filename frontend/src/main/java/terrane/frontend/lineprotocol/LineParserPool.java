@@ -36,11 +36,11 @@ public final class LineParserPool {
     /// @param client any number; requests with the same one get the same parser if it is free,
     ///   which then knows the order of the client's series
     public Optional<List<List<RegionBatch>>> parse(
-            int client, byte[] in, int length, Precision precision, long nowNanos)
+            int client, String schema, byte[] in, int length, Precision precision, long nowNanos)
             throws InterruptedException {
         var pooled = lock(Math.floorMod(client, CLIENTS));
         try {
-            return pooled.parser.parse(in, length, precision, nowNanos);
+            return pooled.parser.parse(schema, in, length, precision, nowNanos);
         } finally {
             pooled.lock.unlock();
         }

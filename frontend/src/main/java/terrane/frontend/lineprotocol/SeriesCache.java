@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.HeapLimit;
 
 import java.util.Arrays;
+import java.util.Collection;
 
 /// Finds the series of a line by the text of its measurement and tags, as a client wrote it. The
 /// text is only a key: two spellings of the same tags have two entries with one series.
@@ -84,17 +85,12 @@ final class SeriesCache {
         layouts[entry] = layout;
     }
 
-    boolean isFull() {
-        return textBytes + (long) count * ENTRY_BYTES > BYTES_MAX;
-    }
-
-    void clear() {
-        Arrays.fill(places, 0);
-        Arrays.fill(tables, null);
-        Arrays.fill(layouts, null);
-        textBytes = 0;
-        count = 0;
-        previous = 0;
+    static boolean areFull(Collection<SeriesCache> caches) {
+        long bytes = 0;
+        for (var cache : caches) {
+            bytes += cache.textBytes + (long) cache.count * ENTRY_BYTES;
+        }
+        return bytes > BYTES_MAX;
     }
 
     /// @param end behind the last line

@@ -8,7 +8,6 @@ import terrane.core.TerraneException;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.frontend.query.Session;
-import terrane.query.select.InformationSchemaTable;
 import terrane.wire.tls.NodeTls;
 
 import java.io.BufferedInputStream;
@@ -257,21 +256,15 @@ final class PostgresConnection {
     }
 
     /// psql names a database like the user if it is not told another one.
-    private static String schema(String database, String user) {
-        var name =
-                database.startsWith(TableName.CATALOG + "-")
-                        ? database.substring(TableName.CATALOG.length() + 1)
-                        : database;
-        if (name.equals(TableName.SCHEMA) || InformationSchemaTable.isVirtual(name)) {
-            return name;
+    private String schema(String database, String user) throws InterruptedException {
+        try {
+            return context.services().executor().database(database);
+        } catch (TerraneException.Rejected e) {
+            if (database.equals(user) || database.equals("postgres")) {
+                return TableName.SCHEMA;
+            }
+            throw e;
         }
-        if (name.equals(user) || name.equals("postgres")) {
-            return TableName.SCHEMA;
-        }
-        throw new PostgresException(
-                "3D000",
-                "database \"%s\" does not exist; there is one, \"%s\""
-                        .formatted(name, TableName.SCHEMA));
     }
 
     private void messages(MessageHandler open) throws IOException, InterruptedException {

@@ -59,6 +59,7 @@ record PostgresError(String state, String message, int position) {
             case TYPE_MISMATCH -> "22P02";
             case TOO_LARGE -> "54000";
             case UNSUPPORTED -> "0A000";
+            case DATABASE_NOT_FOUND -> "3D000";
             case TABLE_NOT_FOUND -> "42P01";
             case TABLE_EXISTS -> "42P07";
             case COLUMN_NOT_FOUND -> "42703";

@@ -109,7 +109,7 @@ final class AdminFunctions {
                             "there is no ADMIN function '%s'; there are: migrate_region,"
                                 + " procedure_state, flush_table, flush_region, compact_table,"
                                 + " compact_region, build_index, snapshot_content, restore_table,"
-                                + " balance_run",
+                                + " balance_run, flush_flow",
                             statement.function());
         };
     }

@@ -55,13 +55,8 @@ final class AuditedStatement {
             case Statement.RenameTable s ->
                     Optional.of("ALTER %s RENAME %s".formatted(table(s.table()), s.name().table()));
             case Statement.Truncate s -> Optional.of("TRUNCATE " + table(s.table()));
-            case Statement.Admin s ->
-                    Optional.of(
-                            s.arguments().stream()
-                                    .map(SqlValue::text)
-                                    .collect(
-                                            Collectors.joining(
-                                                    ", ", "ADMIN " + s.function() + "(", ")")));
+            case Statement.Admin s -> Optional.of(call(s));
+            case Statement.OfObject s -> describeObject(s);
             case Statement.Kill s -> Optional.of("KILL " + s.process());
             case Statement.CreateUser s ->
                     Optional.of("CREATE USER " + AccessScope.quoted(s.name()));
@@ -74,6 +69,24 @@ final class AuditedStatement {
                             s.changes().stream()
                                     .map(AuditedStatement::describe)
                                     .collect(Collectors.joining("; ")));
+        };
+    }
+
+    private static String call(Statement.Admin call) {
+        return call.arguments().stream()
+                .map(SqlValue::text)
+                .collect(Collectors.joining(", ", "ADMIN " + call.function() + "(", ")"));
+    }
+
+    private static Optional<String> describeObject(Statement.OfObject statement) {
+        var key = statement.key();
+        var object = key.scope().sql().replaceFirst("^TABLE", key.kind().name());
+        return switch (statement) {
+            case Statement.CreateDatabase _, Statement.CreateView _, Statement.CreateFlow _ ->
+                    Optional.of("CREATE " + object);
+            case Statement.AlterDatabase _ -> Optional.of("ALTER " + object);
+            case Statement.DropObject _ -> Optional.of("DROP " + object);
+            case Statement.FlushFlow _, Statement.ShowCreateObject _ -> Optional.empty();
         };
     }
 

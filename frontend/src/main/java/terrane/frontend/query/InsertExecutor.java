@@ -92,7 +92,7 @@ final class InsertExecutor {
     /// Runs the query and writes its rows as they come.
     ///
     /// @param keys of the request
-    StatementResult insertQuery(InsertQuery insert, Session session, RequestKeys keys)
+    StatementResult.AffectedRows insertQuery(InsertQuery insert, Session session, RequestKeys keys)
             throws InterruptedException {
         if (keys.ofClient()) {
             throw TerraneException.rejected(

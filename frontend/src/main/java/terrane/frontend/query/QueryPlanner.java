@@ -79,6 +79,10 @@ public final class QueryPlanner {
         return remote.isPresent() ? remote.get() : new QueryPlan.OnFrontend(plan);
     }
 
+    SelectPlanner selectPlanner() {
+        return planner;
+    }
+
     private static void excludeDirectScan(String reason, Map<Method, String> excluded) {
         excluded.putIfAbsent(Method.AGGREGATES, reason);
         excluded.putIfAbsent(Method.ROWS, reason);

@@ -2,12 +2,15 @@ package terrane.frontend.query;
 
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
+import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.query.select.TableLookup;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The tables that a client may read. Every query looks its tables up here, so that it cannot read
 /// another one, whichever way it runs.
@@ -41,6 +44,29 @@ final class ReadableTables implements TableLookup {
         return all.all().stream()
                 .filter(table ->
                         client.allows(Privilege.READ, new AccessScope.OneTable(table.name())))
+                .toList();
+    }
+
+    @Override
+    public Optional<CatalogObject> object(CatalogObject.Key key) {
+        var object = all.object(key);
+        object.ifPresent(_ -> client.check(Privilege.READ, key.scope()));
+        return object;
+    }
+
+    /// A client also sees the databases of the tables that it may read.
+    @Override
+    public List<CatalogObject> objects() {
+        var databases =
+                Stream.concat(
+                                Stream.of(TableName.SCHEMA),
+                                all().stream().map(table -> table.name().schema()))
+                        .map(CatalogObject.Key::database)
+                        .collect(Collectors.toSet());
+        return all.objects().stream()
+                .filter(object ->
+                        databases.contains(object.key())
+                                || client.allows(Privilege.READ, object.key().scope()))
                 .toList();
     }
 }

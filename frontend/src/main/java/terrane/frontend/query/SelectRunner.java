@@ -1,11 +1,13 @@
 package terrane.frontend.query;
 
 import terrane.core.ErrorCode;
+import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.TerraneException.NotLeader;
 import terrane.core.TerraneException.Rejected;
 import terrane.core.TerraneException.Unavailable;
 import terrane.core.TerraneException.Uncertain;
+import terrane.core.WalOffset;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
@@ -15,12 +17,16 @@ import terrane.query.result.QueryResult;
 import terrane.query.result.RowSink;
 import terrane.query.select.InformationSchemaSource;
 import terrane.query.select.SelectExecutor;
+import terrane.query.select.SelectPlanner;
 import terrane.query.select.SelectedKeys;
 import terrane.query.statement.Statement.Delete;
 import terrane.query.statement.Statement.Select;
+import terrane.wire.message.RegionRequest;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
@@ -155,6 +161,40 @@ public final class SelectRunner {
                                 regions(atMost),
                                 new VisibleInformationSchema(sources.virtual(), session.client()),
                                 atMost),
+                () -> false);
+    }
+
+    SelectPlanner selectPlanner() {
+        return planner.selectPlanner();
+    }
+
+    /// Asks a region's leader at which times rows have changed from an offset on.
+    RegionRequest.ChangedTimes changes(RegionId region, WalOffset since, Session session)
+            throws InterruptedException {
+        return repeat(
+                session,
+                atMost -> {
+                    var known =
+                            sources.cache()
+                                    .leader(region)
+                                    .orElseThrow(() ->
+                                            TerraneException.rejected(
+                                                    ErrorCode.REGION_NOT_FOUND,
+                                                    "the table was dropped: region=%s",
+                                                    region));
+                    var leader =
+                            known.leader()
+                                    .orElseThrow(() ->
+                                            TerraneException.unavailable(
+                                                    ErrorCode.NOT_READY,
+                                                    "a region has no leader: region=%s",
+                                                    region));
+                    return sources.rpcClient()
+                            .call(
+                                    leader.address(),
+                                    new RegionRequest.ListChanges(region, known.epoch(), since),
+                                    Collections.min(List.of(atMost, REFRESH_MAX)));
+                },
                 () -> false);
     }
 

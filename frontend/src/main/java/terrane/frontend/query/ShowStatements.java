@@ -2,6 +2,7 @@ package terrane.frontend.query;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Column;
 import terrane.core.table.Column.Semantic;
 import terrane.core.table.Table;
@@ -33,19 +34,24 @@ final class ShowStatements {
         var names =
                 InformationSchemaTable.isSystem(statement.schema())
                         ? InformationSchemaTable.names(statement.schema())
-                        : tables.all().stream()
-                                .map(Table::name)
+                        : Stream.concat(
+                                        tables.all().stream().map(Table::name),
+                                        tables.objects(CatalogObject.View.class)
+                                                .map(CatalogObject.View::name))
                                 .filter(name -> name.schema().equals(statement.schema()))
                                 .map(TableName::table);
         return StatementResult.column("Tables", names.filter(like(statement.like())).sorted());
     }
 
-    static StatementResult databases(ShowDatabases statement) {
+    static StatementResult databases(ShowDatabases statement, TableLookup tables) {
         var names =
-                Stream.of(
-                        InformationSchemaTable.PRIVATE_SCHEMA,
-                        InformationSchemaTable.SCHEMA,
-                        TableName.SCHEMA);
+                Stream.concat(
+                                Stream.of(
+                                        InformationSchemaTable.PRIVATE_SCHEMA,
+                                        InformationSchemaTable.SCHEMA),
+                                tables.objects(CatalogObject.Database.class)
+                                        .map(CatalogObject.Database::name))
+                        .sorted();
         return StatementResult.column("Database", names.filter(like(statement.like())));
     }
 

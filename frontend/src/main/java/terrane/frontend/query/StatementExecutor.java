@@ -12,6 +12,7 @@ import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.frontend.write.Inserter;
 import terrane.query.result.CollectedRows;
 import terrane.query.select.InformationSchemaTable;
+import terrane.query.select.TableLookup;
 import terrane.query.statement.SqlParameters;
 import terrane.query.statement.SqlValue;
 import terrane.query.statement.Statement;
@@ -41,6 +42,8 @@ public final class StatementExecutor {
     private final Randomness randomness;
     private final UserExecutor users;
     private final AuditLog audit;
+    private final FlowScheduler flows;
+    private final ObjectExecutor objects;
 
     public StatementExecutor(
             Catalog catalog,
@@ -62,6 +65,21 @@ public final class StatementExecutor {
         this.snapshots = new SnapshotStatements(catalog.metasrv(), randomness);
         this.randomness = randomness;
         this.users = new UserExecutor(catalog.metasrv(), catalog.cache(), randomness, clock);
+        this.flows =
+                new FlowScheduler(
+                        new FlowRun.Dependencies(
+                                catalog, selects, inserts, deletes, writes.keys(), clock),
+                        randomness);
+        this.objects = new ObjectExecutor(catalog, selects.selectPlanner(), flows, clock);
+    }
+
+    public FlowScheduler flows() {
+        return flows;
+    }
+
+    /// See [DdlClient#database].
+    public String database(String name) throws InterruptedException {
+        return catalog.changer().database(name);
     }
 
     /// @param parameters the values of `?` or `$1` in the text; none if it has no parameters
@@ -180,10 +198,9 @@ public final class StatementExecutor {
             case Statement.Delete delete -> deletes.delete(delete, session, keys);
             case Statement.Truncate truncate -> deletes.truncate(truncate, keys);
             case Statement.Admin order -> admin.run(order, session.schema());
-            case Statement.ShowTables show ->
-                    ShowStatements.tables(
-                            show, ReadableTables.of(catalog.cache(), session.client()));
-            case Statement.ShowDatabases show -> ShowStatements.databases(show);
+            case Statement.OfObject object -> objects.run(object, session);
+            case Statement.ShowTables show -> ShowStatements.tables(show, readable(session));
+            case Statement.ShowDatabases show -> ShowStatements.databases(show, readable(session));
             case Statement.Describe describe -> describe(describe.table(), session);
             case Statement.ShowCreateTable show ->
                     ShowStatements.createTable(catalog.changer().existing(show.table()));
@@ -191,7 +208,7 @@ public final class StatementExecutor {
             case Statement.DropSnapshot drop -> snapshots.drop(drop);
             case Statement.ShowSnapshots show -> snapshots.show(show);
             case Statement.Use use -> {
-                session.use(use.schema());
+                session.use(database(use.schema()));
                 yield new StatementResult.AffectedRows(0);
             }
             case Statement.SetVariables set -> {
@@ -213,8 +230,13 @@ public final class StatementExecutor {
         };
     }
 
+    private TableLookup readable(Session session) {
+        return ReadableTables.of(catalog.cache(), session.client());
+    }
+
     private StatementResult describe(TableName table, Session session) throws InterruptedException {
-        if (!InformationSchemaTable.isSystem(table.schema())) {
+        if (!InformationSchemaTable.isSystem(table.schema())
+                && catalog.cache().view(table).isEmpty()) {
             return ShowStatements.describe(catalog.changer().existing(table));
         }
         var rows = new CollectedRows();

@@ -70,17 +70,20 @@ final class StatementPrivileges {
                     List.of(new Grant(Privilege.OPERATE, EVERYTHING));
             case Statement.Admin s ->
                     List.of(new Grant(Privilege.OPERATE, scope(s, session.schema())));
+            case Statement.ShowCreateObject s ->
+                    List.of(new Grant(Privilege.READ, s.key().scope()));
+            case Statement.OfObject s -> List.of(new Grant(Privilege.DEFINE, s.key().scope()));
             case Statement.CreateUser _ -> manageUsers();
             case Statement.SetPassword s -> isSelf(s.user(), session) ? List.of() : manageUsers();
             case Statement.CreateToken s -> isSelf(s.user(), session) ? List.of() : manageUsers();
-            case Statement.ChangeUsers s ->
-                    s.changes().stream()
-                                    .allMatch(change ->
-                                            change instanceof UserChange.RemoveToken
-                                                    && isSelf(change.user(), session))
-                            ? List.of()
-                            : manageUsers();
+            case Statement.ChangeUsers s -> isOwnTokens(s, session) ? List.of() : manageUsers();
         };
+    }
+
+    private static boolean isOwnTokens(Statement.ChangeUsers statement, Session session) {
+        return statement.changes().stream()
+                .allMatch(change ->
+                        change instanceof UserChange.RemoveToken && isSelf(change.user(), session));
     }
 
     private static Grant on(Privilege privilege, TableName table) {

@@ -37,9 +37,14 @@ public final class AutoSchema {
         this.changer = changer;
     }
 
+    /// See [DdlClient#database].
+    public String database(String name) throws InterruptedException {
+        return changer.database(name);
+    }
+
     /// @throws TerraneException.Rejected if the points cannot be written. Nothing is changed
-    public void check(Points points) {
-        var table = cache.table(TableName.of(points.measurement()));
+    public void check(String schema, Points points) {
+        var table = cache.table(TableName.of(schema, points.measurement()));
         if (table.isEmpty()) {
             PointsBinder.newSchema(points);
         } else {
@@ -50,13 +55,12 @@ public final class AutoSchema {
     /// The points as rows of their table, which has every column afterwards.
     ///
     /// @throws TerraneException.Rejected if a column exists with another type; nothing is changed
-    public TableRows bind(Points points) throws InterruptedException {
-        var name = TableName.of(points.measurement());
+    public TableRows bind(String schema, Points points) throws InterruptedException {
+        var name = TableName.of(schema, points.measurement());
         for (int round = 0; round < ROUNDS_MAX; round++) {
             var table = cache.table(name);
             if (table.isPresent() && missing(points, table.get()).isEmpty()) {
-                var schema = table.get().schema();
-                return new TableRows(table.get(), PointsBinder.bind(points, schema));
+                return new TableRows(table.get(), PointsBinder.bind(points, table.get().schema()));
             }
             changing.lockInterruptibly();
             try {

@@ -70,7 +70,8 @@ final class CatalogWatch {
                 quarantined,
                 delta.accessChanged()
                         ? Optional.of(List.copyOf(catalog.access().users()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                delta.objects());
     }
 
     /// The table with its route; empty if there is no such table.

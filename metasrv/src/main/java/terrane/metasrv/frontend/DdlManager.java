@@ -6,6 +6,7 @@ import terrane.core.Randomness;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.catalog.Catalog;
+import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.Change;
 import terrane.core.catalog.ChangeResult;
 import terrane.core.catalog.KeptTable;
@@ -16,7 +17,9 @@ import terrane.core.catalog.RegionRecord;
 import terrane.core.catalog.Snapshot;
 import terrane.core.catalog.TableRecord;
 import terrane.core.table.Table;
+import terrane.core.table.TableAlteration;
 import terrane.core.table.TableName;
+import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
 import terrane.metasrv.heartbeat.Mailbox;
 import terrane.metasrv.raft.CatalogStore;
@@ -269,6 +272,8 @@ final class DdlManager {
                 throw dropped(table.name());
             }
             if (store.read(catalog -> haveLeaders(catalog, table.id()))) {
+                passOnTtl(table.name().schema()); // a copy may come from another database
+
                 return describe(table.id(), table.name());
             }
             if (clock.passed(deadline)) {
@@ -339,6 +344,7 @@ final class DdlManager {
                         request.name());
             }
             if (tryCommit(new Change.Undrop(table.get(), to))) {
+                passOnTtl(to.schema());
                 return new Reply.Ack();
             }
             pauseBeforeRetry(deadline, "the table changes; try again: " + request.name());
@@ -404,6 +410,41 @@ final class DdlManager {
             }
             pauseBeforeRetry(deadline, "the table changes; try again: " + request.name());
         }
+    }
+
+    /// Blocks until the tables of a database have its options.
+    FrontendRequest.ObjectReplaced replace(CatalogObject.Replacement replacement)
+            throws InterruptedException {
+        checkSchema(replacement.key().name());
+        boolean isDone = tryCommit(new Change.ReplaceObject(replacement));
+        if (isDone
+                && replacement.wanted().orElse(null) instanceof CatalogObject.Database database) {
+            passOnTtl(database.name());
+        }
+        return new FrontendRequest.ObjectReplaced(isDone);
+    }
+
+    /// Datanodes know only the options of tables, so each table gets a copy of its database's ttl.
+    /// This reads the catalog again after each table, because another client may set another ttl.
+    private void passOnTtl(String database) throws InterruptedException {
+        for (var next = store.read(catalog -> nextTtl(catalog, database));
+                next.isPresent();
+                next = store.read(catalog -> nextTtl(catalog, database))) {
+            alter(next.get());
+        }
+    }
+
+    private static Optional<FrontendRequest.AlterTable> nextTtl(Catalog catalog, String database) {
+        var ttl = catalog.database(database).map(found -> found.options().get(TableSchema.TTL));
+        var alteration = new TableAlteration.SetOption(TableSchema.DATABASE_TTL, ttl);
+        return catalog.tables().stream()
+                .map(TableRecord::table)
+                .filter(table -> table.name().schema().equals(database))
+                .filter(table ->
+                        !ttl.equals(
+                                Optional.ofNullable(table.options().get(TableSchema.DATABASE_TTL))))
+                .findFirst()
+                .map(table -> new FrontendRequest.AlterTable(table.name(), List.of(alteration)));
     }
 
     /// Blocks until every region has the change.

@@ -1,17 +1,24 @@
 package terrane.query.select;
 
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Column;
 import terrane.core.table.Table;
+import terrane.core.table.TableName;
 import terrane.query.statement.ColumnDefaults;
 import terrane.query.statement.CreateTablePrinter;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Creates the rows of `information_schema`: of three tables from the catalog, of the others from
+/// Creates the rows of `information_schema`: of some tables from the catalog, of the others from
 /// [InformationSchemaSource].
 final class InformationSchemaRows {
     private InformationSchemaRows() {}
@@ -19,9 +26,36 @@ final class InformationSchemaRows {
     static List<? extends VirtualRow> rows(
             InformationSchemaTable table, TableLookup tables, InformationSchemaSource virtual)
             throws InterruptedException {
+        var views = tables.objects(CatalogObject.View.class);
         return switch (table) {
-            case TABLES -> tables.all().stream().map(InformationSchemaRows::table).toList();
-            case COLUMNS -> tables.all().stream().flatMap(InformationSchemaRows::columns).toList();
+            case TABLES ->
+                    Stream.concat(
+                                    tables.all().stream().map(InformationSchemaRows::table),
+                                    views.map(InformationSchemaRows::table))
+                            .toList();
+            case COLUMNS ->
+                    Stream.concat(
+                                    tables.all().stream()
+                                            .flatMap(each ->
+                                                    columns(each.name(), each.schema().columns())),
+                                    views.flatMap(view -> columns(view.name(), view.columns())))
+                            .toList();
+            case SCHEMATA ->
+                    tables.objects(CatalogObject.Database.class)
+                            .map(each -> row(each.name(), options(each.options())))
+                            .toList();
+            case VIEWS ->
+                    views.map(view ->
+                                    row(
+                                            view.name().catalog(),
+                                            view.name().schema(),
+                                            view.name().table(),
+                                            view.query().statement()))
+                            .toList();
+            case FLOWS ->
+                    tables.objects(CatalogObject.Flow.class)
+                            .map(InformationSchemaRows::flow)
+                            .toList();
             case PARTITIONS ->
                     tables.all().stream().flatMap(InformationSchemaRows::partitions).toList();
             case REGION_PEERS -> virtual.regionPeers();
@@ -37,11 +71,53 @@ final class InformationSchemaRows {
         };
     }
 
+    private static VirtualRow row(@Nullable Object... cells) {
+        return new VirtualRow.OfCatalog(VirtualRow.row(cells));
+    }
+
+    private static String options(Map<String, String> options) {
+        return options.entrySet().stream()
+                .map(option -> option.getKey() + "=" + option.getValue())
+                .collect(Collectors.joining(" "));
+    }
+
+    private static VirtualRow flow(CatalogObject.Flow flow) {
+        var progress = flow.progress();
+        return row(
+                flow.name().table(),
+                flow.name().catalog(),
+                flow.name().schema(),
+                flow.query().statement(),
+                flow.options().comment(),
+                flow.options().expireAfter().map(Duration::toSeconds).orElse(null),
+                flow.options().sink().toString(),
+                flow.sources().stream().map(TableName::toString).collect(Collectors.joining(",")),
+                flow.created().toEpochMilli(),
+                flow.updated().toEpochMilli(),
+                progress.lastRun().map(Instant::toEpochMilli).orElse(null),
+                0L, // a flow keeps no rows between its runs
+                progress.lease().isPresent()
+                        ? "RUNNING"
+                        : progress.error().isEmpty() ? "IDLE" : "FAILED",
+                progress.rowCount(),
+                progress.error());
+    }
+
+    private static VirtualRow table(CatalogObject.View view) {
+        var name = view.name();
+        return row(
+                name.catalog(),
+                name.schema(),
+                name.table(),
+                "VIEW",
+                SystemCatalog.oid(view),
+                null,
+                "",
+                0L);
+    }
+
     private static VirtualRow table(Table table) {
-        String options =
-                table.options().entrySet().stream()
-                        .map(option -> option.getKey() + "=" + option.getValue())
-                        .collect(Collectors.joining(" "));
+        String options = options(table.options());
         return new VirtualRow.OfCatalog(
                 VirtualRow.row(
                         table.name().catalog(),
@@ -54,15 +130,15 @@ final class InformationSchemaRows {
                         (long) table.partitions().regionCount()));
     }
 
-    private static Stream<VirtualRow> columns(Table table) {
+    private static Stream<VirtualRow> columns(TableName table, List<Column> columns) {
         var rows = new ArrayList<VirtualRow>();
-        for (var column : table.schema().columns()) {
+        for (var column : columns) {
             rows.add(
                     new VirtualRow.OfCatalog(
                             VirtualRow.row(
-                                    table.name().catalog(),
-                                    table.name().schema(),
-                                    table.name().table(),
+                                    table.catalog(),
+                                    table.schema(),
+                                    table.table(),
                                     column.name(),
                                     rows.size() + 1L,
                                     CreateTablePrinter.type(column.type())

@@ -1,5 +1,6 @@
 package terrane.query.select;
 
+import terrane.core.table.ColumnType;
 import terrane.query.result.QueryResult.ResultColumn;
 
 import java.sql.ParameterMetaData;
@@ -25,6 +26,23 @@ public record SelectDescription(Optional<List<ResultColumn>> columns, List<Strin
         try (var session = database.session(database.clock().nanosAfter(atMost))) {
             return session.run(() -> describe(session, plan));
         }
+    }
+
+    /// The type that holds the values of one of DuckDB's types.
+    public static ColumnType columnType(String duckType) {
+        return switch (duckType) {
+            case "HUGEINT" -> ColumnType.INT64; // a sum of integers
+            case "TIMESTAMP WITH TIME ZONE" -> ColumnType.TIMESTAMP_MICROSECOND;
+            default ->
+                    ColumnType.plain().stream()
+                            .filter(type -> type.duckType().equals(duckType))
+                            .findFirst()
+                            .or(() ->
+                                    ColumnType.ofLabel(
+                                            duckType.replace("DECIMAL", "Decimal")
+                                                    .replace(",", ", ")))
+                            .orElse(ColumnType.STRING);
+        };
     }
 
     private static SelectDescription describe(SelectSession session, SelectPlan plan)

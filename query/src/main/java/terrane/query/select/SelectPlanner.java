@@ -2,8 +2,11 @@ package terrane.query.select;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.catalog.CatalogObject;
 import terrane.core.scan.ScanRequest;
+import terrane.core.table.Column;
 import terrane.core.table.Table;
 import terrane.query.statement.OtherQueryException;
 import terrane.query.statement.ParsedQuery;
@@ -63,6 +66,7 @@ public final class SelectPlanner {
         try (var session = database.session(deadline)) {
             String text = QuerySyntax.toDuck(sql);
             var tree = SqlAst.parse(session, text);
+            boolean hasViews = ViewExpansion.expand(session, tree, schema, tables);
             boolean isRewritten =
                     new FunctionRewriter(tables, schema, zone)
                             .rewrite(session, tree, this::functions, database.clock().now());
@@ -77,7 +81,7 @@ public final class SelectPlanner {
                 times.convert(session, copy);
                 walk = walk(tree, schema, tables);
             }
-            boolean isUnchanged = !isRewritten && !isExpanded && times.isEmpty();
+            boolean isUnchanged = !hasViews && !isRewritten && !isExpanded && times.isEmpty();
             if (isUnchanged && walk.mentions().isEmpty()) {
                 return new SelectPlan(text, List.of(), List.of(), true); // nothing was replaced
             }
@@ -103,6 +107,38 @@ public final class SelectPlanner {
             return new ParsedQuery<>(Optional.empty(), e.reason());
         } catch (TerraneException.Rejected e) {
             return new ParsedQuery<>(Optional.empty(), e.text());
+        }
+    }
+
+    /// The columns that a table needs for the result of a query, as fields.
+    public List<Column> columns(SelectPlan plan) throws InterruptedException {
+        var found = SelectDescription.of(database, plan, TIMEOUT);
+        if (!found.parameters().isEmpty()) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_QUERY,
+                    "a stored query has no parameters; write their values");
+        }
+        var columns = new ArrayList<Column>();
+        for (var column : found.columns().orElse(List.of())) {
+            columns.add(
+                    new Column(
+                            columns.size() + 1,
+                            column.name(),
+                            SelectDescription.columnType(column.type()),
+                            Column.Semantic.FIELD,
+                            true));
+        }
+        return columns;
+    }
+
+    /// Finds the keys and the time window of a flow's query.
+    public FlowQuery flow(CatalogObject.Query query, TableLookup tables)
+            throws InterruptedException {
+        var plan = plan(query.sql(), query.schema(), tables);
+        var columns = columns(plan);
+        var sources = plan.scans().stream().map(TableScan::table).distinct().toList();
+        try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
+            return new FlowAnalyzer(session, query, sources, functions(session)).analyze(columns);
         }
     }
 

@@ -42,6 +42,11 @@ final class SqlAst {
         return read(sql, json);
     }
 
+    /// As [#parse], but returns the node of the query.
+    static ObjectNode query(SelectSession session, String sql) throws InterruptedException {
+        return (ObjectNode) parse(session, sql).path("statements").path(0).path("node");
+    }
+
     /// @param json what DuckDB has made of the text
     /// @throws TerraneException.Rejected as [#parse]
     static ObjectNode read(String sql, String json) {

@@ -122,6 +122,15 @@ final class SqlNodes {
         return node.put("aggregate_handling", "STANDARD_HANDLING");
     }
 
+    /// The parts of a table's name.
+    static List<String> tablePath(JsonNode table) {
+        return table.path("qualified_name")
+                .path("path")
+                .valueStream()
+                .map(part -> part.asString(""))
+                .toList();
+    }
+
     /// The relation of a SELECT that has no FROM.
     static ObjectNode noRelation() {
         return NODES.objectNode().put("type", "EMPTY");

@@ -1,6 +1,7 @@
 package terrane.query.select;
 
 import terrane.core.TerraneException;
+import terrane.core.catalog.CatalogObject;
 import terrane.core.table.TableName;
 
 import tools.jackson.databind.JsonNode;
@@ -109,6 +110,11 @@ final class SystemCatalog {
                 .map(name -> name.substring(schema.length() + 1));
     }
 
+    /// Views have no id. This is far above those of tables, and fits into a signed integer.
+    static long oid(CatalogObject.View view) {
+        return (1 << 30) | (view.name().toString().hashCode() & Integer.MAX_VALUE);
+    }
+
     /// The OID of a table, as PostgreSQL's `'name'::regclass` finds it.
     ///
     /// @param schema of a name without one
@@ -122,6 +128,7 @@ final class SystemCatalog {
                 .filter(table -> table.name().schema().equals(named))
                 .findFirst()
                 .map(table -> VirtualRow.unsigned(table.id()))
+                .or(() -> tables.view(TableName.of(named, name)).map(SystemCatalog::oid))
                 .or(() -> Optional.ofNullable(RELATIONS.get(name)))
                 .orElseThrow(() ->
                         SimilarNames.tableNotFound(
@@ -141,20 +148,17 @@ final class SystemCatalog {
     /// As [#relation], for a text that is used once.
     static ObjectNode parseRelation(SelectSession session, String query)
             throws InterruptedException {
-        return (ObjectNode) node(session, "SELECT * FROM (" + query + ") AS x").path("from_table");
+        return (ObjectNode)
+                SqlAst.query(session, "SELECT * FROM (" + query + ") AS x").path("from_table");
     }
 
     /// A new tree of an expression.
     JsonNode expression(SelectSession session, String expression) throws InterruptedException {
         var known = trees.get(expression);
         if (known == null) {
-            known = node(session, "SELECT " + expression).path("select_list").path(0);
+            known = SqlAst.query(session, "SELECT " + expression).path("select_list").path(0);
             trees.put(expression, known);
         }
         return known.deepCopy();
-    }
-
-    private static JsonNode node(SelectSession session, String sql) throws InterruptedException {
-        return SqlAst.parse(session, sql).path("statements").path(0).path("node");
     }
 }

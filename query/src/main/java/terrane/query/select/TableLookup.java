@@ -1,10 +1,12 @@
 package terrane.query.select;
 
+import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Finds the tables that exist. The catalog may change between two calls.
 public interface TableLookup {
@@ -12,6 +14,23 @@ public interface TableLookup {
 
     /// All of them, of all schemas, in order of their names.
     List<Table> all();
+
+    /// Databases, views and flows, in order of their keys.
+    default List<CatalogObject> objects() {
+        return List.of(CatalogObject.PUBLIC);
+    }
+
+    default <T extends CatalogObject> Stream<T> objects(Class<T> kind) {
+        return objects().stream().filter(kind::isInstance).map(kind::cast);
+    }
+
+    default Optional<CatalogObject> object(CatalogObject.Key key) {
+        return objects().stream().filter(object -> object.key().equals(key)).findFirst();
+    }
+
+    default Optional<CatalogObject.View> view(TableName name) {
+        return object(CatalogObject.Key.view(name)).map(CatalogObject.View.class::cast);
+    }
 
     /// A fixed list of tables.
     static TableLookup of(List<Table> tables) {

@@ -88,10 +88,9 @@ final class AlterTableParser {
                             alterations.add(
                                     new TableAlteration.SetOption(name, Optional.of(value))));
         } else if (cursor.accept("UNSET")) {
-            do {
-                String name = TableOptions.name(cursor);
-                alterations.add(new TableAlteration.SetOption(name, Optional.empty()));
-            } while (cursor.acceptSymbol(","));
+            TableOptions.names(cursor)
+                    .forEach(name ->
+                            alterations.add(new TableAlteration.SetOption(name, Optional.empty())));
         } else {
             throw cursor.expected("ADD, DROP, MODIFY, RENAME, SET or UNSET");
         }

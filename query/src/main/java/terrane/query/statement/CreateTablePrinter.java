@@ -1,5 +1,6 @@
 package terrane.query.statement;
 
+import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
@@ -9,6 +10,8 @@ import terrane.core.table.TableSchema;
 
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -39,7 +42,7 @@ public final class CreateTablePrinter {
                         quoted(table.name().table()),
                         String.join(",\n  ", lines),
                         partitions(table),
-                        options(table));
+                        options(table.options()));
     }
 
     private static String partitions(Table table) {
@@ -57,17 +60,30 @@ public final class CreateTablePrinter {
                                 .collect(Collectors.joining(",\n  ")));
     }
 
-    private static String options(Table table) {
-        if (table.options().isEmpty()) {
+    public static String print(CatalogObject object) {
+        return switch (object) {
+            case CatalogObject.Database(var name, var options) ->
+                    "CREATE DATABASE IF NOT EXISTS %s\n%s"
+                            .formatted(plain(name), options(options))
+                            .strip();
+            case CatalogObject.View view -> view.query().statement();
+            case CatalogObject.Flow flow -> flow.query().statement();
+        };
+    }
+
+    private static String options(SortedMap<String, String> all) {
+        var options = new TreeMap<>(all);
+        options.remove(TableSchema.DATABASE_TTL);
+        if (options.isEmpty()) {
             return "";
         }
-        return table.options().entrySet().stream()
+        return options.entrySet().stream()
                 .map(option -> optionName(option.getKey()) + " = " + string(option.getValue()))
                 .collect(Collectors.joining(",\n  ", "WITH(\n  ", "\n)"));
     }
 
     private static String optionName(String name) {
-        return PLAIN.matcher(name).matches() ? name : string(name);
+        return PLAIN.matcher(name).matches() && !name.equals(Column.COMMENT) ? name : string(name);
     }
 
     private static String column(Column column) {
@@ -178,7 +194,7 @@ public final class CreateTablePrinter {
         return isPlain ? name : quoted(name);
     }
 
-    static String quoted(String name) {
+    public static String quoted(String name) {
         return "\"" + name.replace("\"", "\"\"") + "\"";
     }
 }

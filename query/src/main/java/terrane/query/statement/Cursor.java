@@ -148,6 +148,14 @@ final class Cursor {
         return name.kind() == Kind.WORD ? name.text().toLowerCase(Locale.ROOT) : name.text();
     }
 
+    /// @param what for the error message, for example `a comment`
+    String string(String what) {
+        if (token.kind() != Kind.STRING) {
+            throw expected(what + " in '…'");
+        }
+        return advance().text();
+    }
+
     /// Reads `table`, `schema.table` or `catalog.schema.table`.
     TableName tableName() {
         var first = token;

@@ -89,6 +89,9 @@ final class ShowParser {
             case "TABLES" -> isFull ? Optional.of(fullTables()) : Optional.empty();
             case "COLUMNS", "FIELDS" -> Optional.of(columns(isFull));
             case "INDEX", "INDEXES", "KEYS" -> Optional.of(indexes());
+            case "VIEWS" -> Optional.of(names("table_name", "Views"));
+            case "FLOWS" -> Optional.of(names("flow_name", "Flows"));
+            case "DATABASES", "SCHEMAS" -> isFull ? Optional.of(fullDatabases()) : Optional.empty();
             case "ALL" -> Optional.of(settings());
             default -> {
                 var form = Optional.ofNullable(FORMS.get(word.upper()));
@@ -96,6 +99,25 @@ final class ShowParser {
                 yield form.<Statement>map(this::select).or(this::setting);
             }
         };
+    }
+
+    /// @param table of `information_schema`, and the heading
+    private Statement names(String column, String table) {
+        cursor.advance();
+        return select(
+                new Form(
+                        "SELECT %s AS \"%s\" FROM information_schema.%s WHERE table_schema = %s ORDER BY 1"
+                                .formatted(column, table, table, string(schema())),
+                        table));
+    }
+
+    private Statement fullDatabases() {
+        cursor.advance();
+        return select(
+                new Form(
+                        "SELECT schema_name AS \"Database\", options AS \"Options\" FROM"
+                                + " information_schema.schemata ORDER BY 1",
+                        "Database"));
     }
 
     private Statement settings() {

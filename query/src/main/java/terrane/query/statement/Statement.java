@@ -2,6 +2,7 @@ package terrane.query.statement;
 
 import terrane.core.Secret;
 import terrane.core.access.UserChange;
+import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Column;
 import terrane.core.table.PartitionRule;
 import terrane.core.table.Table;
@@ -164,6 +165,48 @@ public sealed interface Statement {
 
     /// @param like an SQL pattern: `%` matches any text, `_` one character
     record ShowDatabases(Optional<String> like) implements Statement {}
+
+    /// A statement about one database, view or flow.
+    sealed interface OfObject extends Statement {
+        CatalogObject.Key key();
+    }
+
+    /// What CREATE does if there is such an object.
+    enum IfExists {
+        FAIL,
+        KEEP,
+        REPLACE
+    }
+
+    record CreateDatabase(
+            CatalogObject.Key key, IfExists ifExists, SortedMap<String, String> options)
+            implements OfObject {}
+
+    record AlterDatabase(CatalogObject.Key key, SortedMap<String, String> set, List<String> unset)
+            implements OfObject {}
+
+    /// @param columns empty for the names that the query gives them
+    record CreateView(
+            CatalogObject.Key key,
+            IfExists ifExists,
+            List<String> columns,
+            CatalogObject.Query query)
+            implements OfObject {}
+
+    /// @param options with an interval of zero if none is given
+    record CreateFlow(
+            CatalogObject.Key key,
+            IfExists ifExists,
+            CatalogObject.FlowOptions options,
+            CatalogObject.Query query)
+            implements OfObject {}
+
+    /// Runs a flow at once.
+    record FlushFlow(CatalogObject.Key key) implements OfObject {}
+
+    record DropObject(CatalogObject.Key key, boolean ifExists) implements OfObject {}
+
+    record ShowCreateObject(CatalogObject.Key key) implements OfObject {}
 
     record Describe(TableName table) implements Statement {}
 

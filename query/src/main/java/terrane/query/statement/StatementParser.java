@@ -2,6 +2,7 @@ package terrane.query.statement;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.catalog.CatalogObject;
 import terrane.core.table.TableName;
 import terrane.query.statement.Token.Kind;
 
@@ -21,7 +22,7 @@ public final class StatementParser {
                 + " TABLE, ALTER TABLE, CREATE SNAPSHOT, DROP SNAPSHOT, ADMIN, SHOW TABLES, SHOW"
                 + " DATABASES, SHOW CREATE TABLE, SHOW SNAPSHOTS, SHOW PROCESSLIST, DESCRIBE, USE,"
                 + " SET, KILL, CREATE USER, CREATE ROLE, CREATE TOKEN, GRANT, REVOKE, SHOW USERS,"
-                + " SHOW GRANTS, SHOW TOKENS";
+                + " SHOW GRANTS, SHOW TOKENS, CREATE DATABASE, CREATE VIEW, CREATE FLOW";
 
     private static final String PROCESS_LIST =
             "SELECT id AS \"Id\", catalog AS \"Catalog\", query AS \"Query\", elapsed_time AS"
@@ -199,6 +200,9 @@ public final class StatementParser {
 
     private Statement create() {
         var first = cursor.advance();
+        if (cursor.at("OR") || ObjectStatementParser.isAt(cursor)) {
+            return ObjectStatementParser.create(cursor, first);
+        }
         if (cursor.accept("TABLE")) {
             return CreateTableParser.parse(cursor);
         }
@@ -223,6 +227,9 @@ public final class StatementParser {
 
     private Statement drop() {
         var first = cursor.advance();
+        if (ObjectStatementParser.isAt(cursor)) {
+            return ObjectStatementParser.drop(cursor);
+        }
         if (cursor.accept("SNAPSHOT")) {
             boolean ifExists = cursor.acceptIfExists();
             return new Statement.DropSnapshot(cursor.name("the name of a snapshot"), ifExists);
@@ -251,6 +258,9 @@ public final class StatementParser {
 
     private Statement alter() {
         var first = cursor.advance();
+        if (cursor.at("DATABASE") || cursor.at("SCHEMA")) {
+            return ObjectStatementParser.alterDatabase(cursor);
+        }
         if (cursor.at("USER")) {
             return UserStatementParser.alter(cursor);
         }
@@ -263,6 +273,12 @@ public final class StatementParser {
     private Statement admin() {
         cursor.advance();
         String function = cursor.name("a function").toLowerCase(Locale.ROOT);
+        if (function.equals("flush_flow")) {
+            cursor.expectSymbol("(");
+            var name = TableName.of(cursor.schema(), cursor.string("the name of a flow"));
+            cursor.expectSymbol(")");
+            return new Statement.FlushFlow(CatalogObject.Key.flow(name));
+        }
         if (cursor.token().isSymbol("(") && cursor.following().isSymbol(")")) {
             cursor.advance();
             cursor.advance();
@@ -291,6 +307,13 @@ public final class StatementParser {
         }
         if (cursor.accept("CREATE", "TABLE")) {
             return new Statement.ShowCreateTable(cursor.tableName());
+        }
+        if (cursor.accept("CREATE")) {
+            if (!ObjectStatementParser.isAt(cursor)) {
+                throw cursor.expected("TABLE, DATABASE, VIEW or FLOW");
+            }
+            return new Statement.ShowCreateObject(
+                    ObjectStatementParser.key(cursor, cursor.advance()));
         }
         if (cursor.accept("SNAPSHOTS")) {
             return new Statement.ShowSnapshots(like());

@@ -7,6 +7,8 @@ import terrane.core.table.TableSchema;
 import terrane.core.time.Durations;
 import terrane.query.statement.Token.Kind;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -50,14 +52,33 @@ final class TableOptions {
         return name.toLowerCase(Locale.ROOT);
     }
 
+    /// Parses the names behind UNSET.
+    static List<String> names(Cursor cursor) {
+        var names = new ArrayList<String>();
+        do {
+            var where = cursor.token();
+            String name = name(cursor);
+            if (!name.matches("append_mode|merge_mode|ttl|followers")
+                    && !KEPT.matcher(name).matches()) {
+                throw cursor.rejected(
+                        where, ErrorCode.INVALID_ARGUMENT, "there is no option '" + name + "'");
+            }
+            names.add(name);
+        } while (cursor.acceptSymbol(","));
+        return names;
+    }
+
     private static void option(Cursor cursor, SortedMap<String, String> options) {
         var where = cursor.token();
         String name = name(cursor);
         cursor.expectSymbol("=");
         var value = cursor.token();
         switch (value.kind()) {
-            case STRING, WORD, NUMBER -> cursor.advance();
-            case QUOTED, HEX, SYMBOL, END -> throw cursor.expected("the option's value in '…'");
+            case STRING, WORD, NUMBER, QUOTED -> cursor.advance();
+            case HEX, SYMBOL, END -> throw cursor.expected("the option's value in '…'");
+        }
+        if (name.equals(TableSchema.TTL) && value.text().matches("(?i)|null|forever|0+[a-z]*")) {
+            value = new Token(Kind.STRING, TableSchema.FOREVER, value.begin(), value.end());
         }
         check(cursor, where, name, value);
         if (options.put(name, value.text()) != null) {
@@ -112,8 +133,8 @@ final class TableOptions {
         if (value.text().equals("instant")) {
             throw cursor.unsupported(
                     value,
-                    "ttl = 'instant' keeps no rows, which only flows can use, and Terrane has none;"
-                            + " give a time such as '1h'");
+                    "ttl = 'instant' keeps no rows, but flows read stored rows here; give a time"
+                            + " that is longer than their windows, such as '1h'");
         }
         if (value.text().equals(TableSchema.FOREVER)) {
             return;

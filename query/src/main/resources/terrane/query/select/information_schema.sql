@@ -47,12 +47,16 @@ FROM information_schema.partitions;
 
 CREATE VIEW information_schema.schemata AS
 SELECT 'greptime' AS catalog_name, schema_name, 'utf8' AS default_character_set_name,
-  'utf8_bin' AS default_collation_name, CAST(NULL AS VARCHAR) AS sql_path,
-  CAST(NULL AS VARCHAR) AS options
+  'utf8_bin' AS default_collation_name, CAST(NULL AS VARCHAR) AS sql_path, options
 FROM (
-  SELECT unnest(['greptime_private', 'information_schema', 'public']) AS schema_name
-  UNION SELECT table_schema FROM information_schema.tables
-  WHERE table_schema <> 'dropped') AS names;
+  SELECT unnest(['greptime_private', 'information_schema']) AS schema_name, '' AS options
+  UNION ALL SELECT * FROM information_schema.schemata) AS names;
+
+CREATE VIEW information_schema.views AS
+SELECT *, CAST(NULL AS VARCHAR) AS check_option, false AS is_updatable,
+  CAST(NULL AS VARCHAR) AS definer, 'INVOKER' AS security_type, 'utf8' AS character_set_client,
+  'utf8_bin' AS collation_connection
+FROM information_schema.views;
 
 CREATE VIEW information_schema.statistics AS
 SELECT table_catalog, table_schema, table_name, non_unique, table_schema AS index_schema, index_name,
@@ -109,11 +113,6 @@ CREATE VIEW information_schema.global_variables AS
 SELECT variable_name, variable_value FROM information_schema.session_variables;
 
 -- Clients read these and find nothing, because Terrane has no such things.
-
-CREATE VIEW information_schema.views AS
-SELECT '' AS table_catalog, '' AS table_schema, '' AS table_name, '' AS view_definition,
-  '' AS check_option, '' AS is_updatable, '' AS definer, '' AS security_type,
-  '' AS character_set_client, '' AS collation_connection WHERE false;
 
 CREATE VIEW information_schema.check_constraints AS
 SELECT '' AS constraint_catalog, '' AS constraint_schema, '' AS constraint_name, '' AS check_clause

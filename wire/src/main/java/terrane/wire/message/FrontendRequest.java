@@ -9,6 +9,7 @@ import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.access.User;
 import terrane.core.access.UserChange;
+import terrane.core.catalog.CatalogObject;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.table.PartitionRule;
 import terrane.core.table.Table;
@@ -169,6 +170,12 @@ public sealed interface FrontendRequest<R extends Reply> extends Request<R> {
     record ReportWriteGap(RegionId region, Epoch epoch, Duration gap, long writes)
             implements FrontendRequest<Reply.Ack> {}
 
+    record ReplaceObject(CatalogObject.Replacement replacement)
+            implements FrontendRequest<ObjectReplaced> {}
+
+    /// @param isDone false if another client has changed the object
+    record ObjectReplaced(boolean isDone) implements Reply {}
+
     record TableDescription(Table table, TableRoute route) implements Reply {}
 
     /// @param version the version to send in the next request
@@ -182,7 +189,8 @@ public sealed interface FrontendRequest<R extends Reply> extends Request<R> {
             List<TableDescription> changed,
             List<TableId> dropped,
             List<UnreadableRecordReport> unreadableRecords,
-            Optional<List<User>> users)
+            Optional<List<User>> users,
+            CatalogObject.Delta objects)
             implements Reply {}
 
     /// @param procedure empty if the target already leads the region

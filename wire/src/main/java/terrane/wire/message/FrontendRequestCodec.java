@@ -4,6 +4,8 @@ import terrane.core.access.AccessCodec;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
+import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.CatalogObjectCodec;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.table.TableAlteration;
 import terrane.core.table.TableCodec;
@@ -417,7 +419,9 @@ final class FrontendRequestCodec {
                                                 FrontendRequestCodec::unreadableRecord)
                                         .optional(
                                                 m.users(),
-                                                (o, users) -> o.list(users, AccessCodec::user)),
+                                                (o, users) -> o.list(users, AccessCodec::user))
+                                        .bool(m.objects().isComplete())
+                                        .list(m.objects().changed(), CatalogObjectCodec::object),
                         in ->
                                 new FrontendRequest.CatalogChanges(
                                         in.varint(),
@@ -425,7 +429,22 @@ final class FrontendRequestCodec {
                                         in.list(FrontendRequestCodec::description),
                                         in.list(CoreTypeCodec::table),
                                         in.list(FrontendRequestCodec::unreadableRecord),
-                                        in.optional(each -> each.list(AccessCodec::user)))));
+                                        in.optional(each -> each.list(AccessCodec::user)),
+                                        new CatalogObject.Delta(
+                                                in.bool(), in.list(CatalogObjectCodec::object)))),
+                MessageType.request(
+                        132,
+                        FrontendRequest.ReplaceObject.class,
+                        FrontendRequest.ObjectReplaced.class,
+                        (out, m) -> CatalogObjectCodec.replacement(out, m.replacement()),
+                        in ->
+                                new FrontendRequest.ReplaceObject(
+                                        CatalogObjectCodec.replacement(in))),
+                MessageType.reply(
+                        133,
+                        FrontendRequest.ObjectReplaced.class,
+                        (out, m) -> out.bool(m.isDone()),
+                        in -> new FrontendRequest.ObjectReplaced(in.bool())));
     }
 
     private static Stream<MessageType<?>> replies() {

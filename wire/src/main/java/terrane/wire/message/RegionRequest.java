@@ -9,6 +9,7 @@ import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TextFormat;
+import terrane.core.scan.TimeRange;
 import terrane.core.wal.IdempotencyKey;
 import terrane.wire.Reply;
 import terrane.wire.Request;
@@ -109,6 +110,14 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
 
     /// Asks what the datanode knows about the region. Leaders and followers reply.
     record Describe(RegionId region) implements RegionRequest<Described> {}
+
+    /// Asks the leader at which times rows were written or deleted from an offset on.
+    record ListChanges(RegionId region, Epoch epoch, WalOffset since)
+            implements RegionRequest<ChangedTimes> {}
+
+    /// @param times may cover more than what has changed
+    /// @param applied the offset for the next request
+    record ChangedTimes(List<TimeRange> times, WalOffset applied) implements Reply {}
 
     /// Acknowledges a write: the batch is in the log.
     ///

@@ -1,0 +1,185 @@
+package terrane.core.catalog;
+
+import terrane.core.ErrorCode;
+import terrane.core.RegionId;
+import terrane.core.TerraneException;
+import terrane.core.WalOffset;
+import terrane.core.access.AccessScope;
+import terrane.core.table.Column;
+import terrane.core.table.MergeMode;
+import terrane.core.table.TableName;
+import terrane.core.table.TableSchema;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/// What the catalog keeps under a name, and has no regions: a database, a view or a flow.
+public sealed interface CatalogObject {
+    /// The database that exists from the start.
+    Database PUBLIC = new Database(TableName.SCHEMA, Collections.emptySortedMap());
+
+    enum Kind {
+        DATABASE,
+        VIEW,
+        FLOW
+    }
+
+    /// @param name of a database: its schema, with an empty table
+    record Key(Kind kind, TableName name) implements Comparable<Key> {
+        public static Key database(String name) {
+            return new Key(Kind.DATABASE, new TableName(TableName.CATALOG, name, ""));
+        }
+
+        public static Key view(TableName name) {
+            return new Key(Kind.VIEW, name);
+        }
+
+        public static Key flow(TableName name) {
+            return new Key(Kind.FLOW, name);
+        }
+
+        /// What a privilege for the object must cover.
+        public AccessScope scope() {
+            return kind == Kind.DATABASE
+                    ? new AccessScope.OneDatabase(name.schema())
+                    : new AccessScope.OneTable(name);
+        }
+
+        /// The name without that of the database.
+        public String shortName() {
+            return kind == Kind.DATABASE ? name.schema() : name.table();
+        }
+
+        public TerraneException.Rejected notFound() {
+            var code =
+                    switch (kind) {
+                        case DATABASE -> ErrorCode.DATABASE_NOT_FOUND;
+                        case VIEW -> ErrorCode.TABLE_NOT_FOUND;
+                        case FLOW -> ErrorCode.INVALID_ARGUMENT;
+                    };
+            return TerraneException.rejected(
+                    code, "%s does not exist; see SHOW %sS, or CREATE %s", this, kind, kind);
+        }
+
+        @Override
+        public int compareTo(Key other) {
+            return kind == other.kind ? name.compareTo(other.name) : kind.compareTo(other.kind);
+        }
+
+        @Override
+        public String toString() {
+            return "%s '%s'".formatted(kind.name().toLowerCase(Locale.ROOT), shortName());
+        }
+    }
+
+    Key key();
+
+    /// @param options of its tables, where they have none of their own
+    record Database(String name, SortedMap<String, String> options) implements CatalogObject {
+        @Override
+        public Key key() {
+            return Key.database(name);
+        }
+
+        /// The schema of a new table, with what it inherits.
+        TableSchema inherit(TableSchema schema) {
+            var all = new TreeMap<>(schema.options());
+            all.compute(TableSchema.DATABASE_TTL, (_, _) -> options.get(TableSchema.TTL));
+            var mode = schema.mergeMode();
+            if (!all.containsKey("append_mode") && !all.containsKey("merge_mode")) {
+                if ("true".equalsIgnoreCase(options.get("append_mode"))) {
+                    all.put("append_mode", "true");
+                    mode = MergeMode.APPEND;
+                } else if ("last_non_null".equals(options.get("merge_mode"))) {
+                    all.put("merge_mode", "last_non_null");
+                    mode = MergeMode.LAST_NON_NULL;
+                }
+            }
+            return new TableSchema(
+                    schema.version(), schema.columns(), mode, schema.nextColumnId(), all);
+        }
+    }
+
+    /// The query of a view or flow.
+    ///
+    /// @param schema of tables without a schema in their name
+    /// @param statement the whole CREATE, as it was written
+    record Query(String sql, String schema, String statement) {}
+
+    /// @param columns as they were when the view was created
+    record View(TableName name, Query query, List<Column> columns) implements CatalogObject {
+        @Override
+        public Key key() {
+            return Key.view(name);
+        }
+    }
+
+    /// A query whose result frontends keep up to date in a table.
+    ///
+    /// @param owner with whose privileges it runs; empty if there were no users at its creation
+    /// @param updated when it was created or last replaced
+    record Flow(
+            TableName name,
+            Query query,
+            FlowOptions options,
+            List<TableName> sources,
+            Optional<String> owner,
+            Instant created,
+            Instant updated,
+            FlowProgress progress)
+            implements CatalogObject {
+        @Override
+        public Key key() {
+            return Key.flow(name);
+        }
+
+        public Flow with(FlowProgress next) {
+            return new Flow(name, query, options, sources, owner, created, updated, next);
+        }
+    }
+
+    /// @param interval between two runs
+    /// @param expireAfter changes of older rows are ignored
+    record FlowOptions(
+            TableName sink, Duration interval, Optional<Duration> expireAfter, String comment) {}
+
+    /// @param lease present while a frontend runs the flow; each renewal draws a new one
+    /// @param offsets the sink has the results of all records below them
+    /// @param lastRun when the last successful run began
+    /// @param rowCount that this run wrote
+    /// @param error of a later run; empty if none has failed
+    record FlowProgress(
+            Optional<UUID> lease,
+            List<SourceOffset> offsets,
+            Optional<Instant> lastRun,
+            long rowCount,
+            String error) {
+        public static final FlowProgress NONE =
+                new FlowProgress(Optional.empty(), List.of(), Optional.empty(), 0, "");
+
+        public FlowProgress leased(Optional<UUID> next) {
+            return new FlowProgress(next, offsets, lastRun, rowCount, error);
+        }
+
+        public FlowProgress failed(String reason) {
+            return new FlowProgress(Optional.empty(), offsets, lastRun, rowCount, reason);
+        }
+    }
+
+    record SourceOffset(RegionId region, WalOffset offset) {}
+
+    /// Creates, replaces or drops an object, unless another client has changed it.
+    record Replacement(Key key, Optional<CatalogObject> expected, Optional<CatalogObject> wanted) {}
+
+    /// @param isComplete whether there are no other objects
+    record Delta(boolean isComplete, List<CatalogObject> changed) {
+        public static final Delta NONE = new Delta(false, List.of());
+    }
+}
