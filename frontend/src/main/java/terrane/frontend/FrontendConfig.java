@@ -3,19 +3,20 @@ package terrane.frontend;
 import terrane.core.Address;
 import terrane.core.access.Protection;
 import terrane.core.http.BrowserRequestCheck;
-import terrane.frontend.postgres.PostgresConfig;
+import terrane.frontend.tcp.PortConfig;
 import terrane.frontend.write.WriteLimits;
 import terrane.query.select.SelectDatabase;
 import terrane.wire.tls.NodeTls;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// The settings of a frontend.
 ///
 /// @param bind where HTTP listens; port 0 for any
-/// @param postgres where PostgreSQL's clients connect; empty if they cannot
+/// @param ports those that are open besides HTTP's
 /// @param advertised where clients reach it, if that is not where it binds
 /// @param tls for HTTPS; empty for HTTP
 /// @param protection how clients are treated while there are no users
@@ -28,7 +29,7 @@ import java.util.Optional;
 /// @param drain how long [FrontendServer#close] waits for requests that are being answered
 public record FrontendConfig(
         Address bind,
-        Optional<PostgresConfig> postgres,
+        Map<Protocol, PortConfig> ports,
         Optional<Address> advertised,
         Optional<NodeTls> tls,
         Protection protection,
@@ -40,6 +41,12 @@ public record FrontendConfig(
         Duration slowQuery,
         boolean hasDirectScan,
         Duration drain) {
+    /// What a frontend speaks besides HTTP.
+    public enum Protocol {
+        MYSQL,
+        POSTGRES
+    }
+
     public FrontendConfig {
         metasrvs = List.copyOf(metasrvs);
     }
@@ -49,7 +56,7 @@ public record FrontendConfig(
             Address bind, List<Address> metasrvs, SelectDatabase.Limits database) {
         return new FrontendConfig(
                 bind,
-                Optional.empty(),
+                Map.of(),
                 Optional.empty(),
                 Optional.empty(),
                 Protection.of(bind),

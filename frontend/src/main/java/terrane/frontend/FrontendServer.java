@@ -26,9 +26,8 @@ import terrane.frontend.http.MetasrvEndpoint;
 import terrane.frontend.http.RequestGate;
 import terrane.frontend.http.SqlEndpoint;
 import terrane.frontend.lineprotocol.LineParserPool;
-import terrane.frontend.postgres.PostgresConfig;
-import terrane.frontend.postgres.PostgresLogin;
-import terrane.frontend.postgres.PostgresServer;
+import terrane.frontend.mysql.MySqlConnection;
+import terrane.frontend.postgres.PostgresConnection;
 import terrane.frontend.query.AuditLog;
 import terrane.frontend.query.ClusterInformationSchema;
 import terrane.frontend.query.ProcessManager;
@@ -37,6 +36,10 @@ import terrane.frontend.query.QueryWarmUp;
 import terrane.frontend.query.SelectRunner;
 import terrane.frontend.query.StatementDescriber;
 import terrane.frontend.query.StatementExecutor;
+import terrane.frontend.tcp.ConnectionListener;
+import terrane.frontend.tcp.PortConfig;
+import terrane.frontend.tcp.PortContext;
+import terrane.frontend.tcp.PortLogin;
 import terrane.frontend.write.AutoSchema;
 import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.frontend.write.Inserter;
@@ -53,8 +56,9 @@ import terrane.wire.tls.NodeTls;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 
 /// Creates and connects everything that a frontend needs.
 ///
@@ -79,7 +83,8 @@ public final class FrontendServer implements AutoCloseable {
     private final AuditLog audit;
     private final RequestGate requestGate;
     private final FrontendHttp http;
-    private final Optional<PostgresServer> postgres;
+    private final Map<FrontendConfig.Protocol, ConnectionListener> listeners =
+            new EnumMap<>(FrontendConfig.Protocol.class);
     private final FrontendHeartbeat frontendHeartbeat;
     private final ConnectionWarmer connectionWarmer;
     private final Thread flows;
@@ -157,7 +162,8 @@ public final class FrontendServer implements AutoCloseable {
             end();
             throw e;
         }
-        postgres = config.postgres().map(port -> listen(port, authenticator, sql, changer, budget));
+        config.ports()
+                .forEach((kind, port) -> listen(kind, port, authenticator, sql, changer, budget));
         frontendHeartbeat = new FrontendHeartbeat(metasrv, clock, self, address());
         connectionWarmer = new ConnectionWarmer(metasrv, rpcClient, clock);
         flows = Threads.virtual("flow-scheduler", sql.flows()::run);
@@ -187,35 +193,46 @@ public final class FrontendServer implements AutoCloseable {
                 VERSION);
     }
 
-    private PostgresServer listen(
-            PostgresConfig port,
+    private void listen(
+            FrontendConfig.Protocol protocol,
+            PortConfig port,
             Authenticator authenticator,
             StatementExecutor sql,
             DdlClient changer,
             MemoryLimiter budget) {
-        var describer = new StatementDescriber(planner(), database, changer);
+        var login =
+                new PortLogin(
+                        authenticator,
+                        this::awaitStart,
+                        () -> port.protection().effective(cache.access()),
+                        audit);
+        var context =
+                new PortContext(
+                        login,
+                        sql,
+                        new StatementDescriber(planner(), database, changer),
+                        config.tls(),
+                        budget,
+                        config.queryTimeout(),
+                        VERSION,
+                        clock);
         try {
-            return new PostgresServer(
-                    port,
-                    config.tls(),
-                    login(port, authenticator),
-                    new PostgresServer.Statements(sql, describer, config.queryTimeout()),
-                    budget,
-                    VERSION,
-                    clock);
+            listeners.put(
+                    protocol,
+                    switch (protocol) {
+                        case MYSQL ->
+                                new ConnectionListener(
+                                        "mysql", port.bind(), context, MySqlConnection::new);
+                        case POSTGRES ->
+                                new ConnectionListener(
+                                        "postgres", port.bind(), context, PostgresConnection::new);
+                    });
         } catch (RuntimeException e) {
+            listeners.values().forEach(ConnectionListener::close);
             http.close();
             end();
             throw e;
         }
-    }
-
-    private PostgresLogin login(PostgresConfig port, Authenticator authenticator) {
-        return new PostgresLogin(
-                authenticator,
-                this::awaitStart,
-                () -> port.protection().effective(cache.access()),
-                audit);
     }
 
     private QueryPlanner planner() {
@@ -243,9 +260,9 @@ public final class FrontendServer implements AutoCloseable {
         return http.port();
     }
 
-    /// The real port for PostgreSQL's clients; empty if there is none.
-    public OptionalInt postgresPort() {
-        return postgres.map(server -> OptionalInt.of(server.port())).orElse(OptionalInt.empty());
+    /// The real port of a protocol that is in the configuration.
+    public int port(FrontendConfig.Protocol protocol) {
+        return Objects.requireNonNull(listeners.get(protocol)).port();
     }
 
     /// Requests that come right after a start wait for the first answer of a metasrv, so that
@@ -295,11 +312,11 @@ public final class FrontendServer implements AutoCloseable {
     @Override
     public void close() {
         flows.interrupt();
-        postgres.ifPresent(PostgresServer::stop);
+        listeners.values().forEach(ConnectionListener::stop);
         try {
             boolean isDrained = requestGate.drain(config.drain());
-            if (postgres.isPresent()) {
-                isDrained &= postgres.get().awaitEnd(config.drain());
+            for (var listener : listeners.values()) {
+                isDrained &= listener.awaitEnd(config.drain());
             }
             isDrained &= flows.join(CONNECT_TIMEOUT);
             if (!isDrained) {
@@ -312,7 +329,7 @@ public final class FrontendServer implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         http.close();
-        postgres.ifPresent(PostgresServer::close);
+        listeners.values().forEach(ConnectionListener::close);
         frontendHeartbeat.close();
         connectionWarmer.close();
         end();

@@ -353,7 +353,7 @@ class AccessControlTest {
         var config =
                 new FrontendConfig(
                         plain.bind(),
-                        plain.postgres(),
+                        plain.ports(),
                         plain.advertised(),
                         Optional.of(NodeTls.of(issued.certificate(), issued.key(), clock)),
                         plain.protection(),

@@ -73,7 +73,7 @@ class FrontendServerTest {
         var config =
                 new FrontendConfig(
                         defaults.bind(),
-                        defaults.postgres(),
+                        defaults.ports(),
                         defaults.advertised(),
                         defaults.tls(),
                         defaults.protection(),

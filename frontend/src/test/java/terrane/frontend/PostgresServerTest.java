@@ -11,7 +11,7 @@ import terrane.core.Address;
 import terrane.core.Randomness;
 import terrane.core.access.Protection;
 import terrane.core.time.SystemClock;
-import terrane.frontend.postgres.PostgresConfig;
+import terrane.frontend.tcp.PortConfig;
 import terrane.query.select.SelectDatabase;
 import terrane.wire.tls.CertificateAuthority;
 import terrane.wire.tls.NodeTls;
@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Sends single messages of PostgreSQL's protocol to a whole frontend, and looks at the types of
@@ -49,7 +50,9 @@ class PostgresServerTest {
         var config =
                 new FrontendConfig(
                         defaults.bind(),
-                        Optional.of(new PostgresConfig(defaults.bind(), Protection.LOCAL)),
+                        Map.of(
+                                FrontendConfig.Protocol.POSTGRES,
+                                new PortConfig(defaults.bind(), Protection.LOCAL)),
                         defaults.advertised(),
                         tls,
                         defaults.protection(),
@@ -91,7 +94,8 @@ class PostgresServerTest {
         static Client of(FrontendServer server) throws IOException {
             return of(
                     new Socket(
-                            InetAddress.getLoopbackAddress(), server.postgresPort().orElseThrow()));
+                            InetAddress.getLoopbackAddress(),
+                            server.port(FrontendConfig.Protocol.POSTGRES)));
         }
 
         String login() throws IOException {
@@ -186,7 +190,7 @@ class PostgresServerTest {
             try (var plain = Client.of(secure)) {
                 assertThat(plain.login()).isEqualTo("E.");
             }
-            int port = secure.postgresPort().orElseThrow();
+            int port = secure.port(FrontendConfig.Protocol.POSTGRES);
             try (var plain = Client.of(secure)) {
                 plain.out().writeInt(8);
                 plain.out().writeInt(SSL_REQUEST);

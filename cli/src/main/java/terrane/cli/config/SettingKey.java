@@ -147,6 +147,10 @@ public enum SettingKey {
     FRONTEND_HTTP_BIND("frontend.http.bind", "127.0.0.1:4000", "where a frontend listens"),
     FRONTEND_HTTP_ADVERTISED(
             "frontend.http.advertised", "", "how others reach it; empty: frontend.http.bind"),
+    FRONTEND_MYSQL_BIND(
+            "frontend.mysql.bind",
+            "127.0.0.1:4002",
+            "where a frontend listens for MySQL's clients; none: nowhere"),
     FRONTEND_POSTGRES_BIND(
             "frontend.postgres.bind",
             "127.0.0.1:4003",

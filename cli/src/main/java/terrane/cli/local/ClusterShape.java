@@ -77,6 +77,10 @@ public record ClusterShape(int metasrvs, int datanodes, int portOffset) {
         return new Address(HOST, port(4000, 0));
     }
 
+    Address frontendMySql() {
+        return new Address(HOST, port(4002, 0));
+    }
+
     /// Returns the address for PostgreSQL's clients.
     Address frontendPostgres() {
         return new Address(HOST, port(4003, 0));
@@ -109,6 +113,7 @@ public record ClusterShape(int metasrvs, int datanodes, int portOffset) {
         var others =
                 Stream.of(
                         new Port(frontendHttp().port(), "frontend"),
+                        new Port(frontendMySql().port(), "frontend"),
                         new Port(frontendPostgres().port(), "frontend"),
                         new Port(broker().port(), "broker"),
                         new Port(brokerController(), "broker"));

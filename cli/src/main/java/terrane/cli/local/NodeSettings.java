@@ -40,6 +40,7 @@ final class NodeSettings {
                     SettingKey.DATANODE_FOLDER,
                     SettingKey.FRONTEND_HTTP_BIND,
                     SettingKey.FRONTEND_HTTP_ADVERTISED,
+                    SettingKey.FRONTEND_MYSQL_BIND,
                     SettingKey.FRONTEND_POSTGRES_BIND,
                     SettingKey.FRONTEND_FOLDER,
                     SettingKey.TLS_CERTIFICATE,
@@ -99,6 +100,7 @@ final class NodeSettings {
     Settings frontend() {
         var given = shared();
         given.put(SettingKey.FRONTEND_HTTP_BIND, shape.frontendHttp().toString());
+        given.put(SettingKey.FRONTEND_MYSQL_BIND, shape.frontendMySql().toString());
         given.put(SettingKey.FRONTEND_POSTGRES_BIND, shape.frontendPostgres().toString());
         given.put(SettingKey.FRONTEND_FOLDER, folder("frontend"));
         return with(given);

@@ -66,6 +66,8 @@ public final class UpCommand implements Callable<Integer> {
                 "  psql -h %s -p %d -d public"
                         .formatted(
                                 shape.frontendPostgres().host(), shape.frontendPostgres().port()),
+                "  mysql -h %s -P %d"
+                        .formatted(shape.frontendMySql().host(), shape.frontendMySql().port()),
                 "  curl 'http://%s/admin/route?table=cpu'".formatted(shape.metasrvHttp(0)),
                 "  terrane sql" + option,
                 "  terrane region list%s; terrane region migrate --help".formatted(option));

@@ -9,12 +9,14 @@ import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.frontend.FrontendConfig;
 import terrane.frontend.FrontendServer;
-import terrane.frontend.postgres.PostgresConfig;
+import terrane.frontend.tcp.PortConfig;
 import terrane.frontend.write.WriteLimits;
 import terrane.metasrv.raft.CatalogStore.Member;
 import terrane.query.select.SelectDatabase;
 
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
 
 /// A frontend.
@@ -73,7 +75,7 @@ public record FrontendRole(FrontendServer server, Duration drain) implements Ser
                         WriteLimits.DEFAULT.regionHeldBytesMax());
         return new FrontendConfig(
                 bind,
-                postgres(settings),
+                ports(settings),
                 advertised,
                 settings.tls(clock),
                 settings.protection(bind),
@@ -93,12 +95,20 @@ public record FrontendRole(FrontendServer server, Duration drain) implements Ser
                 deadline.plusSeconds(1));
     }
 
-    private static Optional<PostgresConfig> postgres(Settings settings) {
-        if (settings.text(SettingKey.FRONTEND_POSTGRES_BIND).equals("none")) {
-            return Optional.empty();
+    private static Map<FrontendConfig.Protocol, PortConfig> ports(Settings settings) {
+        var ports = new EnumMap<FrontendConfig.Protocol, PortConfig>(FrontendConfig.Protocol.class);
+        for (var protocol : FrontendConfig.Protocol.values()) {
+            var key =
+                    switch (protocol) {
+                        case MYSQL -> SettingKey.FRONTEND_MYSQL_BIND;
+                        case POSTGRES -> SettingKey.FRONTEND_POSTGRES_BIND;
+                    };
+            if (!settings.text(key).equals("none")) {
+                var bind = settings.address(key);
+                ports.put(protocol, new PortConfig(bind, settings.protection(bind)));
+            }
         }
-        var bind = settings.address(SettingKey.FRONTEND_POSTGRES_BIND);
-        return Optional.of(new PostgresConfig(bind, settings.protection(bind)));
+        return ports;
     }
 
     @Override

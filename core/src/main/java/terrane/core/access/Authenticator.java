@@ -8,6 +8,7 @@ import terrane.core.time.Clock;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /// Checks logins, for all protocols of a process.
 ///
@@ -199,6 +201,57 @@ public final class Authenticator {
         } finally {
             checking.unlock();
         }
+    }
+
+    /// Checks the proof of MySQL's `caching_sha2_password`, for the user's password or one of its
+    /// tokens.
+    ///
+    /// @throws TerraneException as [#login]
+    public Login loginSha2(Access access, String user, byte[] nonce, byte[] proof, String host)
+            throws InterruptedException {
+        var base64 = Base64.getDecoder();
+        var known = access.user(user);
+        var password =
+                known.flatMap(User::password)
+                        .flatMap(PasswordVerifier::sha2)
+                        .map(base64::decode)
+                        .orElse(key);
+        var tokens =
+                known.stream()
+                        .flatMap(each -> each.tokens().stream())
+                        .filter(token -> !token.isExpired(clock.now()))
+                        .map(token -> AccessToken.sha256(base64.decode(token.hash())));
+        checking.lockInterruptibly();
+        try {
+            var client = host + " " + user;
+            checkDelay(client);
+            if (Stream.concat(Stream.of(password), tokens)
+                    .noneMatch(stored -> isSha2Proof(stored, nonce, proof))) {
+                fail(client);
+                throw failed("the user name or the password is wrong");
+            }
+            failures.remove(client);
+            return new Login(Optional.of(user), true);
+        } finally {
+            checking.unlock();
+        }
+    }
+
+    /// @param stored the hash of the secret's hash
+    private static boolean isSha2Proof(byte[] stored, byte[] nonce, byte[] proof) {
+        byte[] hash =
+                AccessToken.sha256(
+                        ByteBuffer.allocate(stored.length + nonce.length)
+                                .put(stored)
+                                .put(nonce)
+                                .array());
+        if (proof.length != hash.length) {
+            return false;
+        }
+        for (int i = 0; i < hash.length; i++) {
+            hash[i] ^= proof[i];
+        }
+        return MessageDigest.isEqual(AccessToken.sha256(hash), stored);
     }
 
     private String hash(String user, Secret password, PasswordVerifier verifier) {

@@ -15,6 +15,7 @@ CREATE MACRO date_format(time, format) AS strftime(time, replace(replace(replace
   format, '%3f', '%g'), '%6f', '%f'), '%9f', '%n'), '%F', '%Y-%m-%d'), '%T', '%H:%M:%S'));
 CREATE MACRO to_unixtime(time) AS coalesce(TRY_CAST(time::VARCHAR AS BIGINT),
   floor(epoch(TRY_CAST(time::VARCHAR AS TIMESTAMPTZ)))::BIGINT);
+CREATE MACRO unix_timestamp(time) AS floor(epoch(time::TIMESTAMP))::BIGINT;
 CREATE MACRO __epoch_s(time) AS floor(epoch(time))::BIGINT;
 CREATE MACRO to_timestamp_seconds(x) AS make_timestamp(x::BIGINT * 1000000)::TIMESTAMP_S;
 CREATE MACRO to_timestamp_millis(x) AS make_timestamp_ms(x::BIGINT)::TIMESTAMP_MS;

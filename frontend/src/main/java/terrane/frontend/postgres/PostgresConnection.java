@@ -3,12 +3,12 @@ package terrane.frontend.postgres;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
-import terrane.core.MemoryLimiter;
+import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.table.TableName;
-import terrane.core.time.Clock;
 import terrane.frontend.query.Session;
-import terrane.wire.tls.NodeTls;
+import terrane.frontend.tcp.ConnectionListener;
+import terrane.frontend.tcp.PortContext;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -26,7 +26,7 @@ import javax.net.ssl.SSLSocket;
 
 /// One connection of a client, from its start to its end. It reads a message, carries it out and
 /// writes the replies, one after the other.
-final class PostgresConnection {
+public final class PostgresConnection implements ConnectionListener.Handler {
     /// As PostgreSQL has it.
     private static final int START_BYTES_MAX = 10_000;
 
@@ -47,29 +47,14 @@ final class PostgresConnection {
     /// The first byte of a client that begins with TLS at once.
     private static final int TLS_HANDSHAKE = 0x16;
 
-    /// What a connection needs of its server.
-    ///
-    /// @param timeout of a query, if the client names none
-    /// @param version of Terrane
-    record Context(
-            PostgresLogin login,
-            MessageHandler.Services services,
-            Optional<NodeTls> tls,
-            MemoryLimiter budget,
-            Duration timeout,
-            String version,
-            Clock clock) {}
-
-    /// Ends the query of another connection.
-    interface Canceller {
-        void cancel(int process, int key);
-    }
-
-    private final Context context;
-    private final Canceller canceller;
+    private final PortContext context;
+    private final ConnectionListener listener;
     private final Socket socket;
     private final int process;
-    private final int key;
+
+    /// A secret that a client must know to cancel a query of this connection.
+    private final int key = (int) Randomness.system().nextLong();
+
     private InputStream stream;
     private ClientOutput output;
     private boolean isEncrypted;
@@ -78,42 +63,42 @@ final class PostgresConnection {
     private volatile boolean isStopping;
 
     /// @param process number of this connection
-    /// @param key a secret that a client must know to cancel a query of this connection
-    PostgresConnection(Context context, Canceller canceller, Socket socket, int process, int key)
+    public PostgresConnection(
+            PortContext context, ConnectionListener listener, Socket socket, int process)
             throws IOException {
         this.context = context;
-        this.canceller = canceller;
+        this.listener = listener;
         this.socket = socket;
         this.process = process;
-        this.key = key;
+
         this.stream = socket.getInputStream();
         this.output = new ClientOutput(socket.getOutputStream());
     }
 
-    boolean hasKey(int given) {
-        return key == given;
-    }
-
-    void cancel() {
+    private void cancel(int givenKey) {
         var open = handler;
-        if (open != null) {
+        if (open != null && key == givenKey) {
             open.cancel();
         }
     }
 
-    /// Ends the connection as soon as its client waits for nothing.
-    void stop() throws IOException {
+    @Override
+    public void refuse() throws IOException {
+        end(new PostgresError("53300", "sorry, too many clients already", 0));
+    }
+
+    @Override
+    public void stop() throws IOException {
         isStopping = true;
         if (isIdle) {
             socket.shutdownInput();
         }
     }
 
-    /// Serves the client until one of both ends the connection.
-    void serve() throws IOException, InterruptedException {
+    @Override
+    public void serve() throws IOException, InterruptedException {
         try {
-            socket.setTcpNoDelay(true);
-            socket.setKeepAlive(true);
+
             socket.setSoTimeout((int) LOGIN_TIMEOUT.toMillis());
             var parameters = start();
             if (parameters.isPresent()) {
@@ -164,7 +149,9 @@ final class PostgresConnection {
                 case SSL_REQUEST -> answerTls();
                 case GSS_REQUEST -> answer('N');
                 case CANCEL_REQUEST -> {
-                    canceller.cancel(message.int32(), message.int32());
+                    listener.find(message.int32())
+                            .ifPresent(
+                                    other -> ((PostgresConnection) other).cancel(message.int32()));
                     return Optional.empty();
                 }
                 default -> {
@@ -230,12 +217,18 @@ final class PostgresConnection {
         var user = parameters.getOrDefault("user", "");
         var host = socket.getInetAddress().getHostAddress();
         var name = "postgres[%s:%d]".formatted(host, socket.getPort());
-        var client = context.login().client(user, host, name, output, this::proof);
+        var client =
+                new PostgresLogin(context.login()).client(user, host, name, output, this::proof);
         var database = parameters.getOrDefault("database", user);
         var session = new Session(client, schema(database, user), context.timeout());
         var commands = new SessionCommands(session, context.version(), user);
         commands.start(parameters);
-        var open = new MessageHandler(context.services(), session, commands, output);
+        var open =
+                new MessageHandler(
+                        new MessageHandler.Services(context.executor(), context.describer()),
+                        session,
+                        commands,
+                        output);
         commands.reported().forEach(open::report);
         output.messages().begin('K').int32(process).int32(key).end();
         handler = open;
@@ -258,7 +251,7 @@ final class PostgresConnection {
     /// psql names a database like the user if it is not told another one.
     private String schema(String database, String user) throws InterruptedException {
         try {
-            return context.services().executor().database(database);
+            return context.executor().database(database);
         } catch (TerraneException.Rejected e) {
             if (database.equals(user) || database.equals("postgres")) {
                 return TableName.SCHEMA;

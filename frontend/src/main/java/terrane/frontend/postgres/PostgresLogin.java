@@ -2,41 +2,27 @@ package terrane.frontend.postgres;
 
 import terrane.core.TerraneException;
 import terrane.core.access.Access;
-import terrane.core.access.Authenticator;
 import terrane.core.access.Login;
 import terrane.core.access.ScramExchange;
-import terrane.frontend.http.HttpLogin;
-import terrane.frontend.query.AuditLog;
 import terrane.frontend.query.Session;
+import terrane.frontend.tcp.PortLogin;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /// Finds out who a client is. With users it asks for a proof of the password by SCRAM-SHA-256, so
 /// that the password itself is never sent.
-public final class PostgresLogin {
+final class PostgresLogin {
     private static final int OK = 0;
     private static final int SASL = 10;
     private static final int SASL_CONTINUE = 11;
     private static final int SASL_FINAL = 12;
 
-    private final Authenticator authenticator;
-    private final HttpLogin.Start start;
-    private final Supplier<Access> access;
-    private final AuditLog audit;
+    private final PortLogin login;
 
-    /// @param access as it holds on this port
-    public PostgresLogin(
-            Authenticator authenticator,
-            HttpLogin.Start start,
-            Supplier<Access> access,
-            AuditLog audit) {
-        this.authenticator = authenticator;
-        this.start = start;
-        this.access = access;
-        this.audit = audit;
+    PostgresLogin(PortLogin login) {
+        this.login = login;
     }
 
     /// The next message of the client, which has a part of its proof.
@@ -50,22 +36,16 @@ public final class PostgresLogin {
     Session.Client client(
             String user, String host, String connection, ClientOutput output, Proofs proofs)
             throws IOException, InterruptedException {
-        start.await();
-        Login login;
-        try {
-            var users = access.get();
-            if (users.isOpen()) {
-                login = new Login(Optional.of(user).filter(name -> !name.isEmpty()), false);
-            } else {
-                check(users, user, host, output, proofs);
-                login = new Login(Optional.of(user), true);
-            }
-        } catch (TerraneException e) {
-            audit.add(Optional.of(user), connection, "LOGIN", Optional.of(e));
-            throw e;
-        }
+        var client =
+                login.client(
+                        user,
+                        connection,
+                        users -> {
+                            check(users, user, host, output, proofs);
+                            return new Login(Optional.of(user), true);
+                        });
         output.messages().begin('R').int32(OK).end();
-        return new Session.Client(login, connection, access);
+        return client;
     }
 
     private void check(Access users, String user, String host, ClientOutput output, Proofs proofs)
@@ -76,11 +56,11 @@ public final class PostgresLogin {
         if (!first.text().equals(ScramExchange.MECHANISM)) {
             throw MessageReader.malformed("it does not use " + ScramExchange.MECHANISM);
         }
-        var exchange = authenticator.beginScram(users, user, host);
+        var exchange = login.authenticator().beginScram(users, user, host);
         send(SASL_CONTINUE, exchange.begin(utf8(first.raw(first.int32()))), output);
         output.flush();
         var last = utf8(proofs.next().rest());
-        send(SASL_FINAL, authenticator.finishScram(exchange, last, user, host), output);
+        send(SASL_FINAL, login.authenticator().finishScram(exchange, last, user, host), output);
     }
 
     private static void send(int kind, String text, ClientOutput output) {

@@ -9,7 +9,6 @@ import org.apache.arrow.vector.Float8Vector;
 import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.VarBinaryVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
-import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,6 @@ import terrane.query.statement.SqlValue;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +112,8 @@ final class ComputedRows implements RowSink {
             case VarBinaryVector binary -> new SqlValue.Bytes(binary.get(row));
             case DateDayVector days ->
                     new SqlValue.Text(LocalDate.ofEpochDay(days.get(row)).toString());
-            case TimeStampVector times -> new SqlValue.Text(time(times, row).toString());
+            case TimeStampVector times ->
+                    new SqlValue.Text(ArrowCells.instant(times, row).toString());
             default -> other(ArrowCells.cell(vector, row));
         };
     }
@@ -127,21 +126,6 @@ final class ComputedRows implements RowSink {
         return value.scale() == 0
                 ? new SqlValue.Whole(value.toBigInteger())
                 : real(value.doubleValue(), value.toPlainString());
-    }
-
-    private static Instant time(TimeStampVector times, int row) {
-        var type = (ArrowType.Timestamp) times.getField().getType();
-        long units =
-                switch (type.getUnit()) {
-                    case SECOND -> 1L;
-                    case MILLISECOND -> 1_000L;
-                    case MICROSECOND -> 1_000_000L;
-                    case NANOSECOND -> 1_000_000_000L;
-                };
-        long value = times.get(row);
-        return Instant.ofEpochSecond(
-                Math.floorDiv(value, units),
-                Math.floorMod(value, units) * (1_000_000_000L / units));
     }
 
     private static SqlValue other(@Nullable Object cell) {

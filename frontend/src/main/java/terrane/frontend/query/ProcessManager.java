@@ -229,6 +229,13 @@ public final class ProcessManager implements AutoCloseable {
         return true;
     }
 
+    /// Ends the query of a connection, as [#kill] does.
+    void killOf(String connection, Session.Client killer) {
+        running.values().stream()
+                .filter(process -> process.client.connection().equals(connection))
+                .forEach(process -> kill(Long.toString(process.id), killer));
+    }
+
     @Override
     public void close() {
         watchdog.interrupt();

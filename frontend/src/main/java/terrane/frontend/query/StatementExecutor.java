@@ -73,6 +73,14 @@ public final class StatementExecutor {
         this.objects = new ObjectExecutor(catalog, selects.selectPlanner(), flows, clock);
     }
 
+    /// Ends the query of a connection, if it runs one.
+    public void kill(String connection, Session killer) throws InterruptedException {
+        audited(
+                new Statement.Kill(connection),
+                killer,
+                () -> processes.killOf(connection, killer.client()));
+    }
+
     public FlowScheduler flows() {
         return flows;
     }

@@ -27,6 +27,7 @@ import terrane.query.result.QueryResult.ResultColumn;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -147,5 +148,20 @@ public final class ArrowCells {
             case Integer number -> number.longValue();
             default -> value.toString();
         };
+    }
+
+    public static Instant instant(TimeStampVector times, int row) {
+        var type = (ArrowType.Timestamp) times.getField().getType();
+        long units =
+                switch (type.getUnit()) {
+                    case SECOND -> 1L;
+                    case MILLISECOND -> 1_000L;
+                    case MICROSECOND -> 1_000_000L;
+                    case NANOSECOND -> 1_000_000_000L;
+                };
+        long value = times.get(row);
+        return Instant.ofEpochSecond(
+                Math.floorDiv(value, units),
+                Math.floorMod(value, units) * (1_000_000_000L / units));
     }
 }

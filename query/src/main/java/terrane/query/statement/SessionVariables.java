@@ -43,7 +43,11 @@ public final class SessionVariables {
                     performance_schema 0
                     query_cache_size 0
                     query_cache_type OFF
-                    sql_mode ANSI_QUOTES
+                    session_track_schema 0
+                    session_track_system_variables
+                    sql_auto_is_null 0
+                    sql_mode ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES
+                    sql_quote_show_create 1
                     sql_notes 1
                     sql_safe_updates 0
                     sql_select_limit 18446744073709551615

@@ -46,6 +46,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<Integer, String> datanodeHttp = new HashMap<>();
     private volatile String frontendHttp;
     private final String frontendPostgres;
+    private final String frontendMySql;
     private final String kafka;
     private final HttpCalls calls = new HttpCalls(Duration.ofSeconds(90));
 
@@ -72,7 +73,9 @@ public final class TestCluster implements AutoCloseable {
         }
         this.frontendHttp = host("frontend-0") + ":" + next.next();
         this.frontendPostgres = host("frontend-0") + ":" + next.next();
-        this.frontend = frontend("frontend-0", frontendHttp, frontendPostgres, everybody);
+        this.frontendMySql = host("frontend-0") + ":" + next.next();
+        this.frontend =
+                frontend("frontend-0", frontendHttp, frontendPostgres, frontendMySql, everybody);
     }
 
     /// Returns the settings that all roles share, with the present metasrvs.
@@ -148,10 +151,12 @@ public final class TestCluster implements AutoCloseable {
         return settings;
     }
 
-    private Child frontend(String name, String http, String postgres, List<String> everybody) {
+    private Child frontend(
+            String name, String http, String postgres, String mysql, List<String> everybody) {
         var settings = new ArrayList<>(everybody);
         settings.add("frontend.http.bind=" + http);
         settings.add("frontend.postgres.bind=" + postgres);
+        settings.add("frontend.mysql.bind=" + mysql);
         settings.add("frontend.folder=" + folder(name));
         settings.add("frontend.duckdb.memory=256MiB");
         // Longer than any fault in these tests, so that held writes need not fail.
@@ -170,7 +175,7 @@ public final class TestCluster implements AutoCloseable {
 
     /// Starts a cluster as planned, and waits until it is ready.
     public static TestCluster start(ClusterPlan plan) throws IOException, InterruptedException {
-        var cluster = new TestCluster(emptyFolder(plan.name()), plan, Ports.free(19));
+        var cluster = new TestCluster(emptyFolder(plan.name()), plan, Ports.free(20));
         boolean started = false;
         try {
             cluster.startAll();
@@ -292,6 +297,10 @@ public final class TestCluster implements AutoCloseable {
         return frontendPostgres;
     }
 
+    public String frontendMySql() {
+        return frontendMySql;
+    }
+
     /// Returns `host:port` of the broker, for Kafka clients.
     public String kafka() {
         return kafka;
@@ -331,7 +340,7 @@ public final class TestCluster implements AutoCloseable {
     public void restartFrontend() throws IOException, InterruptedException {
         var http = frontendHttp;
         var otherHttp = host("frontend-0") + ":" + Ports.free(1).getFirst();
-        try (var other = frontend("frontend-next", otherHttp, "none", sharedSettings())) {
+        try (var other = frontend("frontend-next", otherHttp, "none", "none", sharedSettings())) {
             restart(other);
             frontend.terminate();
             awaitReady(http, false);

@@ -1,10 +1,11 @@
-package terrane.frontend.postgres;
+package terrane.frontend.tcp;
 
 import terrane.core.Address;
 import terrane.core.access.Protection;
 
-/// The settings of the port for PostgreSQL's protocol.
+/// The settings of a port besides that of HTTP.
 ///
 /// @param bind where it listens; port 0 for any
 /// @param protection how clients are treated while there are no users
-public record PostgresConfig(Address bind, Protection protection) {}
+
+public record PortConfig(Address bind, Protection protection) {}

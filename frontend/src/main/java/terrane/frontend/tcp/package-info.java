@@ -1,0 +1,6 @@
+/// What the ports for PostgreSQL's and MySQL's clients share: a listener with one virtual thread
+/// for each connection, and the way to find out who a client is.
+@NullMarked
+package terrane.frontend.tcp;
+
+import org.jspecify.annotations.NullMarked;
