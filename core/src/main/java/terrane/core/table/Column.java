@@ -26,6 +26,9 @@ public record Column(
     /// The name of the attribute that holds the comment.
     public static final String COMMENT = "comment";
 
+    /// The attribute of a JSON column whose values are arrays of so many floats.
+    public static final String VECTOR = "vector";
+
     /// The name of the attribute that holds the options of a FULLTEXT INDEX.
     public static final String FULLTEXT = "fulltext_index";
 
@@ -78,5 +81,12 @@ public record Column(
         public static Optional<Semantic> ofTag(int tag) {
             return java.util.Arrays.stream(values()).filter(s -> s.tag == tag).findFirst();
         }
+    }
+
+    /// The type as DESCRIBE shows it.
+    public String typeLabel() {
+        return attributes.containsKey(VECTOR)
+                ? "Vector(" + attributes.get(VECTOR) + ")"
+                : type.label();
     }
 }

@@ -109,9 +109,13 @@ public final class Session {
     /// @throws TerraneException.Rejected if there is no such zone
     public void setTimeZone(String name) {
         try {
-            var zone = name.equalsIgnoreCase("SYSTEM") ? ZoneOffset.UTC : ZoneId.of(name);
+            var zone =
+                    name.equalsIgnoreCase("SYSTEM")
+                            ? ZoneOffset.UTC
+                            : ZoneId.of(name.replaceFirst("^([+-])([0-9]:)", "$10$2"));
             timeZone = zone.normalized();
-            variables.set("time_zone", Optional.of(name));
+            variables.set(
+                    "time_zone", Optional.of(zone.equals(ZoneOffset.UTC) ? "UTC" : zone.getId()));
             variables.set("TimeZone", Optional.of(name));
         } catch (DateTimeException e) {
             throw new TerraneException.Rejected(

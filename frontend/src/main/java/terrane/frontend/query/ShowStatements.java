@@ -80,7 +80,7 @@ final class ShowStatements {
             rows.add(
                     List.of(
                             column.name(),
-                            column.type().label(),
+                            column.typeLabel(),
                             column.semantic() == Semantic.FIELD ? "" : "PRI",
                             column.nullable() ? "YES" : "NO",
                             ColumnDefaults.describe(column),

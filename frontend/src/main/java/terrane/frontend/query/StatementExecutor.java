@@ -105,7 +105,8 @@ public final class StatementExecutor {
             throws InterruptedException {
         int number = 0;
         var statements =
-                StatementParser.parse(SqlParameters.bind(sql, parameters), session.schema());
+                StatementParser.parse(
+                        SqlParameters.bind(sql, parameters), session.schema(), session.timeZone());
         sink.expect(statements.size());
         for (var statement : statements) {
             var requestKeys = keys(key, number++);
@@ -195,7 +196,7 @@ public final class StatementExecutor {
                 catalog.changer().undrop(undrop.name(), undrop.to());
                 yield new StatementResult.AffectedRows(0);
             }
-            case Statement.AlterTable alter -> alter(alter);
+            case Statement.AlterTable alter -> alter(alter, session);
             case Statement.RenameTable rename -> {
                 catalog.changer().rename(rename.table(), rename.name());
                 yield new StatementResult.AffectedRows(0);
@@ -290,9 +291,13 @@ public final class StatementExecutor {
         return new StatementResult.AffectedRows(0);
     }
 
-    private StatementResult alter(Statement.AlterTable alter) throws InterruptedException {
+    private StatementResult alter(Statement.AlterTable alter, Session session)
+            throws InterruptedException {
         var known = catalog.changer().existing(alter.table()).schema();
-        catalog.changer().alter(new FrontendRequest.AlterTable(alter.table(), alter.bind(known)));
+        catalog.changer()
+                .alter(
+                        new FrontendRequest.AlterTable(
+                                alter.table(), alter.bind(known, session.timeZone())));
         return new StatementResult.AffectedRows(0);
     }
 }

@@ -178,6 +178,9 @@ final class CatalogExpansion {
         if (name.equals("unnest") && count == 1) {
             return elements(call);
         }
+        if (name.equals("timezone") && count == 0) {
+            return changed(call, SqlNodes.text(scope.variables().mySql("time_zone").orElseThrow()));
+        }
         if (name.equals("current_setting") && count > 0) {
             return setting(call);
         }

@@ -356,6 +356,13 @@ final class FunctionRewriter {
                     replace(node, SqlNodes.cast(arguments.get(0), "TIMESTAMP"));
                 }
             }
+            case "///2" -> { // also MySQL's DIV; DuckDB keeps the fraction of other numbers
+                var quotient = node.deepCopy();
+                quotient.remove("alias");
+                if (!arguments.stream().allMatch(each -> isInteger(each, from))) {
+                    replace(node, SqlNodes.call("trunc", quotient));
+                }
+            }
             case "count_hash/1" -> {
                 changes++;
                 SqlNodes.rename(node, "count");
@@ -496,6 +503,14 @@ final class FunctionRewriter {
                         default -> "to_timestamp_millis";
                     };
             replace(cast, SqlNodes.call(function, child));
+        } else if (target.equals("TIMESTAMP_S") && type(child, from).equals("TIMESTAMP_NS")) {
+            changes++; // DuckDB has no such cast
+            cast.set(
+                    "child",
+                    SqlNodes.call(
+                            "date_trunc",
+                            SqlNodes.text("second"),
+                            SqlNodes.cast(child, "TIMESTAMP")));
         } else if (INTEGER.matcher(target).matches()) {
             String source = type(child, from);
             if (source.startsWith("TIMESTAMP")) {

@@ -26,18 +26,18 @@ final class InformationSchemaRows {
     static List<? extends VirtualRow> rows(
             InformationSchemaTable table, TableLookup tables, InformationSchemaSource virtual)
             throws InterruptedException {
+        var stored = tables.all().stream().filter(each -> !each.name().isDropped());
         var views = tables.objects(CatalogObject.View.class);
         return switch (table) {
             case TABLES ->
                     Stream.concat(
-                                    tables.all().stream().map(InformationSchemaRows::table),
+                                    stored.map(InformationSchemaRows::table),
                                     views.map(InformationSchemaRows::table))
                             .toList();
             case COLUMNS ->
                     Stream.concat(
-                                    tables.all().stream()
-                                            .flatMap(each ->
-                                                    columns(each.name(), each.schema().columns())),
+                                    stored.flatMap(
+                                            each -> columns(each.name(), each.schema().columns())),
                                     views.flatMap(view -> columns(view.name(), view.columns())))
                             .toList();
             case SCHEMATA ->

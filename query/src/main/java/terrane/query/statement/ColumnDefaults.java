@@ -14,6 +14,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -41,20 +42,21 @@ public final class ColumnDefaults {
         var where = cursor.token();
         var value = SqlValueParser.value(cursor);
         try {
-            return of(value, type);
+            return of(InsertRows.inUtc(value, type, cursor.zone()), type);
         } catch (TerraneException.Rejected e) {
             throw cursor.rejected(where, e.code(), "this default fits no value: " + e.text());
         }
     }
 
     /// The change of an existing column's default.
-    static TableAlteration bind(TableSchema schema, String name, SqlValue value) {
+    static TableAlteration bind(TableSchema schema, String name, SqlValue value, ZoneId zone) {
         var column =
                 schema.column(name)
                         .orElseThrow(() ->
                                 TerraneException.rejected(
                                         ErrorCode.COLUMN_NOT_FOUND, "no column '%s'", name));
-        return new TableAlteration.SetDefault(name, of(value, column.type()));
+        return new TableAlteration.SetDefault(
+                name, of(InsertRows.inUtc(value, column.type(), zone), column.type()));
     }
 
     private static Optional<ColumnDefault> of(SqlValue value, ColumnType type) {

@@ -35,9 +35,10 @@ record ColumnDefinition(
     static ColumnDefinition parse(Cursor cursor) {
         var where = cursor.token();
         String name = cursor.name("a column name");
-        var type = TypeParser.parse(cursor);
-        var flags = EnumSet.noneOf(Attribute.class);
         var attributes = new TreeMap<String, String>();
+        var type = TypeParser.parse(cursor, attributes);
+        var flags = EnumSet.noneOf(Attribute.class);
+
         Optional<ColumnDefault> defaultValue = Optional.empty();
         while (true) {
             var flag = flag(cursor);
@@ -55,6 +56,9 @@ record ColumnDefinition(
             throw cursor.rejected(where, "column '" + name + "' cannot be NULL as well");
         }
         rejectUnsupported(cursor);
+        if (attributes.containsKey(Column.VECTOR) && defaultValue.isPresent()) {
+            throw cursor.unsupported(where, "a VECTOR has no DEFAULT; leave it out");
+        }
         boolean primaryKey = flags.contains(Attribute.PRIMARY_KEY);
         return new ColumnDefinition(
                 where, name, type, notNull, timeIndex, primaryKey, defaultValue, attributes);

@@ -10,6 +10,7 @@ import terrane.core.table.TableSchema;
 
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -89,7 +90,9 @@ public final class CreateTablePrinter {
     private static String column(Column column) {
         return quoted(column.name())
                 + " "
-                + type(column.type())
+                + (column.attributes().containsKey(Column.VECTOR)
+                        ? column.typeLabel().toUpperCase(Locale.ROOT)
+                        : type(column.type()))
                 + (column.nullable() ? " NULL" : " NOT NULL")
                 + ColumnDefaults.print(column)
                 + ColumnAttributes.print(column.attributes());

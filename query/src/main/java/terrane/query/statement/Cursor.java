@@ -5,6 +5,8 @@ import terrane.core.TerraneException.Rejected;
 import terrane.core.table.TableName;
 import terrane.query.statement.Token.Kind;
 
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +19,7 @@ final class Cursor {
     private final String sql;
     private String schema;
     private final Lexer lexer;
+    private ZoneId zone = ZoneOffset.UTC;
     private Token token;
     private Token following;
 
@@ -40,6 +43,15 @@ final class Cursor {
     /// From the next statement on.
     void use(String newSchema) {
         schema = newSchema;
+    }
+
+    /// Of times without an offset in the defaults of columns.
+    ZoneId zone() {
+        return zone;
+    }
+
+    void setZone(ZoneId newZone) {
+        zone = newZone;
     }
 
     Token token() {

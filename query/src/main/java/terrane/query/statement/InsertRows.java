@@ -115,9 +115,9 @@ public final class InsertRows {
                 builder.add(
                         value instanceof SqlValue.Default
                                 ? ColumnDefaults.value(column, instant)
-                                : TypeCoercion.toColumn(
+                                : TypeCoercion.toValueOf(
                                         inUtc(value, column.type(), now.getZone()),
-                                        column.type(),
+                                        column,
                                         instant));
             } catch (TerraneException.Rejected e) {
                 throw TerraneException.rejected(
@@ -127,7 +127,7 @@ public final class InsertRows {
         return builder.build();
     }
 
-    private static SqlValue inUtc(SqlValue value, ColumnType type, ZoneId zone) {
+    static SqlValue inUtc(SqlValue value, ColumnType type, ZoneId zone) {
         if (zone.equals(ZoneOffset.UTC)
                 || !type.isTimestamp()
                 || !(value instanceof SqlValue.Text(String text))) {

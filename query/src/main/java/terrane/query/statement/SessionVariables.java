@@ -25,9 +25,11 @@ public final class SessionVariables {
                     autocommit 1
                     character_set_client utf8mb4
                     character_set_connection utf8mb4
+                    character_set_database utf8mb4
                     character_set_results utf8mb4
                     character_set_server utf8mb4
                     collation_connection utf8mb4_bin
+                    collation_database utf8mb4_bin
                     collation_server utf8mb4_bin
                     foreign_key_checks 0
                     group_concat_max_len 1024

@@ -76,6 +76,15 @@ final class ShowParser {
                 && (cursor.following().is("VARIABLES") || cursor.following().is("STATUS"))) {
             cursor.advance();
         }
+        var next = cursor.following();
+        if (next.kind() == Kind.WORD
+                && !next.is("LIKE")
+                && !next.is("WHERE")
+                && cursor.accept("VARIABLES")) {
+            var name = cursor.advance().upper();
+            return Optional.of(
+                    select(new Form("SELECT @@%s AS \"%s\"".formatted(name, name), name)));
+        }
         if (cursor.accept("CHARACTER", "SET")) {
             return Optional.of(select(CHARACTER_SETS));
         }
@@ -92,6 +101,7 @@ final class ShowParser {
             case "VIEWS" -> Optional.of(names("table_name", "Views"));
             case "FLOWS" -> Optional.of(names("flow_name", "Flows"));
             case "DATABASES", "SCHEMAS" -> isFull ? Optional.of(fullDatabases()) : Optional.empty();
+            case "REGION", "REGIONS" -> Optional.of(regions());
             case "ALL" -> Optional.of(settings());
             default -> {
                 var form = Optional.ofNullable(FORMS.get(word.upper()));
@@ -118,6 +128,17 @@ final class ShowParser {
                         "SELECT schema_name AS \"Database\", options AS \"Options\" FROM"
                                 + " information_schema.schemata ORDER BY 1",
                         "Database"));
+    }
+
+    private Statement regions() {
+        cursor.advance();
+        return select(
+                new Form(
+                        "SELECT table_name AS \"Table\", region_id AS \"Region\", peer_id AS"
+                            + " \"Peer\", is_leader AS \"Leader\" FROM"
+                            + " information_schema.region_peers WHERE "
+                                + ofTable(),
+                        "Table"));
     }
 
     private Statement settings() {

@@ -11,6 +11,7 @@ import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -77,9 +78,10 @@ public sealed interface Statement {
         /// All changes, for a table with this schema.
         ///
         /// @throws terrane.core.TerraneException.Rejected if a default does not fit its column
-        public List<TableAlteration> bind(TableSchema schema) {
+        public List<TableAlteration> bind(TableSchema schema, ZoneId zone) {
             var all = new ArrayList<>(alterations);
-            defaults.forEach((name, value) -> all.add(ColumnDefaults.bind(schema, name, value)));
+            defaults.forEach(
+                    (name, value) -> all.add(ColumnDefaults.bind(schema, name, value, zone)));
             return all;
         }
     }

@@ -6,6 +6,8 @@ import terrane.core.catalog.CatalogObject;
 import terrane.core.table.TableName;
 import terrane.query.statement.Token.Kind;
 
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -49,6 +51,11 @@ public final class StatementParser {
     /// @return the statements in order; empty for a text of comments and semicolons
     /// @throws terrane.core.TerraneException.Rejected with line and column of the first error
     public static List<Statement> parse(String sql, String schema) {
+        return parse(sql, schema, ZoneOffset.UTC);
+    }
+
+    /// @param zone of times without an offset in the defaults of columns
+    public static List<Statement> parse(String sql, String schema, ZoneId zone) {
         if (sql.length() > TEXT_CHARS_MAX) {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
@@ -67,7 +74,9 @@ public final class StatementParser {
                     "a null character (0x00) is not allowed; leave it out, or write it into a"
                             + " BINARY column as X'00'");
         }
-        return new StatementParser(new Cursor(sql, schema)).statements();
+        var cursor = new Cursor(sql, schema);
+        cursor.setZone(zone);
+        return new StatementParser(cursor).statements();
     }
 
     private List<Statement> statements() {
@@ -168,6 +177,8 @@ public final class StatementParser {
     private Statement explain() {
         cursor.advance();
         boolean isAnalyzed = cursor.accept("ANALYZE");
+        cursor.accept("VERBOSE"); // it always shows all that it knows
+
         var first = cursor.token();
         boolean isSelect =
                 first.isSymbol("(")

@@ -2,6 +2,7 @@ package terrane.query.statement;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 
 import tools.jackson.core.JacksonException;
@@ -77,6 +78,31 @@ public final class TypeCoercion {
                     TIMESTAMP_NANOSECOND ->
                     timestamp(value, type, now);
         };
+    }
+
+    /// As [#toColumn], but also checks the length of a vector.
+    public static TypedValue toValueOf(SqlValue value, Column column, Instant now) {
+        var typed = toColumn(value, column.type(), now);
+        var length = column.attributes().get(Column.VECTOR);
+        if (length == null || !(typed instanceof TypedValue.Bytes(byte[] json))) {
+            return typed;
+        }
+        var array = JSON.readTree(json);
+        var floats =
+                array.valueStream()
+                        .map(each -> each.isNumber() ? each.numberValue().floatValue() : Float.NaN)
+                        .toList();
+        if (!array.isArray()
+                || floats.size() != Integer.parseInt(length)
+                || !floats.stream().allMatch(Float::isFinite)) {
+            throw TerraneException.rejected(
+                    ErrorCode.TYPE_MISMATCH,
+                    "%s is not a %s: write %s numbers as in '[1.0, 2.5]'",
+                    TerraneException.quoted(plainText(value)),
+                    column.typeLabel(),
+                    length);
+        }
+        return new TypedValue.Bytes(JSON.writeValueAsBytes(floats));
     }
 
     /// Casts what a query has computed, as an SQL CAST would. What does not fit stays as it is, and
@@ -174,6 +200,11 @@ public final class TypeCoercion {
     private static TypedValue bool(SqlValue value, ColumnType type) {
         if (value instanceof SqlValue.Bool bool) {
             return new TypedValue.Whole(bool.value() ? 1 : 0);
+        }
+        if (value instanceof SqlValue.Whole(var number)
+                && number.signum() >= 0
+                && number.bitLength() <= 1) {
+            return new TypedValue.Whole(number.longValue()); // as MySQL's drivers send it
         }
         throw mismatch(value, type, "write TRUE or FALSE");
     }

@@ -1,13 +1,28 @@
 package terrane.query.statement;
 
+import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.statement.Token.Kind;
 
+import java.util.Map;
 import java.util.Optional;
 
 /// Parses column types as in GreptimeDB, MySQL, PostgreSQL and DuckDB.
 final class TypeParser {
     private TypeParser() {}
+
+    /// Also reads `VECTOR(3)`.
+    ///
+    /// @param attributes of the column, which get the length of a vector
+    static ColumnType parse(Cursor cursor, Map<String, String> attributes) {
+        if (!cursor.accept("VECTOR")) {
+            return parse(cursor);
+        }
+        cursor.expectSymbol("(");
+        attributes.put(Column.VECTOR, Integer.toString(digits(cursor, "a length of up to 9999")));
+        cursor.expectSymbol(")");
+        return ColumnType.JSON;
+    }
 
     static ColumnType parse(Cursor cursor) {
         var token = cursor.token();

@@ -129,7 +129,7 @@ SELECT t.table_id + 2147483648 AS key_oid, any_value(t.table_id) AS table_oid, t
     ORDER BY CASE c.semantic_type WHEN 'TAG' THEN 0 ELSE 1 END, c.ordinal_position) AS positions
 FROM (SELECT CAST(table_id AS BIGINT) AS table_id, table_schema, table_name
     FROM information_schema.tables
-    WHERE create_options NOT LIKE '%append_mode=true%' AND table_schema <> 'dropped') AS t
+    WHERE create_options NOT LIKE '%append_mode=true%') AS t
   JOIN information_schema.columns c USING (table_schema, table_name)
 WHERE c.semantic_type <> 'FIELD'
 GROUP BY ALL;
@@ -162,11 +162,11 @@ SELECT oid, relname, relnamespace, CAST(0 AS BIGINT) AS reltype, CAST(0 AS BIGIN
   CAST(NULL AS VARCHAR[]) AS reloptions, CAST(NULL AS VARCHAR) AS relpartbound
 FROM (
   SELECT CAST(table_id AS BIGINT) AS oid, table_name AS relname, schema_oid(table_schema) AS relnamespace,
-    CAST(2 AS BIGINT) AS relam, create_options NOT LIKE '%append_mode=true%' AS relhasindex,
+    CAST(2 AS BIGINT) AS relam, table_type <> 'VIEW' AND create_options NOT LIKE '%append_mode=true%' AS relhasindex,
     CASE table_type WHEN 'VIEW' THEN 'v' ELSE 'r' END AS relkind, columns.relnatts
   FROM information_schema.tables
     JOIN (SELECT table_schema, table_name, count(*) AS relnatts
-      FROM information_schema.columns WHERE table_schema <> 'dropped' GROUP BY ALL) AS columns
+      FROM information_schema.columns GROUP BY ALL) AS columns
       USING (table_schema, table_name)
   UNION ALL SELECT key_oid, table_name || '_pkey', schema_oid(table_schema), 403, false, 'i', len(names)
   FROM pg_catalog.terrane_keys) AS relations;
@@ -187,8 +187,7 @@ FROM (
   SELECT CAST(t.table_id AS BIGINT) AS attrelid, c.column_name AS attname,
     type_oid(c.greptime_data_type) AS atttypid, c.*
   FROM information_schema.columns c
-    JOIN information_schema.tables t USING (table_schema, table_name)
-  WHERE t.table_schema <> 'dropped') AS attributes;
+    JOIN information_schema.tables t USING (table_schema, table_name)) AS attributes;
 
 CREATE VIEW pg_catalog.pg_attrdef AS
 SELECT attributes.attrelid * 65536 + attributes.attnum AS oid, attributes.attrelid AS adrelid,
@@ -269,7 +268,7 @@ CREATE VIEW pg_catalog.pg_tables AS
 SELECT table_schema AS schemaname, table_name AS tablename, 'greptime' AS tableowner,
   CAST(NULL AS VARCHAR) AS tablespace, true AS hasindexes, false AS hasrules, false AS hastriggers,
   false AS rowsecurity
-FROM information_schema.tables WHERE table_type <> 'VIEW' AND table_schema <> 'dropped';
+FROM information_schema.tables WHERE table_type <> 'VIEW';
 
 CREATE VIEW pg_catalog.pg_views AS
 SELECT table_schema AS schemaname, table_name AS viewname, 'greptime' AS viewowner,
@@ -285,7 +284,7 @@ CREATE VIEW pg_catalog.pg_stat_user_tables AS
 SELECT CAST(table_id AS BIGINT) AS relid, table_schema AS schemaname, table_name AS relname,
   CAST(NULL AS BIGINT) AS seq_scan, CAST(NULL AS BIGINT) AS n_live_tup,
   CAST(NULL AS BIGINT) AS n_dead_tup
-FROM information_schema.tables WHERE table_schema <> 'dropped';
+FROM information_schema.tables;
 
 CREATE VIEW pg_catalog.pg_stat_activity AS
 SELECT schema_oid(schemas) AS datid, schemas AS datname,
