@@ -39,7 +39,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <arrow.version>19.0.0</arrow.version>
+    <arrow.version>20.0.0</arrow.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <awssdk.version>2.56.0</awssdk.version>
@@ -47,8 +47,11 @@
     <!-- As the driver calls it; other machines than this one in the profiles below. -->
     <duckdb.library>libduckdb_java.so_linux_amd64</duckdb.library>
     <errorprone.version>2.52.0</errorprone.version>
+    <flight-jdbc.version>18.3.0</flight-jdbc.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <guava.version>33.6.0-jre</guava.version>
+    <greptime-ingester.version>0.11.0</greptime-ingester.version>
+    <grpc.version>1.85.1</grpc.version>
+    <guava.version>33.8.0-jre</guava.version>
     <hadoop.version>3.4.2</hadoop.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <helm-java.version>0.0.21</helm-java.version>
@@ -64,11 +67,13 @@
     <kafka.version>4.4.0</kafka.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.2.15.Final</netty.version>
+    <mysql.version>9.7.0</mysql.version>
+    <netty.version>4.2.20.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <parquet.version>1.18.2</parquet.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.64.0</playwright.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <slf4j.version>2.0.18</slf4j.version>
@@ -473,6 +478,52 @@
         <groupId>tools.jackson.dataformat</groupId>
         <artifactId>jackson-dataformat-yaml</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.arrow</groupId>
+        <artifactId>flight-sql</artifactId>
+        <version>${arrow.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-tcnative-boringssl-static</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.apache.arrow</groupId>
+            <artifactId>arrow-memory-netty</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.api.grpc</groupId>
+            <artifactId>proto-google-common-protos</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.arrow</groupId>
+        <artifactId>flight-sql-jdbc-driver</artifactId>
+        <version>${flight-jdbc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.greptime</groupId>
+        <artifactId>ingester-all</artifactId>
+        <version>${greptime-ingester.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.mysql</groupId>
+        <artifactId>mysql-connector-j</artifactId>
+        <version>${mysql.version}</version>
       </dependency>
       <dependency>
         <groupId>org.postgresql</groupId>

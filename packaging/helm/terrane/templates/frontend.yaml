@@ -12,6 +12,12 @@ spec:
   selector:
     {{- include "terrane.selector" $role | nindent 4 }}
   ports:
+    - name: grpc
+      port: 4001
+    - name: mysql
+      port: 4002
+    - name: postgres
+      port: 4003
     - name: http
       port: 4000
       targetPort: http
@@ -36,6 +42,6 @@ spec:
       fieldPath: status.podIP
 - name: TERRANE_FRONTEND_HTTP_ADVERTISED
   value: $(POD_IP):4000` }}
-    {{- $pod := dict "http" 4000 "ports" (dict) "env" (trim $env) "volume" "emptyDir: {}" }}
+    {{- $pod := dict "http" 4000 "ports" (dict "grpc" 4001 "mysql" 4002 "postgres" 4003) "env" (trim $env) "volume" "emptyDir: {}" }}
     {{- include "terrane.pod" (merge $pod $role) | nindent 4 }}
 {{- include "terrane.disruptions" $role }}

@@ -17,6 +17,9 @@ data:
     datanode.http.bind = 0.0.0.0:4102
     datanode.folder = /var/lib/terrane/datanode
     frontend.http.bind = 0.0.0.0:4000
+    frontend.grpc.bind = 0.0.0.0:4001
+    frontend.mysql.bind = 0.0.0.0:4002
+    frontend.postgres.bind = 0.0.0.0:4003
     frontend.folder = /var/lib/terrane/frontend
     http.hosts = {{ .Release.Name }}-frontend.{{ .Release.Namespace }}
     {{- range $key, $value := .Values.settings }}

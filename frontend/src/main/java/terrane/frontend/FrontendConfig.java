@@ -3,6 +3,7 @@ package terrane.frontend;
 import terrane.core.Address;
 import terrane.core.access.Protection;
 import terrane.core.http.BrowserRequestCheck;
+import terrane.frontend.query.CopyStorage;
 import terrane.frontend.tcp.PortConfig;
 import terrane.frontend.write.WriteLimits;
 import terrane.query.select.SelectDatabase;
@@ -36,6 +37,7 @@ public record FrontendConfig(
         BrowserRequestCheck browsers,
         List<Address> metasrvs,
         SelectDatabase.Limits database,
+        Optional<CopyStorage> copyStorage,
         WriteLimits writes,
         Duration queryTimeout,
         Duration slowQuery,
@@ -43,6 +45,7 @@ public record FrontendConfig(
         Duration drain) {
     /// What a frontend speaks besides HTTP.
     public enum Protocol {
+        GRPC,
         MYSQL,
         POSTGRES
     }
@@ -63,6 +66,7 @@ public record FrontendConfig(
                 new BrowserRequestCheck(bind, List.of(), List.of()),
                 metasrvs,
                 database,
+                Optional.empty(),
                 WriteLimits.DEFAULT,
                 Duration.ofSeconds(60),
                 Duration.ofSeconds(30),

@@ -19,6 +19,7 @@ import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.catalog.MetasrvClient;
 import terrane.frontend.catalog.PooledRpcClient;
 import terrane.frontend.catalog.RpcClient;
+import terrane.frontend.grpc.GrpcServer;
 import terrane.frontend.http.FrontendHttp;
 import terrane.frontend.http.HttpLogin;
 import terrane.frontend.http.LineEndpoint;
@@ -36,6 +37,7 @@ import terrane.frontend.query.QueryWarmUp;
 import terrane.frontend.query.SelectRunner;
 import terrane.frontend.query.StatementDescriber;
 import terrane.frontend.query.StatementExecutor;
+import terrane.frontend.tcp.ClientPort;
 import terrane.frontend.tcp.ConnectionListener;
 import terrane.frontend.tcp.PortConfig;
 import terrane.frontend.tcp.PortContext;
@@ -83,7 +85,7 @@ public final class FrontendServer implements AutoCloseable {
     private final AuditLog audit;
     private final RequestGate requestGate;
     private final FrontendHttp http;
-    private final Map<FrontendConfig.Protocol, ConnectionListener> listeners =
+    private final Map<FrontendConfig.Protocol, ClientPort> listeners =
             new EnumMap<>(FrontendConfig.Protocol.class);
     private final FrontendHeartbeat frontendHeartbeat;
     private final ConnectionWarmer connectionWarmer;
@@ -134,26 +136,17 @@ public final class FrontendServer implements AutoCloseable {
                 new StatementExecutor(
                         new StatementExecutor.Catalog(cache, changer, metasrv),
                         new StatementExecutor.Writes(writer, keys),
+                        new StatementExecutor.CopyFiles(
+                                config.copyStorage(), config.database().folder().resolve("copy")),
                         selects(rpcClient, metasrv, clock),
                         processes,
                         audit,
                         randomness,
                         clock);
-        var parsers =
-                new LineParserPool(
-                        cache, randomness.nextLong(), Runtime.getRuntime().availableProcessors());
-        var lines =
-                new LineEndpoint(
-                        parsers, new AutoSchema(cache, changer), writer, keys, budget, clock);
+        var tables = new AutoSchema(cache, changer);
+        var lines = new LineEndpoint(parsers(randomness), tables, writer, keys, budget, clock);
         requestGate = new RequestGate(clock);
-        var endpoints =
-                new FrontendHttp.Endpoints(
-                        new SqlEndpoint(sql, budget, config.queryTimeout(), clock),
-                        lines,
-                        new MetasrvEndpoint(
-                                metasrv, config.tls().map(NodeTls::client), budget, clock),
-                        requestGate,
-                        cache::loaded);
+        var endpoints = endpoints(sql, lines, metasrv, budget);
         var authenticator = new Authenticator(clock, randomness);
         try {
             http = listen(authenticator, endpoints, registry);
@@ -163,11 +156,30 @@ public final class FrontendServer implements AutoCloseable {
             throw e;
         }
         config.ports()
-                .forEach((kind, port) -> listen(kind, port, authenticator, sql, changer, budget));
+                .forEach((kind, port) ->
+                        listen(kind, port, authenticator, sql, changer, tables, budget));
         frontendHeartbeat = new FrontendHeartbeat(metasrv, clock, self, address());
         connectionWarmer = new ConnectionWarmer(metasrv, rpcClient, clock);
         flows = Threads.virtual("flow-scheduler", sql.flows()::run);
         LOG.log(Level.INFO, () -> "frontend listens: http=" + address());
+    }
+
+    private LineParserPool parsers(Randomness randomness) {
+        return new LineParserPool(
+                cache, randomness.nextLong(), Runtime.getRuntime().availableProcessors());
+    }
+
+    private FrontendHttp.Endpoints endpoints(
+            StatementExecutor sql,
+            LineEndpoint lines,
+            MetasrvClient metasrv,
+            MemoryLimiter budget) {
+        return new FrontendHttp.Endpoints(
+                new SqlEndpoint(sql, budget, config.queryTimeout(), clock),
+                lines,
+                new MetasrvEndpoint(metasrv, config.tls().map(NodeTls::client), budget, clock),
+                requestGate,
+                cache::loaded);
     }
 
     private static MemoryLimiter requestMemory(long bytesMax, PrometheusMeterRegistry registry) {
@@ -199,6 +211,7 @@ public final class FrontendServer implements AutoCloseable {
             Authenticator authenticator,
             StatementExecutor sql,
             DdlClient changer,
+            AutoSchema tables,
             MemoryLimiter budget) {
         var login =
                 new PortLogin(
@@ -211,6 +224,7 @@ public final class FrontendServer implements AutoCloseable {
                         login,
                         sql,
                         new StatementDescriber(planner(), database, changer),
+                        tables,
                         config.tls(),
                         budget,
                         config.queryTimeout(),
@@ -220,6 +234,7 @@ public final class FrontendServer implements AutoCloseable {
             listeners.put(
                     protocol,
                     switch (protocol) {
+                        case GRPC -> new GrpcServer(port.bind(), context);
                         case MYSQL ->
                                 new ConnectionListener(
                                         "mysql", port.bind(), context, MySqlConnection::new);
@@ -228,7 +243,7 @@ public final class FrontendServer implements AutoCloseable {
                                         "postgres", port.bind(), context, PostgresConnection::new);
                     });
         } catch (RuntimeException e) {
-            listeners.values().forEach(ConnectionListener::close);
+            listeners.values().forEach(ClientPort::close);
             http.close();
             end();
             throw e;
@@ -312,7 +327,7 @@ public final class FrontendServer implements AutoCloseable {
     @Override
     public void close() {
         flows.interrupt();
-        listeners.values().forEach(ConnectionListener::stop);
+        listeners.values().forEach(ClientPort::stop);
         try {
             boolean isDrained = requestGate.drain(config.drain());
             for (var listener : listeners.values()) {
@@ -329,7 +344,7 @@ public final class FrontendServer implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         http.close();
-        listeners.values().forEach(ConnectionListener::close);
+        listeners.values().forEach(ClientPort::close);
         frontendHeartbeat.close();
         connectionWarmer.close();
         end();

@@ -45,6 +45,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Sends every kind of statement to every path, as users with each of the privileges.
 class AccessControlTest {
@@ -104,7 +105,20 @@ class AccessControlTest {
         needs.put("DROP TOKEN t FOR eve", Set.of(ADMIN));
         needs.put("CREATE TOKEN t FOR eve", Set.of(ADMIN));
         needs.put("DROP USER IF EXISTS eve", Set.of(ADMIN));
+        addNeedsOfObjects(needs);
         return needs;
+    }
+
+    private static void addNeedsOfObjects(Map<String, Set<Privilege>> needs) {
+        needs.put("CREATE DATABASE IF NOT EXISTS d", Set.of(DEFINE));
+        needs.put("ALTER DATABASE d SET ttl = '1d'", Set.of(DEFINE));
+        needs.put("SHOW CREATE DATABASE public", Set.of(READ));
+        needs.put("DROP DATABASE IF EXISTS d", Set.of(DEFINE));
+        needs.put("CREATE OR REPLACE VIEW v AS SELECT * FROM cpu", Set.of(READ, DEFINE));
+        needs.put("CREATE FLOW f SINK TO mem AS SELECT host FROM cpu", Set.of(READ, WRITE, DEFINE));
+        needs.put("ADMIN flush_flow('f')", Set.of(DEFINE));
+        needs.put("COPY (SELECT 1) TO 'x'", Set.of(OPERATE));
+        needs.put("COPY cpu FROM 'x'", Set.of(OPERATE, WRITE));
     }
 
     private FrontendConfig config() {
@@ -184,7 +198,12 @@ class AccessControlTest {
                         .flatMap(sql -> StatementParser.parse(sql).stream())
                         .<Class<?>>map(Statement::getClass)
                         .distinct();
-        assertThat(tried).containsExactlyInAnyOrder(Statement.class.getPermittedSubclasses());
+        assertThat(tried)
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(Statement.class, Statement.OfObject.class)
+                                .<Class<?>>flatMap(type -> Stream.of(type.getPermittedSubclasses()))
+                                .filter(Class::isRecord)
+                                .toList());
     }
 
     @Test
@@ -360,6 +379,7 @@ class AccessControlTest {
                         plain.browsers(),
                         plain.metasrvs(),
                         new SelectDatabase.Limits(folder.resolve("secure"), 64 << 20, 2),
+                        Optional.empty(),
                         plain.writes(),
                         plain.queryTimeout(),
                         plain.slowQuery(),
@@ -379,5 +399,21 @@ class AccessControlTest {
             assertThatThrownBy(() -> https.send(unsafe, BodyHandlers.ofString()))
                     .isInstanceOf(IOException.class);
         }
+    }
+
+    @Test
+    void privilegesOnADatabaseOrAViewReachNoOtherTable() throws Exception {
+        admin(
+                "CREATE DATABASE own; CREATE DATABASE secret; CREATE VIEW own.v AS SELECT * FROM"
+                    + " cpu; CREATE USER ann PASSWORD 'ann'; GRANT READ, WRITE ON DATABASE own TO"
+                    + " ann");
+        var ann = basic("ann", "ann");
+        var line = HttpRequest.newBuilder().POST(BodyPublishers.ofString("cpu,host=a usage=1 7"));
+        for (int parser = 0; parser < 2; parser++) {
+            assertThat(send(ann, "/write?db=own", line.copy()).statusCode()).isEqualTo(204);
+            assertThat(send(ann, "/write?db=public", line.copy()).statusCode()).isEqualTo(403);
+        }
+        assertThat(sql(ann, "SELECT * FROM own.v").statusCode()).isEqualTo(403);
+        assertThat(sql(ann, "SHOW DATABASES").body()).contains("own").doesNotContain("secret");
     }
 }

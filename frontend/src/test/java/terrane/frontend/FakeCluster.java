@@ -13,6 +13,7 @@ import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.catalog.Catalog;
+import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.Change;
 import terrane.core.catalog.ChangeResult;
 import terrane.core.rows.RowBatch;
@@ -294,6 +295,7 @@ public final class FakeCluster implements RpcClient {
                     FrontendRequest.UndropTable _ ->
                     throw new UnsupportedOperationException("no test renames a table here");
             case FrontendRequest.DropTable drop -> dropTable(drop);
+            case FrontendRequest.ReplaceObject(var replacement) -> replace(replacement);
             case FrontendRequest.AlterUsers alter -> alterUsers(alter);
             case FrontendRequest.ReportWriteGap gap -> {
                 gaps.add(gap);
@@ -321,6 +323,16 @@ public final class FakeCluster implements RpcClient {
                     FrontendRequest.CancelProcedure _ ->
                     new Reply.Ack();
         };
+    }
+
+    private Reply replace(CatalogObject.Replacement replacement) {
+        var result = catalog.apply(new Change.ReplaceObject(replacement));
+        if (result instanceof ChangeResult.Refused(var code, var text)) {
+            throw new TerraneException.Rejected(code, text, null);
+        }
+        version++;
+        notifyAll();
+        return new FrontendRequest.ObjectReplaced(result instanceof ChangeResult.Done);
     }
 
     private Reply alterUsers(FrontendRequest.AlterUsers request) {
@@ -354,7 +366,8 @@ public final class FakeCluster implements RpcClient {
                 all,
                 List.copyOf(dropped),
                 List.copyOf(waiting.values()),
-                Optional.of(List.copyOf(catalog.access().users())));
+                Optional.of(List.copyOf(catalog.access().users())),
+                catalog.changesSince(0).objects());
     }
 
     private FrontendRequest.TableDescription describe(Table table) {

@@ -80,6 +80,7 @@ class FrontendServerTest {
                         defaults.browsers(),
                         defaults.metasrvs(),
                         defaults.database(),
+                        Optional.empty(),
                         defaults.writes(),
                         defaults.queryTimeout(),
                         Duration.ofMillis(200),

@@ -59,6 +59,7 @@ class PostgresServerTest {
                         defaults.browsers(),
                         defaults.metasrvs(),
                         defaults.database(),
+                        Optional.empty(),
                         defaults.writes(),
                         defaults.queryTimeout(),
                         defaults.slowQuery(),

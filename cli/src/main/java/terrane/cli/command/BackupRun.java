@@ -158,7 +158,7 @@ final class BackupRun implements Callable<Integer> {
     private static List<TableName> allTables(SqlClient client) throws InterruptedException {
         var sql =
                 "SELECT table_schema, table_name FROM information_schema.tables WHERE table_type ="
-                    + " 'BASE TABLE' ORDER BY 1, 2";
+                        + " 'BASE TABLE' ORDER BY 1, 2";
         return client.query(sql).rows().stream()
                 .map(row -> TableName.of(row.getFirst().asString(), row.getLast().asString()))
                 .toList();

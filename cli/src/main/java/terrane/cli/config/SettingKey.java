@@ -147,6 +147,15 @@ public enum SettingKey {
     FRONTEND_HTTP_BIND("frontend.http.bind", "127.0.0.1:4000", "where a frontend listens"),
     FRONTEND_HTTP_ADVERTISED(
             "frontend.http.advertised", "", "how others reach it; empty: frontend.http.bind"),
+    FRONTEND_COPY_FOLDER(
+            "frontend.copy.folder",
+            "",
+            "the only folder of a frontend's machine whose files COPY may read and write; empty:"
+                    + " none"),
+    FRONTEND_GRPC_BIND(
+            "frontend.grpc.bind",
+            "127.0.0.1:4001",
+            "where a frontend listens for GreptimeDB's ingesters and Flight SQL; none: nowhere"),
     FRONTEND_MYSQL_BIND(
             "frontend.mysql.bind",
             "127.0.0.1:4002",

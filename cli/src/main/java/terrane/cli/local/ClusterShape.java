@@ -77,6 +77,10 @@ public record ClusterShape(int metasrvs, int datanodes, int portOffset) {
         return new Address(HOST, port(4000, 0));
     }
 
+    Address frontendGrpc() {
+        return new Address(HOST, port(4001, 0));
+    }
+
     Address frontendMySql() {
         return new Address(HOST, port(4002, 0));
     }
@@ -113,6 +117,7 @@ public record ClusterShape(int metasrvs, int datanodes, int portOffset) {
         var others =
                 Stream.of(
                         new Port(frontendHttp().port(), "frontend"),
+                        new Port(frontendGrpc().port(), "frontend"),
                         new Port(frontendMySql().port(), "frontend"),
                         new Port(frontendPostgres().port(), "frontend"),
                         new Port(broker().port(), "broker"),

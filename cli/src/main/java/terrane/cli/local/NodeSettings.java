@@ -40,6 +40,7 @@ final class NodeSettings {
                     SettingKey.DATANODE_FOLDER,
                     SettingKey.FRONTEND_HTTP_BIND,
                     SettingKey.FRONTEND_HTTP_ADVERTISED,
+                    SettingKey.FRONTEND_GRPC_BIND,
                     SettingKey.FRONTEND_MYSQL_BIND,
                     SettingKey.FRONTEND_POSTGRES_BIND,
                     SettingKey.FRONTEND_FOLDER,
@@ -100,8 +101,12 @@ final class NodeSettings {
     Settings frontend() {
         var given = shared();
         given.put(SettingKey.FRONTEND_HTTP_BIND, shape.frontendHttp().toString());
+        given.put(SettingKey.FRONTEND_GRPC_BIND, shape.frontendGrpc().toString());
         given.put(SettingKey.FRONTEND_MYSQL_BIND, shape.frontendMySql().toString());
         given.put(SettingKey.FRONTEND_POSTGRES_BIND, shape.frontendPostgres().toString());
+        if (common.text(SettingKey.FRONTEND_COPY_FOLDER).isEmpty()) {
+            given.put(SettingKey.FRONTEND_COPY_FOLDER, folder("copy"));
+        }
         given.put(SettingKey.FRONTEND_FOLDER, folder("frontend"));
         return with(given);
     }

@@ -87,6 +87,7 @@ public record FrontendRole(FrontendServer server, Duration drain) implements Ser
                                 SettingKey.FRONTEND_DUCKDB,
                                 ProcessMemory.ofThisProcess().totalBytes()),
                         settings.number(SettingKey.FRONTEND_THREADS)),
+                Optional.of(new ConfiguredCopyStorage(settings)),
                 writes,
                 settings.duration(SettingKey.FRONTEND_QUERY_TIMEOUT),
                 settings.duration(SettingKey.FRONTEND_SLOW_QUERY),
@@ -100,6 +101,7 @@ public record FrontendRole(FrontendServer server, Duration drain) implements Ser
         for (var protocol : FrontendConfig.Protocol.values()) {
             var key =
                     switch (protocol) {
+                        case GRPC -> SettingKey.FRONTEND_GRPC_BIND;
                         case MYSQL -> SettingKey.FRONTEND_MYSQL_BIND;
                         case POSTGRES -> SettingKey.FRONTEND_POSTGRES_BIND;
                     };

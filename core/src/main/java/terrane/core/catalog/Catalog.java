@@ -61,7 +61,7 @@ public final class Catalog {
     final TreeMap<RegionId, RegionOrigin> origins = new TreeMap<>();
     final TreeMap<PeerId, Drain> drains = new TreeMap<>();
     final TreeMap<String, Maintenance> maintenance = new TreeMap<>();
-    final TreeMap<CatalogObject.Key, ObjectChanges.Stored> objects =
+    final TreeMap<ObjectKey, ObjectChanges.Stored> objects =
             new TreeMap<>(
                     Map.of(
                             CatalogObject.PUBLIC.key(),
@@ -181,12 +181,12 @@ public final class Catalog {
         return balancePolicy;
     }
 
-    public Optional<CatalogObject> object(CatalogObject.Key key) {
+    public Optional<CatalogObject> object(ObjectKey key) {
         return Optional.ofNullable(objects.get(key)).map(ObjectChanges.Stored::object);
     }
 
     public Optional<CatalogObject.Database> database(String name) {
-        return object(CatalogObject.Key.database(name)).map(CatalogObject.Database.class::cast);
+        return object(ObjectKey.database(name)).map(CatalogObject.Database.class::cast);
     }
 
     public Optional<TableRecord> table(TableId id) {

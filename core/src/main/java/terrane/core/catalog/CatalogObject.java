@@ -1,10 +1,7 @@
 package terrane.core.catalog;
 
-import terrane.core.ErrorCode;
 import terrane.core.RegionId;
-import terrane.core.TerraneException;
 import terrane.core.WalOffset;
-import terrane.core.access.AccessScope;
 import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableName;
@@ -14,7 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,67 +21,13 @@ public sealed interface CatalogObject {
     /// The database that exists from the start.
     Database PUBLIC = new Database(TableName.SCHEMA, Collections.emptySortedMap());
 
-    enum Kind {
-        DATABASE,
-        VIEW,
-        FLOW
-    }
-
-    /// @param name of a database: its schema, with an empty table
-    record Key(Kind kind, TableName name) implements Comparable<Key> {
-        public static Key database(String name) {
-            return new Key(Kind.DATABASE, new TableName(TableName.CATALOG, name, ""));
-        }
-
-        public static Key view(TableName name) {
-            return new Key(Kind.VIEW, name);
-        }
-
-        public static Key flow(TableName name) {
-            return new Key(Kind.FLOW, name);
-        }
-
-        /// What a privilege for the object must cover.
-        public AccessScope scope() {
-            return kind == Kind.DATABASE
-                    ? new AccessScope.OneDatabase(name.schema())
-                    : new AccessScope.OneTable(name);
-        }
-
-        /// The name without that of the database.
-        public String shortName() {
-            return kind == Kind.DATABASE ? name.schema() : name.table();
-        }
-
-        public TerraneException.Rejected notFound() {
-            var code =
-                    switch (kind) {
-                        case DATABASE -> ErrorCode.DATABASE_NOT_FOUND;
-                        case VIEW -> ErrorCode.TABLE_NOT_FOUND;
-                        case FLOW -> ErrorCode.INVALID_ARGUMENT;
-                    };
-            return TerraneException.rejected(
-                    code, "%s does not exist; see SHOW %sS, or CREATE %s", this, kind, kind);
-        }
-
-        @Override
-        public int compareTo(Key other) {
-            return kind == other.kind ? name.compareTo(other.name) : kind.compareTo(other.kind);
-        }
-
-        @Override
-        public String toString() {
-            return "%s '%s'".formatted(kind.name().toLowerCase(Locale.ROOT), shortName());
-        }
-    }
-
-    Key key();
+    ObjectKey key();
 
     /// @param options of its tables, where they have none of their own
     record Database(String name, SortedMap<String, String> options) implements CatalogObject {
         @Override
-        public Key key() {
-            return Key.database(name);
+        public ObjectKey key() {
+            return ObjectKey.database(name);
         }
 
         /// The schema of a new table, with what it inherits.
@@ -116,8 +58,8 @@ public sealed interface CatalogObject {
     /// @param columns as they were when the view was created
     record View(TableName name, Query query, List<Column> columns) implements CatalogObject {
         @Override
-        public Key key() {
-            return Key.view(name);
+        public ObjectKey key() {
+            return ObjectKey.view(name);
         }
     }
 
@@ -136,8 +78,8 @@ public sealed interface CatalogObject {
             FlowProgress progress)
             implements CatalogObject {
         @Override
-        public Key key() {
-            return Key.flow(name);
+        public ObjectKey key() {
+            return ObjectKey.flow(name);
         }
 
         public Flow with(FlowProgress next) {
@@ -176,7 +118,8 @@ public sealed interface CatalogObject {
     record SourceOffset(RegionId region, WalOffset offset) {}
 
     /// Creates, replaces or drops an object, unless another client has changed it.
-    record Replacement(Key key, Optional<CatalogObject> expected, Optional<CatalogObject> wanted) {}
+    record Replacement(
+            ObjectKey key, Optional<CatalogObject> expected, Optional<CatalogObject> wanted) {}
 
     /// @param isComplete whether there are no other objects
     record Delta(boolean isComplete, List<CatalogObject> changed) {

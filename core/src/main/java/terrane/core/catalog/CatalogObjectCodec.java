@@ -7,12 +7,11 @@ import terrane.core.catalog.CatalogObject.Database;
 import terrane.core.catalog.CatalogObject.Flow;
 import terrane.core.catalog.CatalogObject.FlowOptions;
 import terrane.core.catalog.CatalogObject.FlowProgress;
-import terrane.core.catalog.CatalogObject.Key;
-import terrane.core.catalog.CatalogObject.Kind;
 import terrane.core.catalog.CatalogObject.Query;
 import terrane.core.catalog.CatalogObject.Replacement;
 import terrane.core.catalog.CatalogObject.SourceOffset;
 import terrane.core.catalog.CatalogObject.View;
+import terrane.core.catalog.ObjectKey.Kind;
 import terrane.core.table.TableCodec;
 import terrane.core.table.TableSchema;
 
@@ -68,7 +67,7 @@ public final class CatalogObjectCodec {
         };
     }
 
-    private static void key(ByteWriter out, Key key) {
+    private static void key(ByteWriter out, ObjectKey key) {
         int tag =
                 switch (key.kind()) {
                     case DATABASE -> 1;
@@ -78,7 +77,7 @@ public final class CatalogObjectCodec {
         TableCodec.name(out.u8(tag), key.name());
     }
 
-    private static Key key(ByteReader in) {
+    private static ObjectKey key(ByteReader in) {
         var kind =
                 switch (in.u8()) {
                     case 1 -> Kind.DATABASE;
@@ -86,7 +85,7 @@ public final class CatalogObjectCodec {
                     case 3 -> Kind.FLOW;
                     default -> throw in.corrupt("unknown kind of object");
                 };
-        return new Key(kind, TableCodec.name(in));
+        return new ObjectKey(kind, TableCodec.name(in));
     }
 
     private static ByteWriter query(ByteWriter out, Query query) {

@@ -2,7 +2,6 @@ package terrane.core.catalog;
 
 import terrane.core.ErrorCode;
 import terrane.core.bytes.ByteWriter;
-import terrane.core.catalog.CatalogObject.Key;
 import terrane.core.table.TableName;
 
 import java.util.Optional;
@@ -71,7 +70,7 @@ final class ObjectChanges {
             return Optional.of(
                     new ChangeResult.Refused(ErrorCode.TABLE_EXISTS, "the table exists: " + name));
         }
-        if (catalog.objects.containsKey(Key.view(name))) {
+        if (catalog.objects.containsKey(ObjectKey.view(name))) {
             return Optional.of(
                     new ChangeResult.Refused(
                             ErrorCode.INVALID_ARGUMENT,
@@ -81,7 +80,7 @@ final class ObjectChanges {
     }
 
     private static Optional<ChangeResult> missingDatabase(Catalog catalog, TableName name) {
-        var key = Key.database(name.schema());
+        var key = ObjectKey.database(name.schema());
         return catalog.objects.containsKey(key)
                 ? Optional.empty()
                 : Optional.of(
@@ -89,12 +88,12 @@ final class ObjectChanges {
                                 ErrorCode.DATABASE_NOT_FOUND, key.notFound().text()));
     }
 
-    private static ChangeResult drop(Catalog catalog, Key key) {
+    private static ChangeResult drop(Catalog catalog, ObjectKey key) {
         var others =
                 catalog.objects.keySet().stream()
                         .filter(other -> !other.equals(key))
-                        .map(Key::name);
-        if (key.kind() == CatalogObject.Kind.DATABASE
+                        .map(ObjectKey::name);
+        if (key.kind() == ObjectKey.Kind.DATABASE
                 && Stream.concat(catalog.names.keySet().stream(), others)
                         .anyMatch(name -> name.schema().equals(key.shortName()))) {
             return new ChangeResult.Refused(

@@ -108,6 +108,7 @@ class ChangeCodecTest {
     void listHasOneOfEachKind() {
         var all = new ArrayList<>(oneOfEach());
         all.addAll(DrainChangesTest.oneOfEach());
+        all.addAll(ObjectChangesTest.oneOfEach());
         assertThat(all.stream().map(Change::getClass).distinct())
                 .hasSize(Change.class.getPermittedSubclasses().length);
     }

@@ -10,6 +10,7 @@ import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.access.Access;
 import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.ObjectKey;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
@@ -214,7 +215,7 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
     }
 
     @Override
-    public Optional<CatalogObject> object(CatalogObject.Key key) {
+    public Optional<CatalogObject> object(ObjectKey key) {
         return locked(known -> known.object(key));
     }
 

@@ -5,6 +5,7 @@ import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.access.Access;
 import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.ObjectKey;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.wire.message.FrontendRequest.CatalogChanges;
@@ -24,7 +25,7 @@ final class CatalogView {
     private final TreeMap<TableName, Table> names = new TreeMap<>();
     private final Map<RegionId, RegionLeader> leaders = new HashMap<>();
     private final Map<RegionId, UnreadableRecordReport> waiting = new HashMap<>();
-    private final TreeMap<CatalogObject.Key, CatalogObject> objects = new TreeMap<>();
+    private final TreeMap<ObjectKey, CatalogObject> objects = new TreeMap<>();
     private Access access = Access.OPEN;
     private long version;
     private boolean loaded;
@@ -51,7 +52,7 @@ final class CatalogView {
         return Optional.ofNullable(tables.get(id));
     }
 
-    Optional<CatalogObject> object(CatalogObject.Key key) {
+    Optional<CatalogObject> object(ObjectKey key) {
         return Optional.ofNullable(objects.get(key));
     }
 

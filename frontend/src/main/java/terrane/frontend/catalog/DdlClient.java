@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.ObjectKey;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
@@ -152,7 +153,7 @@ public final class DdlClient {
 
     /// @param change computes what is wanted from what there is; is called again if another client
     ///   was faster
-    public void change(CatalogObject.Key key, UnaryOperator<Optional<CatalogObject>> change)
+    public void change(ObjectKey key, UnaryOperator<Optional<CatalogObject>> change)
             throws InterruptedException {
         long deadline = clock.nanosAfter(atMost);
         cache.refresh(atMost);
@@ -167,7 +168,7 @@ public final class DdlClient {
     }
 
     /// Looks an object up, asking the metasrv before it says that there is none.
-    public Optional<CatalogObject> find(CatalogObject.Key key) throws InterruptedException {
+    public Optional<CatalogObject> find(ObjectKey key) throws InterruptedException {
         if (cache.object(key).isEmpty()) {
             cache.refresh(LOOKUP_MAX);
         }
@@ -185,7 +186,7 @@ public final class DdlClient {
         if (InformationSchemaTable.isSystem(schema)) {
             return schema.toLowerCase(Locale.ROOT);
         }
-        var key = CatalogObject.Key.database(schema);
+        var key = ObjectKey.database(schema);
         if (!schema.equals(TableName.SCHEMA) && !key.name().isDropped() && find(key).isEmpty()) {
             throw key.notFound();
         }

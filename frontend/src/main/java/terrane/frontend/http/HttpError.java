@@ -16,8 +16,9 @@ import java.util.Optional;
 /// @param status of HTTP
 /// @param code as GreptimeDB numbers failures
 /// @param word as InfluxDB names them
-record HttpError(int status, int code, String word, String text, Optional<Duration> retryAfter) {
-    static HttpError of(TerraneException e) {
+public record HttpError(
+        int status, int code, String word, String text, Optional<Duration> retryAfter) {
+    public static HttpError of(TerraneException e) {
         var text = "%s (%s)".formatted(e.text(), e.code().text());
         return switch (e) {
             case Rejected _ -> {

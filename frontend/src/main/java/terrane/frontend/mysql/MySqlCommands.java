@@ -9,20 +9,17 @@ import terrane.core.table.TableName;
 import terrane.frontend.query.Session;
 import terrane.frontend.tcp.ConnectionListener;
 import terrane.frontend.tcp.PortContext;
-import terrane.query.result.QueryResult;
-import terrane.query.result.ResultVectors;
-import terrane.query.select.SelectDescription;
 import terrane.query.statement.MySqlDialect;
 import terrane.query.statement.StatementText;
 
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
-/// Carries out the commands of a client that has logged in.
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/// Carries out the commands of a client that has logged in.
 final class MySqlCommands implements AutoCloseable {
     // The status in replies.
     static final int AUTOCOMMIT = 2;
@@ -216,16 +213,7 @@ final class MySqlCommands implements AutoCloseable {
         if (!text.word(0).equals("SELECT") && !text.word(0).equals("WITH")) {
             return List.of();
         }
-        var found = context.describer().select(text.sql(), session).columns().orElse(List.of());
-        return ResultVectors.schema(
-                        found.stream()
-                                .map(column ->
-                                        new QueryResult.ResultColumn(
-                                                column.name(),
-                                                SelectDescription.columnType(column.type())
-                                                        .label()))
-                                .toList())
-                .getFields();
+        return context.describer().select(text.sql(), session).fields();
     }
 
     private void describe(List<Field> fields) throws IOException {

@@ -7,12 +7,12 @@ import terrane.frontend.tcp.ConnectionListener;
 import terrane.frontend.tcp.PortContext;
 
 import java.io.IOException;
-/// One connection of a client, from its start to its end. It reads a command, carries it out and
-// writes the reply, one after the other.
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.time.Duration;
 
+/// One connection of a client, from its start to its end. It reads a command, carries it out and
+/// writes the reply, one after the other.
 public final class MySqlConnection implements ConnectionListener.Handler {
     /// Smaller packets are not counted. With the most connections they take 64 MiB.
     private static final int COUNTED_BYTES_MIN = 64 << 10;

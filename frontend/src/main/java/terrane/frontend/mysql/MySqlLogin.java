@@ -14,9 +14,9 @@ import terrane.query.statement.SessionVariables;
 
 import java.io.IOException;
 import java.util.Arrays;
-/// Greets a client and finds out who it is, by `caching_sha2_password`.
 import java.util.Base64;
 
+/// Greets a client and finds out who it is, by `caching_sha2_password`.
 final class MySqlLogin {
     private static final String PLUGIN = "caching_sha2_password";
     private static final int PACKET_BYTES_MAX = 16 << 10;

@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.LocalDate;
 import java.time.LocalTime;
-/// Sends the result of one statement. A small one is sent whole; a large one while the query runs.
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -31,6 +30,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 
+/// Sends the result of one statement. A small one is sent whole; a large one while the query runs.
 final class MySqlResult implements ResultSink {
     /// Until then a query can start again if a region moves.
     private static final int HELD_BYTES_MAX = 4 << 20;

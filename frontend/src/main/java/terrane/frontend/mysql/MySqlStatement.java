@@ -1,7 +1,6 @@
 package terrane.frontend.mysql;
 
 import terrane.core.MemoryLimiter;
-/// A prepared statement. Writes the values of its parameters as constants in SQL.
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteWriter;
 import terrane.query.statement.MySqlDialect;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
+/// A prepared statement. Writes the values of its parameters as constants in SQL.
 final class MySqlStatement {
     private static final int UNSIGNED = 0x8000;
 
@@ -153,18 +153,17 @@ final class MySqlStatement {
                     in.u8(),
                     in.number(4));
         }
-        return String.format(
-                Locale.ROOT,
-                type == MySqlType.DATE
-                        ? "'%04d-%02d-%02d'"
-                        : "'%04d-%02d-%02d %02d:%02d:%02d.%06d'",
-                in.number(2),
-                in.u8(),
-                in.u8(),
-                in.u8(),
-                in.u8(),
-                in.u8(),
-                in.number(4));
+        var day = String.format(Locale.ROOT, "%04d-%02d-%02d", in.number(2), in.u8(), in.u8());
+        return type == MySqlType.DATE
+                ? "'" + day + "'"
+                : String.format(
+                        Locale.ROOT,
+                        "'%s %02d:%02d:%02d.%06d'",
+                        day,
+                        in.u8(),
+                        in.u8(),
+                        in.u8(),
+                        in.number(4));
     }
 
     void reset() {

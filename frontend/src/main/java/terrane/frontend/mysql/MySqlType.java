@@ -63,7 +63,8 @@ enum MySqlType {
     }
 
     static MySqlType of(Field field) {
-        return switch (field.getType()) {
+        ArrowType arrow = field.getType();
+        return switch (arrow) {
             case ArrowType.Bool _ -> TINY;
             case ArrowType.Int type ->
                     switch (type.getBitWidth()) {
@@ -84,15 +85,16 @@ enum MySqlType {
 
     /// The definition of a column.
     static PacketWriter describe(Field field) {
+        ArrowType arrow = field.getType();
         var type = of(field);
         int width =
-                switch (field.getType()) {
+                switch (arrow) {
                     case ArrowType.Bool _ -> 1; // drivers take TINYINT(1) for a boolean
                     case ArrowType.Decimal decimal -> decimal.getPrecision() + 2;
                     default -> type == STRING || type == BLOB ? PacketChannel.PACKET_BYTES_MAX : 26;
                 };
         int decimals =
-                switch (field.getType()) {
+                switch (arrow) {
                     case ArrowType.Decimal decimal -> decimal.getScale();
                     case ArrowType.FloatingPoint _ -> FLOATING;
                     case ArrowType.Timestamp _ -> 6;
@@ -102,7 +104,7 @@ enum MySqlType {
         var out = new PacketWriter().sized("def").sized("").sized("").sized("");
         out.sized(field.getName()).sized(field.getName()).length(12);
         out.number(type == STRING ? UTF8 : NO_CHARACTERS, 2).number(width, 4).u8(type.number);
-        out.number((isUnsigned ? UNSIGNED_FLAG : 0) | (type == STRING ? 0 : BINARY_FLAG), 2);
+        out.number((isUnsigned ? UNSIGNED_FLAG : 0) | (type == BLOB ? BINARY_FLAG : 0), 2);
         return out.u8(decimals).number(0, 2);
     }
 }

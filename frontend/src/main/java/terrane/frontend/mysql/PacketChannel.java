@@ -3,13 +3,13 @@ package terrane.frontend.mysql;
 import terrane.wire.tls.NodeTls;
 
 import java.io.BufferedOutputStream;
-/// Frames and numbers the packets of one connection.
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 
+/// Frames and numbers the packets of one connection.
 final class PacketChannel {
     /// A payload of this size continues in the next packet.
     static final int PACKET_BYTES_MAX = 0xFF_FFFF;

@@ -1,11 +1,11 @@
 package terrane.frontend.mysql;
 
 import terrane.core.TerraneException;
-/// Writes the payload of one packet.
 import terrane.core.bytes.ByteWriter;
 
 import java.nio.charset.StandardCharsets;
 
+/// Writes the payload of one packet.
 final class PacketWriter {
     private final ByteWriter out = new ByteWriter();
 

@@ -57,6 +57,9 @@ final class AuditedStatement {
             case Statement.Truncate s -> Optional.of("TRUNCATE " + table(s.table()));
             case Statement.Admin s -> Optional.of(call(s));
             case Statement.OfObject s -> describeObject(s);
+            case Statement.CopyTo s -> Optional.of("COPY TO " + s.path());
+            case Statement.CopyFrom s ->
+                    Optional.of("COPY " + table(s.table()) + " FROM " + s.path());
             case Statement.Kill s -> Optional.of("KILL " + s.process());
             case Statement.CreateUser s ->
                     Optional.of("CREATE USER " + AccessScope.quoted(s.name()));

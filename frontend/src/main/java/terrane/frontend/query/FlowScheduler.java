@@ -6,8 +6,8 @@ import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.CatalogObject.Flow;
 import terrane.core.catalog.CatalogObject.FlowProgress;
-import terrane.core.catalog.CatalogObject.Key;
 import terrane.core.catalog.CatalogObject.SourceOffset;
+import terrane.core.catalog.ObjectKey;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.DdlClient;
@@ -44,12 +44,12 @@ public final class FlowScheduler {
     private final Clock clock;
     private final Randomness randomness;
     private final Semaphore permits = new Semaphore(RUNS_MAX);
-    private final Map<Key, Seen> seen = new ConcurrentHashMap<>();
-    private final Set<Key> running = ConcurrentHashMap.newKeySet();
+    private final Map<ObjectKey, Seen> seen = new ConcurrentHashMap<>();
+    private final Set<ObjectKey> running = ConcurrentHashMap.newKeySet();
 
     /// Where runs of this frontend began that did not end well. After a long pause such a run may
     /// have overwritten newer results, so the next one begins there again.
-    private final Map<Key, List<SourceOffset>> unfinished = new ConcurrentHashMap<>();
+    private final Map<ObjectKey, List<SourceOffset>> unfinished = new ConcurrentHashMap<>();
 
     /// @param sinceNanos from when this frontend knows the flow like this, or has last tried it
     private record Seen(Flow flow, long sinceNanos) {}
@@ -141,7 +141,7 @@ public final class FlowScheduler {
     /// Blocks until the sink has the results of all rows that were acknowledged before.
     ///
     /// @return the number of rows written
-    long flush(Key key) throws InterruptedException {
+    long flush(ObjectKey key) throws InterruptedException {
         long deadline = clock.nanosAfter(LEASE_TIMEOUT.plus(RENEWAL_INTERVAL));
         while (!clock.passed(deadline)) {
             var flow = (Flow) cache.object(key).orElseThrow(key::notFound);

@@ -9,6 +9,8 @@ import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.frontend.write.IdempotencyKeyFactory.RequestKeys;
 import terrane.frontend.write.TableRows;
+import terrane.query.select.FileConverter;
+import terrane.query.statement.ArrowValues;
 import terrane.query.statement.InsertRows;
 import terrane.query.statement.SqlValue;
 import terrane.query.statement.Statement.Insert;
@@ -77,12 +79,14 @@ final class InsertExecutor {
         var values = new ArrayList<SqlValue>();
         for (var query : insert.queries()) {
             var result =
-                    new ComputedRows(rows -> {
-                        for (var value : rows.getFirst()) {
-                            int column = insert.computed().get(values.size()).column();
-                            values.add(cast(value, columns, column));
-                        }
-                    });
+                    new ComputedRows<>(
+                            rows -> ArrowValues.row(rows, 0),
+                            row -> {
+                                for (var value : row) {
+                                    int column = insert.computed().get(values.size()).column();
+                                    values.add(cast(value, columns, column));
+                                }
+                            });
             selects.run(query, session, result);
             result.writeRest();
         }
@@ -94,36 +98,65 @@ final class InsertExecutor {
     /// @param keys of the request
     StatementResult.AffectedRows insertQuery(InsertQuery insert, Session session, RequestKeys keys)
             throws InterruptedException {
-        if (keys.ofClient()) {
-            throw TerraneException.rejected(
-                    ErrorCode.UNSUPPORTED,
-                    "INSERT … SELECT takes no Idempotency-Key, because its query may select other"
-                            + " rows when it is repeated; send it without the header");
-        }
+        refuseClientKey(keys, "INSERT … SELECT");
         var table = catalog.changer().existing(insert.table());
-        var columns = columns(table, insert.columns());
         var written = new AtomicLong();
-        var result =
-                new ComputedRows(rows -> {
-                    var values = rows.stream().map(row -> cast(row, columns)).toList();
-                    var batch = new Insert(insert.table(), insert.columns(), values);
-                    var batches = List.of(new TableRows(table, bind(batch, table, session)));
-                    // New keys each time, because the query may select other rows when repeated.
-                    var fresh = writes.keys().fresh();
-                    written.addAndGet(writes.writer().write(batches, fresh).rows());
-                });
         try {
-            selects.run(insert.query(), session, result);
-            result.writeRest();
-        } catch (ComputedRows.WriteInterruptedException e) {
-            throw e.interrupt();
+            insertAll(
+                    table,
+                    insert.columns(),
+                    session,
+                    sink -> selects.run(insert.query(), session, sink),
+                    written);
         } catch (TerraneException e) {
-            throw written.get() == 0 ? e : partly(written.get(), e);
+            throw partly(written.get(), e);
         }
         return new StatementResult.AffectedRows(written.get());
     }
 
-    private static TerraneException partly(long rows, TerraneException e) {
+    static void refuseClientKey(RequestKeys keys, String statement) {
+        if (keys.ofClient()) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED,
+                    "%s takes no Idempotency-Key, because it may read other rows when it is"
+                            + " repeated; send it without the header",
+                    statement);
+        }
+    }
+
+    /// @param names of the source's columns; empty for all of the table
+    /// @param written counts the rows, also if this fails
+    void insertAll(
+            Table table,
+            List<String> names,
+            Session session,
+            FileConverter.RowSource source,
+            AtomicLong written)
+            throws InterruptedException {
+        var result =
+                new ComputedRows<>(
+                        rows ->
+                                ArrowValues.bind(
+                                        rows, table, names, clock.now().atZone(session.timeZone())),
+                        rows -> {
+                            var batches = List.of(new TableRows(table, rows));
+                            // New keys each time, because the query may select other rows when
+                            // repeated.
+                            var fresh = writes.keys().fresh();
+                            written.addAndGet(writes.writer().write(batches, fresh).rows());
+                        });
+        try {
+            source.read(result);
+            result.writeRest();
+        } catch (ComputedRows.WriteInterruptedException e) {
+            throw e.interrupt();
+        }
+    }
+
+    static TerraneException partly(long rows, TerraneException e) {
+        if (rows == 0) {
+            return e;
+        }
         return new TerraneException.Uncertain(
                 ErrorCode.PARTLY_WRITTEN,
                 "%d rows are written, then the statement failed (%s); repeat it to write the rest"
@@ -136,14 +169,6 @@ final class InsertExecutor {
         return names.isEmpty()
                 ? table.schema().columns().stream().map(Optional::of).toList()
                 : names.stream().map(table.schema()::column).toList();
-    }
-
-    private static List<SqlValue> cast(List<SqlValue> row, List<Optional<Column>> columns) {
-        var values = new ArrayList<SqlValue>(row.size());
-        for (int i = 0; i < row.size(); i++) {
-            values.add(cast(row.get(i), columns, i));
-        }
-        return values;
     }
 
     private static SqlValue cast(SqlValue value, List<Optional<Column>> columns, int index) {

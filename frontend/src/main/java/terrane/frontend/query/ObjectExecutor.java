@@ -7,7 +7,7 @@ import terrane.core.access.Privilege;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.CatalogObject.Database;
 import terrane.core.catalog.CatalogObject.Flow;
-import terrane.core.catalog.CatalogObject.Key;
+import terrane.core.catalog.ObjectKey;
 import terrane.core.table.Column;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
@@ -91,10 +91,10 @@ final class ObjectExecutor {
     }
 
     /// @return whether the statement has nothing to do
-    private static boolean isKept(Key key, boolean exists, IfExists ifExists) {
+    private static boolean isKept(ObjectKey key, boolean exists, IfExists ifExists) {
         if (exists && ifExists == IfExists.FAIL) {
             throw TerraneException.rejected(
-                    key.kind() == CatalogObject.Kind.VIEW
+                    key.kind() == ObjectKey.Kind.VIEW
                             ? ErrorCode.TABLE_EXISTS
                             : ErrorCode.INVALID_ARGUMENT,
                     "%s exists; choose another name, or add IF NOT EXISTS",
@@ -226,7 +226,7 @@ final class ObjectExecutor {
 
     private void drop(Statement.DropObject drop, Session session) throws InterruptedException {
         var key = drop.key();
-        if (key.kind() == CatalogObject.Kind.DATABASE
+        if (key.kind() == ObjectKey.Kind.DATABASE
                 && (key.equals(CatalogObject.PUBLIC.key())
                         || InformationSchemaTable.isSystem(key.shortName()))) {
             throw invalid(key + " is a part of every cluster, and cannot be dropped");
@@ -237,14 +237,14 @@ final class ObjectExecutor {
             }
             throw key.notFound();
         }
-        if (key.kind() == CatalogObject.Kind.DATABASE) {
+        if (key.kind() == ObjectKey.Kind.DATABASE) {
             empty(key, session);
         }
         ddl.change(key, _ -> Optional.empty());
     }
 
     /// The tables are kept for a while, like any that is dropped.
-    private void empty(Key database, Session session) throws InterruptedException {
+    private void empty(ObjectKey database, Session session) throws InterruptedException {
         var schema = database.shortName();
         if (schema.equals(session.schema())) {
             throw invalid(database + " is in use by this session; USE another one first");

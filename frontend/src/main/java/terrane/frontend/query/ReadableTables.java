@@ -3,6 +3,7 @@ package terrane.frontend.query;
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
 import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.ObjectKey;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.query.select.TableLookup;
@@ -48,7 +49,7 @@ final class ReadableTables implements TableLookup {
     }
 
     @Override
-    public Optional<CatalogObject> object(CatalogObject.Key key) {
+    public Optional<CatalogObject> object(ObjectKey key) {
         var object = all.object(key);
         object.ifPresent(_ -> client.check(Privilege.READ, key.scope()));
         return object;
@@ -61,7 +62,7 @@ final class ReadableTables implements TableLookup {
                 Stream.concat(
                                 Stream.of(TableName.SCHEMA),
                                 all().stream().map(table -> table.name().schema()))
-                        .map(CatalogObject.Key::database)
+                        .map(ObjectKey::database)
                         .collect(Collectors.toSet());
         return all.objects().stream()
                 .filter(object ->

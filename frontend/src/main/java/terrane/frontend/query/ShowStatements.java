@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Answers `SHOW` and `DESCRIBE` with GreptimeDB's column names.
-final class ShowStatements {
+public final class ShowStatements {
     private ShowStatements() {}
 
     static StatementResult tables(ShowTables statement, TableLookup tables) {
@@ -56,7 +56,7 @@ final class ShowStatements {
     }
 
     /// `%` matches any text and `_` any character; a backslash escapes them.
-    static Predicate<String> like(Optional<String> pattern) {
+    public static Predicate<String> like(Optional<String> pattern) {
         if (pattern.isEmpty()) {
             return _ -> true;
         }

@@ -10,6 +10,7 @@ import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.catalog.MetasrvClient;
 import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.frontend.write.Inserter;
+import terrane.frontend.write.TableRows;
 import terrane.query.result.CollectedRows;
 import terrane.query.select.InformationSchemaTable;
 import terrane.query.select.TableLookup;
@@ -19,6 +20,7 @@ import terrane.query.statement.Statement;
 import terrane.query.statement.StatementParser;
 import terrane.wire.message.FrontendRequest;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,7 +32,11 @@ public final class StatementExecutor {
     /// Where rows are written.
     public record Writes(Inserter writer, IdempotencyKeyFactory keys) {}
 
+    /// @param folder where COPY keeps a file while it runs
+    public record CopyFiles(Optional<CopyStorage> storage, Path folder) {}
+
     private final Catalog catalog;
+    private final CopyExecutor copies;
     private final Writes writes;
     private final SelectRunner selects;
     private final ExplainExecutor explains;
@@ -48,6 +54,7 @@ public final class StatementExecutor {
     public StatementExecutor(
             Catalog catalog,
             Writes writes,
+            CopyFiles files,
             SelectRunner selects,
             ProcessManager processes,
             AuditLog audit,
@@ -61,6 +68,7 @@ public final class StatementExecutor {
         this.audit = audit;
         this.deletes = new DeleteExecutor(catalog.changer(), writes, selects);
         this.inserts = new InsertExecutor(catalog, writes, selects, clock);
+        this.copies = new CopyExecutor(files, catalog.changer(), selects, inserts, clock);
         this.admin = new AdminFunctions(catalog.metasrv(), randomness);
         this.snapshots = new SnapshotStatements(catalog.metasrv(), randomness);
         this.randomness = randomness;
@@ -79,6 +87,13 @@ public final class StatementExecutor {
                 new Statement.Kill(connection),
                 killer,
                 () -> processes.killOf(connection, killer.client()));
+    }
+
+    /// Writes rows that came without SQL. The caller has checked the client's privileges.
+    ///
+    /// @return their number
+    public long write(List<TableRows> rows) throws InterruptedException {
+        return writes.writer().write(rows, writes.keys().fresh()).rows();
     }
 
     public FlowScheduler flows() {
@@ -146,16 +161,31 @@ public final class StatementExecutor {
             IdempotencyKeyFactory.RequestKeys keys,
             ResultSink sink)
             throws InterruptedException {
-        if (statement instanceof Statement.Select select) {
-            query(select.sql(), session, () -> selects.run(select, session, sink));
-        } else if (statement instanceof Statement.Explain explain) {
-            var sql = "EXPLAIN " + explain.select().sql();
-            query(sql, session, () -> selects.pass(explains.run(explain, session), sink));
-        } else if (statement instanceof Statement.InsertQuery insert) {
-            var sql = "INSERT INTO %s %s".formatted(insert.table().table(), insert.query().sql());
-            query(sql, session, () -> pass(run(statement, session, keys), sink));
-        } else {
-            pass(run(statement, session, keys), sink);
+        switch (statement) {
+            case Statement.Select select ->
+                    query(select.sql(), session, () -> selects.run(select, session, sink));
+            case Statement.Explain explain ->
+                    query(
+                            "EXPLAIN " + explain.select().sql(),
+                            session,
+                            () -> selects.pass(explains.run(explain, session), sink));
+            case Statement.CopyTo copy ->
+                    query(
+                            "COPY TO " + copy.path(),
+                            session,
+                            () -> sink.affectedRows(copies.run(copy, session)));
+            case Statement.CopyFrom copy ->
+                    query(
+                            "COPY FROM " + copy.path(),
+                            session,
+                            () -> sink.affectedRows(copies.run(copy, session, keys)));
+            case Statement.InsertQuery insert ->
+                    query(
+                            "INSERT INTO %s %s"
+                                    .formatted(insert.table().table(), insert.query().sql()),
+                            session,
+                            () -> pass(run(statement, session, keys), sink));
+            case Statement other -> pass(run(other, session, keys), sink);
         }
     }
 
@@ -234,12 +264,16 @@ public final class StatementExecutor {
             case Statement.ShowUsers _ -> users.users(session.client());
             case Statement.ShowTokens _ -> users.tokens(session.client());
             case Statement.ShowGrants show -> users.grants(show, session.client());
-            case Statement.Select _, Statement.Explain _ ->
+            case Statement.Select _,
+                    Statement.Explain _,
+                    Statement.CopyTo _,
+                    Statement.CopyFrom _ ->
                     throw new IllegalArgumentException("a query: " + statement);
         };
     }
 
-    private TableLookup readable(Session session) {
+    /// The tables, views and databases that the client may see.
+    public TableLookup readable(Session session) {
         return ReadableTables.of(catalog.cache(), session.client());
     }
 

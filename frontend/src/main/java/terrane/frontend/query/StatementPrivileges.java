@@ -66,7 +66,12 @@ final class StatementPrivileges {
             case Statement.CloneTable s ->
                     List.of(on(Privilege.READ, s.source()), on(Privilege.DEFINE, s.name()));
             case Statement.CreateSnapshot s -> List.of(on(Privilege.OPERATE, s.table()));
-            case Statement.DropSnapshot _, Statement.ShowSnapshots _ ->
+            // All users have the same files.
+            case Statement.CopyFrom s ->
+                    List.of(
+                            new Grant(Privilege.OPERATE, EVERYTHING),
+                            on(Privilege.WRITE, s.table()));
+            case Statement.DropSnapshot _, Statement.CopyTo _, Statement.ShowSnapshots _ ->
                     List.of(new Grant(Privilege.OPERATE, EVERYTHING));
             case Statement.Admin s ->
                     List.of(new Grant(Privilege.OPERATE, scope(s, session.schema())));

@@ -1,7 +1,6 @@
 package terrane.frontend.tcp;
 
 import terrane.core.Address;
-import terrane.core.ErrorCode;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.time.Threads;
@@ -19,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Accepts the connections of one protocol, and serves each on a virtual thread.
-public final class ConnectionListener implements AutoCloseable {
+public final class ConnectionListener implements ClientPort {
     private static final System.Logger LOG = System.getLogger(ConnectionListener.class.getName());
 
     /// Ten times as many as PostgreSQL takes. Each has about 30 KiB of buffers, and up to 10 MiB
@@ -72,16 +71,12 @@ public final class ConnectionListener implements AutoCloseable {
             listener = new ServerSocket();
             listener.bind(new InetSocketAddress(bind.host(), bind.port()), BACKLOG);
         } catch (IOException e) {
-            throw new TerraneException.Rejected(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "cannot listen for clients; choose another address, or none: frontend.%s.bind=%s"
-                            .formatted(name, bind),
-                    e);
+            throw ClientPort.cannotListen(name, bind, e);
         }
         var _ = Threads.virtual(name + "-listener", this::listen);
     }
 
-    /// The real port, where 0 was asked for.
+    @Override
     public int port() {
         return listener.getLocalPort();
     }
@@ -136,15 +131,13 @@ public final class ConnectionListener implements AutoCloseable {
         }
     }
 
-    /// Takes no new connections, and ends the others as soon as their clients wait for nothing.
+    @Override
     public void stop() {
         end(listener);
         connections.values().forEach(served -> end(served.handler()::stop));
     }
 
-    /// Waits for the end of all connections after [#stop].
-    ///
-    /// @return whether all of them ended in time
+    @Override
     public boolean awaitEnd(Duration atMost) throws InterruptedException {
         long deadline = context.clock().nanosAfter(atMost);
         for (var served : connections.values()) {
@@ -153,7 +146,6 @@ public final class ConnectionListener implements AutoCloseable {
         return connections.isEmpty();
     }
 
-    /// Closes all connections, whatever they do.
     @Override
     public void close() {
         stop();

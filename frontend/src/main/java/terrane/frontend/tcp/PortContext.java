@@ -4,6 +4,7 @@ import terrane.core.MemoryLimiter;
 import terrane.core.time.Clock;
 import terrane.frontend.query.StatementDescriber;
 import terrane.frontend.query.StatementExecutor;
+import terrane.frontend.write.AutoSchema;
 import terrane.wire.tls.NodeTls;
 
 import java.time.Duration;
@@ -20,6 +21,7 @@ public record PortContext(
         PortLogin login,
         StatementExecutor executor,
         StatementDescriber describer,
+        AutoSchema tables,
         Optional<NodeTls> tls,
         MemoryLimiter budget,
         Duration timeout,

@@ -7,14 +7,14 @@ import terrane.core.access.Login;
 import terrane.frontend.http.HttpLogin;
 import terrane.frontend.query.AuditLog;
 import terrane.frontend.query.Session;
-/// Finds out who a client is, and writes down failed logins.
-///
-/// @param access as it holds on this port
 
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+/// Finds out who a client is, and writes down failed logins.
+///
+/// @param access as it holds on this port
 public record PortLogin(
         Authenticator authenticator,
         HttpLogin.Start start,

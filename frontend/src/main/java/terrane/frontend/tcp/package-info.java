@@ -1,5 +1,5 @@
-/// What the ports for PostgreSQL's and MySQL's clients share: a listener with one virtual thread
-/// for each connection, and the way to find out who a client is.
+/// What the ports besides that of HTTP share: a listener with one virtual thread for each
+/// connection, and the way to find out who a client is.
 @NullMarked
 package terrane.frontend.tcp;
 

@@ -73,6 +73,40 @@ public final class AutoSchema {
                 ErrorCode.OVERLOADED, "table '%s' changes all the time", points.measurement());
     }
 
+    /// See [DdlClient#existing].
+    public Table existing(TableName name) throws InterruptedException {
+        return changer.existing(name);
+    }
+
+    /// Creates a table, or adds the columns that it lacks.
+    public Table provide(CreateTable wanted) throws InterruptedException {
+        var known = cache.table(wanted.name()).filter(table -> additions(wanted, table).isEmpty());
+        if (known.isPresent()) {
+            return known.get();
+        }
+        changing.lockInterruptibly();
+        try {
+            if (cache.table(wanted.name()).isEmpty()) {
+                changer.create(wanted);
+            }
+            var additions = additions(wanted, existing(wanted.name()));
+            if (!additions.isEmpty()) {
+                changer.alter(new AlterTable(wanted.name(), additions));
+            }
+            return existing(wanted.name());
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    private static List<TableAlteration> additions(CreateTable wanted, Table table) {
+        return wanted.schema().columns().stream()
+                .filter(column -> table.schema().column(column.name()).isEmpty())
+                .<TableAlteration>map(
+                        column -> new TableAlteration.AddColumn(column, Optional.empty(), true))
+                .toList();
+    }
+
     private static List<PointColumn> missing(Points points, Table table) {
         return PointsBinder.missing(points, table.schema());
     }

@@ -8,6 +8,7 @@ import terrane.core.Epoch;
 import terrane.core.LeaderHint;
 import terrane.core.RegionId;
 import terrane.core.TableId;
+import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Column;
 import terrane.core.table.Column.Semantic;
 import terrane.core.table.ColumnType;
@@ -45,7 +46,13 @@ class CatalogViewTest {
                         table(TABLE, "cpu", (int) version),
                         new TableRoute(TABLE, version, List.of(route)));
         return new CatalogChanges(
-                version, false, List.of(described), List.of(), List.of(), Optional.empty());
+                version,
+                false,
+                List.of(described),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                CatalogObject.Delta.NONE);
     }
 
     private static Table table(TableId id, String name, int schemaVersion) {
@@ -131,7 +138,13 @@ class CatalogViewTest {
         view.merge(load(5, 1, 1));
         view.merge(
                 new CatalogChanges(
-                        6, false, List.of(), List.of(TABLE), List.of(), Optional.empty()));
+                        6,
+                        false,
+                        List.of(),
+                        List.of(TABLE),
+                        List.of(),
+                        Optional.empty(),
+                        CatalogObject.Delta.NONE));
         assertThat(view.merge(load(4, 9, 2))).isFalse();
         assertThat(view.table(TABLE)).isEmpty();
         assertThat(view.leader(REGION)).isEmpty();
@@ -142,7 +155,15 @@ class CatalogViewTest {
     void completeLoadForgetsEverythingElse() {
         var view = new CatalogView();
         view.merge(load(5, 1, 1));
-        view.merge(new CatalogChanges(9, true, List.of(), List.of(), List.of(), Optional.empty()));
+        view.merge(
+                new CatalogChanges(
+                        9,
+                        true,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        Optional.empty(),
+                        CatalogObject.Delta.NONE));
         assertThat(view.tables()).isEmpty();
         assertThat(view.regionCount()).isZero();
     }
@@ -156,7 +177,13 @@ class CatalogViewTest {
                 new TableDescription(table(next, "cpu", 1), new TableRoute(next, 2, List.of()));
         view.merge(
                 new CatalogChanges(
-                        2, false, List.of(described), List.of(TABLE), List.of(), Optional.empty()));
+                        2,
+                        false,
+                        List.of(described),
+                        List.of(TABLE),
+                        List.of(),
+                        Optional.empty(),
+                        CatalogObject.Delta.NONE));
         assertThat(view.table(TableName.of("cpu")).orElseThrow().id()).isEqualTo(next);
     }
 }

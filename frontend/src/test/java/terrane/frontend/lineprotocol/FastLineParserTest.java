@@ -112,7 +112,7 @@ class FastLineParserTest {
     /// The rows of each region in their order, or empty.
     private Optional<Map<String, List<String>>> fast(byte[] text, Precision precision) {
         byte[] in = Arrays.copyOf(text, text.length + FastLineParser.SPARE_BYTES);
-        return parser.parse(in, text.length, precision, NOW)
+        return parser.parse(TableName.SCHEMA, in, text.length, precision, NOW)
                 .map(regions -> {
                     var rows = new TreeMap<String, List<String>>();
                     for (var batches : regions) {
@@ -264,7 +264,9 @@ class FastLineParserTest {
             readsTheSame(text.toString());
             byte[] lines = text.toString().getBytes(StandardCharsets.UTF_8);
             byte[] in = Arrays.copyOf(lines, lines.length + FastLineParser.SPARE_BYTES);
-            var parsed = parser.parse(in, lines.length, Precision.NANOSECONDS, NOW).orElseThrow();
+            var parsed =
+                    parser.parse(TableName.SCHEMA, in, lines.length, Precision.NANOSECONDS, NOW)
+                            .orElseThrow();
             var batch = PackedBatch.read(parsed.getFirst().getFirst().bytes());
             tags.add(HexFormat.of().formatHex(batch.bytes(), batch.tagsFrom(), batch.tagsTo()));
         }

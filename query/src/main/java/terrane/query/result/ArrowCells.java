@@ -14,8 +14,11 @@ import org.apache.arrow.vector.UInt4Vector;
 import org.apache.arrow.vector.UInt8Vector;
 import org.apache.arrow.vector.VarBinaryVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.VectorUnloader;
 import org.apache.arrow.vector.dictionary.DictionaryEncoder;
 import org.apache.arrow.vector.dictionary.DictionaryProvider;
+import org.apache.arrow.vector.ipc.WriteChannel;
+import org.apache.arrow.vector.ipc.message.MessageSerializer;
 import org.apache.arrow.vector.types.FloatingPointPrecision;
 import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
@@ -25,8 +28,12 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.table.ColumnType;
 import terrane.query.result.QueryResult.ResultColumn;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.channels.Channels;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -163,5 +170,16 @@ public final class ArrowCells {
         return Instant.ofEpochSecond(
                 Math.floorDiv(value, units),
                 Math.floorMod(value, units) * (1_000_000_000L / units));
+    }
+
+    /// The rows as one message of Arrow's IPC format.
+    public static byte[] serialize(VectorSchemaRoot rows) {
+        var out = new ByteArrayOutputStream();
+        try (var batch = new VectorUnloader(rows).getRecordBatch()) {
+            MessageSerializer.serialize(new WriteChannel(Channels.newChannel(out)), batch);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return out.toByteArray();
     }
 }

@@ -7,8 +7,10 @@ import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.Float8Vector;
 import org.apache.arrow.vector.TimeStampVector;
+import org.apache.arrow.vector.VarBinaryVector;
 import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.types.DateUnit;
 import org.apache.arrow.vector.types.FloatingPointPrecision;
 import org.apache.arrow.vector.types.TimeUnit;
 import org.apache.arrow.vector.types.pojo.ArrowType;
@@ -73,6 +75,7 @@ public final class ResultVectors {
             case TimeStampVector times -> times.set(row, (Long) cell);
             case Float4Vector floats -> floats.set(row, ((Number) cell).floatValue());
             case Float8Vector doubles -> doubles.set(row, ((Number) cell).doubleValue());
+            case VarBinaryVector bytes -> bytes.setSafe(row, (byte[]) cell);
             case VarCharVector texts ->
                     texts.setSafe(row, cell.toString().getBytes(StandardCharsets.UTF_8));
             default -> throw new IllegalArgumentException(vector.getField().toString());
@@ -85,6 +88,18 @@ public final class ResultVectors {
                 columns.stream()
                         .map(column -> Field.nullable(column.name(), type(column.type())))
                         .toList());
+    }
+
+    /// Arrow's column for values of a type.
+    public static Field field(String name, ColumnType type) {
+        return Field.nullable(
+                name,
+                switch (type.kind()) {
+                    case BINARY -> ArrowType.Binary.INSTANCE;
+                    case DATE -> new ArrowType.Date(DateUnit.DAY);
+                    case DECIMAL -> new ArrowType.Decimal(type.precision(), type.scale(), 128);
+                    default -> type(type.label());
+                });
     }
 
     /// The reverse of [ArrowCells#columns] for the types of such results.

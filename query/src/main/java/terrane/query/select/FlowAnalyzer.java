@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-/// Finds the keys and the time window in the tree of a flow's query.
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+/// Finds the keys and the time window in the tree of a flow's query.
 final class FlowAnalyzer {
     private static final Set<String> CLOCKS =
             Set.of(

@@ -9,6 +9,7 @@ import terrane.core.TerraneException;
 import terrane.core.scan.DuckSetup;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.query.statement.SqlValue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,14 +48,21 @@ public final class SelectDatabase implements AutoCloseable {
 
     /// Starts it; blocks for some ten milliseconds.
     public SelectDatabase(Limits limits, Clock clock) {
-        this.root = open(limits);
+        this(limits, false, clock);
+    }
+
+    /// @param hasFiles whether statements may use the files in its folder. No client's SQL must run
+    ///   then
+    SelectDatabase(Limits limits, boolean hasFiles, Clock clock) {
+        this.root = open(limits, hasFiles);
         this.clock = clock;
         this.pool = Threads.nativePool("select", limits.threads());
         this.places = new Semaphore(limits.threads() * QUEUED_PER_THREAD_MAX);
     }
 
-    private static DuckDBConnection open(Limits limits) {
+    private static DuckDBConnection open(Limits limits, boolean hasFiles) {
         var settings = new Properties();
+        settings.setProperty("jdbc_stream_results", Boolean.toString(hasFiles));
         settings.setProperty("memory_limit", limits.memoryBytes() + "B");
         settings.setProperty("threads", Integer.toString(limits.threads()));
         settings.setProperty("temp_directory", limits.folder().toString());
@@ -66,6 +74,12 @@ public final class SelectDatabase implements AutoCloseable {
             try (var statement = connection.createStatement()) {
                 for (String sql : DuckSetup.STATEMENTS) {
                     statement.execute(sql);
+                }
+                if (hasFiles) {
+                    statement.execute(
+                            "SET allowed_directories = [%s]"
+                                    .formatted(
+                                            new SqlValue.Text(limits.folder().toString()).text()));
                 }
                 for (String sql : SANDBOX) {
                     statement.execute(sql);

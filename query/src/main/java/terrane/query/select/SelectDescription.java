@@ -1,7 +1,10 @@
 package terrane.query.select;
 
+import org.apache.arrow.vector.types.pojo.Field;
+
 import terrane.core.table.ColumnType;
 import terrane.query.result.QueryResult.ResultColumn;
+import terrane.query.result.ResultVectors;
 
 import java.sql.ParameterMetaData;
 import java.sql.SQLException;
@@ -26,6 +29,13 @@ public record SelectDescription(Optional<List<ResultColumn>> columns, List<Strin
         try (var session = database.session(database.clock().nanosAfter(atMost))) {
             return session.run(() -> describe(session, plan));
         }
+    }
+
+    /// The columns, as a table would have them; none if they are not known.
+    public List<Field> fields() {
+        return columns.orElse(List.of()).stream()
+                .map(column -> ResultVectors.field(column.name(), columnType(column.type())))
+                .toList();
     }
 
     /// The type that holds the values of one of DuckDB's types.

@@ -112,7 +112,7 @@ final class SystemCatalog {
 
     /// Views have no id. This is far above those of tables, and fits into a signed integer.
     static long oid(CatalogObject.View view) {
-        return (1 << 30) | (view.name().toString().hashCode() & Integer.MAX_VALUE);
+        return (1L << 30) | (view.name().toString().hashCode() & Integer.MAX_VALUE);
     }
 
     /// The OID of a table, as PostgreSQL's `'name'::regclass` finds it.

@@ -1,6 +1,7 @@
 package terrane.query.select;
 
 import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.ObjectKey;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 
@@ -24,12 +25,12 @@ public interface TableLookup {
         return objects().stream().filter(kind::isInstance).map(kind::cast);
     }
 
-    default Optional<CatalogObject> object(CatalogObject.Key key) {
+    default Optional<CatalogObject> object(ObjectKey key) {
         return objects().stream().filter(object -> object.key().equals(key)).findFirst();
     }
 
     default Optional<CatalogObject.View> view(TableName name) {
-        return object(CatalogObject.Key.view(name)).map(CatalogObject.View.class::cast);
+        return object(ObjectKey.view(name)).map(CatalogObject.View.class::cast);
     }
 
     /// A fixed list of tables.

@@ -3,16 +3,17 @@ package terrane.query.select;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
+import terrane.core.table.TableName;
 import terrane.query.statement.QuerySyntax;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
-/// Puts the queries of views in the places of their names. The result is checked like any other
-// query, so a client must be allowed to read the tables too.
 
 import java.util.HashSet;
 import java.util.Set;
 
+/// Puts the queries of views in the places of their names. The result is checked like any other
+/// query, so a client must be allowed to read the tables too.
 final class ViewExpansion {
     /// Also ends views that read each other.
     private static final int DEPTH_MAX = 16;
@@ -22,6 +23,7 @@ final class ViewExpansion {
 
     private final SelectSession session;
     private final TableLookup tables;
+    private final Set<TableName> expanded = new HashSet<>();
     private int joins;
 
     /// @param hidden names of common table expressions, in lower case
@@ -38,7 +40,22 @@ final class ViewExpansion {
             throws InterruptedException {
         var expansion = new ViewExpansion(session, tables);
         expansion.visit(tree, new Scope(schema, Set.of(), 0));
-        return expansion.joins > 0;
+        if (expansion.expanded.isEmpty()) {
+            return false;
+        }
+        tree.findParents("column_names").forEach(column -> expansion.shorten((ObjectNode) column));
+        return true;
+    }
+
+    /// `schema.view.column` no longer resolves once the view is a subquery.
+    private void shorten(ObjectNode column) {
+        var parts =
+                column.path("column_names").valueStream().map(part -> part.asString("")).toList();
+        if (parts.size() > 2
+                && expanded.contains(
+                        TableReference.tableName(parts.subList(0, parts.size() - 1), ""))) {
+            column.putArray("column_names").add(parts.get(parts.size() - 2)).add(parts.getLast());
+        }
     }
 
     private void visit(JsonNode node, Scope scope) throws InterruptedException {
@@ -91,6 +108,7 @@ final class ViewExpansion {
     private void replace(ObjectNode reference, CatalogObject.View view, int depth)
             throws InterruptedException {
         var query = SqlAst.query(session, QuerySyntax.toDuck(view.query().sql()));
+        expanded.add(view.name());
         joins += 1 + query.findValues("join_type").size() + query.findValues("setop_type").size();
         if (depth > DEPTH_MAX || joins > JOINS_MAX) {
             throw TerraneException.rejected(

@@ -7,6 +7,7 @@ import terrane.core.rows.RowBatch;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.ColumnType.Physical;
+import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /// Converts the rows of an INSERT to batches of the table's columns.
 public final class InsertRows {
@@ -33,17 +35,47 @@ public final class InsertRows {
     /// @throws terrane.core.TerraneException.Rejected with the row and column of the first error
     public static List<RowBatch> bind(
             Statement.Insert insert, TableSchema schema, ZonedDateTime now) {
-        var columns = columns(insert, schema);
+        var rows = insert.rows();
+        var columns =
+                columns(
+                        insert.table(),
+                        insert.columns(),
+                        rows.isEmpty() ? 0 : rows.getFirst().size(),
+                        schema);
+        return batches(
+                schema,
+                columns,
+                rows.size(),
+                now.toInstant(),
+                index -> row -> convert(rows.get(row).get(index), columns.get(index), now));
+    }
+
+    static TypedValue convert(SqlValue value, Column column, ZonedDateTime now) {
+        return value instanceof SqlValue.Default
+                ? ColumnDefaults.value(column, now.toInstant())
+                : TypeCoercion.toValueOf(
+                        inUtc(value, column.type(), now.getZone()), column, now.toInstant());
+    }
+
+    /// The values of some rows, in the types of their columns.
+    public interface Cells {
+        /// Returns the value for each number of a row.
+        IntFunction<TypedValue> column(int index);
+    }
+
+    /// @param columns from [#columns]; the others get their defaults
+    public static List<RowBatch> batches(
+            TableSchema schema, List<Column> columns, int rowCount, Instant now, Cells cells) {
         var batches = new ArrayList<RowBatch>();
-        for (int from = 0; from < insert.rows().size(); from += RowBatch.ROWS_MAX) {
-            int to = Math.min(insert.rows().size(), from + RowBatch.ROWS_MAX);
+        for (int from = 0; from < rowCount; from += RowBatch.ROWS_MAX) {
+            int to = Math.min(rowCount, from + RowBatch.ROWS_MAX);
             var values = new ArrayList<ColumnValues>();
             for (int index = 0; index < columns.size(); index++) {
-                values.add(column(insert, columns.get(index), index, from, to, now));
+                values.add(column(columns.get(index), cells.column(index), from, to));
             }
             for (var column : schema.columns()) {
                 if (column.defaultValue().isPresent() && !columns.contains(column)) {
-                    values.add(defaults(column, to - from, now.toInstant()));
+                    values.add(defaults(column, to - from, now));
                 }
             }
             batches.add(new RowBatch(schema.version(), to - from, values));
@@ -51,9 +83,20 @@ public final class InsertRows {
         return batches;
     }
 
-    private static List<Column> columns(Statement.Insert insert, TableSchema schema) {
-        if (insert.columns().isEmpty()) {
-            int width = insert.rows().isEmpty() ? 0 : insert.rows().getFirst().size();
+    /// Finds the columns of a row's values.
+    ///
+    /// @param names empty for all columns
+    /// @param width the number of values
+    public static List<Column> columns(
+            TableName table, List<String> names, int width, TableSchema schema) {
+        if (!names.isEmpty() && width != names.size()) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_SQL,
+                    "a row has %d values for %d columns",
+                    width,
+                    names.size());
+        }
+        if (names.isEmpty()) {
             if (width != schema.columns().size()) {
                 throw TerraneException.rejected(
                         ErrorCode.INVALID_SQL,
@@ -65,9 +108,8 @@ public final class InsertRows {
             return schema.columns();
         }
         var columns = new LinkedHashSet<Column>();
-        for (String name : insert.columns()) {
-            var column =
-                    schema.column(name).orElseThrow(() -> unknown(insert.table(), name, schema));
+        for (String name : names) {
+            var column = schema.column(name).orElseThrow(() -> unknown(table, name, schema));
             if (!columns.add(column)) {
                 throw TerraneException.rejected(
                         ErrorCode.INVALID_SQL, "column '%s' is named twice", name);
@@ -101,24 +143,11 @@ public final class InsertRows {
     }
 
     private static ColumnValues column(
-            Statement.Insert insert,
-            Column column,
-            int index,
-            int from,
-            int to,
-            ZonedDateTime now) {
+            Column column, IntFunction<TypedValue> values, int from, int to) {
         var builder = new ColumnBuilder(column, to - from);
-        var instant = now.toInstant();
         for (int row = from; row < to; row++) {
-            var value = insert.rows().get(row).get(index);
             try {
-                builder.add(
-                        value instanceof SqlValue.Default
-                                ? ColumnDefaults.value(column, instant)
-                                : TypeCoercion.toValueOf(
-                                        inUtc(value, column.type(), now.getZone()),
-                                        column,
-                                        instant));
+                builder.add(values.apply(row));
             } catch (TerraneException.Rejected e) {
                 throw TerraneException.rejected(
                         e.code(), "row %d, column '%s': %s", row + 1, column.name(), e.text());

@@ -4,6 +4,11 @@ import terrane.core.ErrorCode;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /// Writes the SQL of MySQL's clients as Terrane's:
 ///
 /// | MySQL | here |
@@ -14,11 +19,6 @@ import java.util.Arrays;
 /// | `a DIV b`, `LIMIT 20, 10`, `FROM DUAL` | `a // b`, `OFFSET 20 LIMIT 10`, nothing |
 /// | `AS SIGNED`, `AS UNSIGNED` | `AS BIGINT`, `AS UBIGINT` |
 /// | `version()`, `connection_id()` | their values |
-import java.util.Locale;
-import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-
 public final class MySqlDialect {
     private static final Pattern TOKEN =
             Pattern.compile(

@@ -1,7 +1,7 @@
 package terrane.query.statement;
 
 import terrane.core.catalog.CatalogObject;
-import terrane.core.catalog.CatalogObject.Key;
+import terrane.core.catalog.ObjectKey;
 import terrane.core.time.Durations;
 import terrane.query.statement.Statement.IfExists;
 
@@ -20,11 +20,11 @@ final class ObjectStatementParser {
     }
 
     /// @param kind the word before the name
-    static Key key(Cursor cursor, Token kind) {
+    static ObjectKey key(Cursor cursor, Token kind) {
         return switch (kind.upper()) {
-            case "VIEW" -> Key.view(cursor.tableName());
-            case "FLOW" -> Key.flow(cursor.tableName());
-            default -> Key.database(cursor.name("a database name"));
+            case "VIEW" -> ObjectKey.view(cursor.tableName());
+            case "FLOW" -> ObjectKey.flow(cursor.tableName());
+            default -> ObjectKey.database(cursor.name("a database name"));
         };
     }
 

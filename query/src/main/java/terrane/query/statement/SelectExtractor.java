@@ -29,6 +29,7 @@ final class SelectExtractor {
     private final boolean[] inFrom = new boolean[DEPTH_MAX + 1];
     private int depth;
     private int joins;
+    private boolean isBracketed;
 
     /// Whether the text will stand in brackets, so that it must not close more than it opens.
     private boolean isCondition;
@@ -42,6 +43,16 @@ final class SelectExtractor {
     /// DuckDB does not say which names had quotes.
     static String parse(Cursor cursor) {
         return new SelectExtractor(cursor).parse();
+    }
+
+    /// Returns a query that stands in brackets, without them.
+    static String bracketed(Cursor cursor) {
+        cursor.expectSymbol("(");
+        var extractor = new SelectExtractor(cursor);
+        extractor.isBracketed = true;
+        var query = extractor.parse();
+        cursor.expectSymbol(")");
+        return query;
     }
 
     /// Returns the condition behind WHERE, up to the semicolon.
@@ -60,7 +71,9 @@ final class SelectExtractor {
         var first = cursor.token();
         var sql = new StringBuilder();
         int copiedUntil = first.begin();
-        while (cursor.token().kind() != Kind.END && !cursor.token().isSymbol(";")) {
+        while (cursor.token().kind() != Kind.END
+                && !cursor.token().isSymbol(";")
+                && !(isBracketed && depth == 0 && cursor.token().isSymbol(")"))) {
             var token = cursor.advance();
             if (token.is("OPERATOR") && cursor.following().is("pg_catalog")) {
                 sql.append(cursor.sql(), copiedUntil, token.begin());

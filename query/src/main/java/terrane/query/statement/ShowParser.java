@@ -116,7 +116,8 @@ final class ShowParser {
         cursor.advance();
         return select(
                 new Form(
-                        "SELECT %s AS \"%s\" FROM information_schema.%s WHERE table_schema = %s ORDER BY 1"
+                        ("SELECT %s AS \"%s\" FROM information_schema.%s"
+                                        + " WHERE table_schema = %s ORDER BY 1")
                                 .formatted(column, table, table, string(schema())),
                         table));
     }
@@ -135,8 +136,8 @@ final class ShowParser {
         return select(
                 new Form(
                         "SELECT table_name AS \"Table\", region_id AS \"Region\", peer_id AS"
-                            + " \"Peer\", is_leader AS \"Leader\" FROM"
-                            + " information_schema.region_peers WHERE "
+                                + " \"Peer\", is_leader AS \"Leader\" FROM"
+                                + " information_schema.region_peers WHERE "
                                 + ofTable(),
                         "Table"));
     }

@@ -10,6 +10,21 @@ import java.util.List;
 public final class SqlParameters {
     private SqlParameters() {}
 
+    /// Replaces each `?` by `$1`, `$2`, …
+    public static String numbered(String sql) {
+        var lexer = new Lexer(sql);
+        var out = new StringBuilder();
+        int copied = 0;
+        int marks = 0;
+        for (var token = lexer.next(); token.kind() != Kind.END; token = lexer.next()) {
+            if (token.isSymbol("?")) {
+                out.append(sql, copied, token.begin()).append(" $").append(++marks).append(' ');
+                copied = token.end();
+            }
+        }
+        return out.append(sql, copied, sql.length()).toString();
+    }
+
     /// @param values none if the text has no parameters; then it is not even read
     /// @throws terrane.core.TerraneException.Rejected if the text has not as many parameters
     public static String bind(String sql, List<SqlValue> values) {

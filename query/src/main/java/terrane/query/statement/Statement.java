@@ -3,6 +3,7 @@ package terrane.query.statement;
 import terrane.core.Secret;
 import terrane.core.access.UserChange;
 import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.ObjectKey;
 import terrane.core.table.Column;
 import terrane.core.table.PartitionRule;
 import terrane.core.table.Table;
@@ -170,7 +171,7 @@ public sealed interface Statement {
 
     /// A statement about one database, view or flow.
     sealed interface OfObject extends Statement {
-        CatalogObject.Key key();
+        ObjectKey key();
     }
 
     /// What CREATE does if there is such an object.
@@ -180,35 +181,49 @@ public sealed interface Statement {
         REPLACE
     }
 
-    record CreateDatabase(
-            CatalogObject.Key key, IfExists ifExists, SortedMap<String, String> options)
+    record CreateDatabase(ObjectKey key, IfExists ifExists, SortedMap<String, String> options)
             implements OfObject {}
 
-    record AlterDatabase(CatalogObject.Key key, SortedMap<String, String> set, List<String> unset)
+    record AlterDatabase(ObjectKey key, SortedMap<String, String> set, List<String> unset)
             implements OfObject {}
 
     /// @param columns empty for the names that the query gives them
     record CreateView(
-            CatalogObject.Key key,
-            IfExists ifExists,
-            List<String> columns,
-            CatalogObject.Query query)
+            ObjectKey key, IfExists ifExists, List<String> columns, CatalogObject.Query query)
             implements OfObject {}
 
     /// @param options with an interval of zero if none is given
     record CreateFlow(
-            CatalogObject.Key key,
+            ObjectKey key,
             IfExists ifExists,
             CatalogObject.FlowOptions options,
             CatalogObject.Query query)
             implements OfObject {}
 
     /// Runs a flow at once.
-    record FlushFlow(CatalogObject.Key key) implements OfObject {}
+    record FlushFlow(ObjectKey key) implements OfObject {}
 
-    record DropObject(CatalogObject.Key key, boolean ifExists) implements OfObject {}
+    record DropObject(ObjectKey key, boolean ifExists) implements OfObject {}
 
-    record ShowCreateObject(CatalogObject.Key key) implements OfObject {}
+    record ShowCreateObject(ObjectKey key) implements OfObject {}
+
+    /// The forms of files that COPY reads and writes.
+    enum FileFormat {
+        PARQUET,
+        CSV,
+        JSON
+    }
+
+    /// Writes the result of a query to a file.
+    record CopyTo(Select query, String path, FileFormat format) implements Statement {}
+
+    /// Inserts the rows of files, by the names of their columns.
+    ///
+    /// @param path of a file, or of a folder if it ends with a slash
+    /// @param pattern a regular expression that the names of a folder's files must contain
+    /// @param limit of rows
+    record CopyFrom(TableName table, String path, FileFormat format, String pattern, long limit)
+            implements Statement {}
 
     record Describe(TableName table) implements Statement {}
 

@@ -2,7 +2,7 @@ package terrane.query.statement;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.ObjectKey;
 import terrane.core.table.TableName;
 import terrane.query.statement.Token.Kind;
 
@@ -24,7 +24,7 @@ public final class StatementParser {
                 + " TABLE, ALTER TABLE, CREATE SNAPSHOT, DROP SNAPSHOT, ADMIN, SHOW TABLES, SHOW"
                 + " DATABASES, SHOW CREATE TABLE, SHOW SNAPSHOTS, SHOW PROCESSLIST, DESCRIBE, USE,"
                 + " SET, KILL, CREATE USER, CREATE ROLE, CREATE TOKEN, GRANT, REVOKE, SHOW USERS,"
-                + " SHOW GRANTS, SHOW TOKENS, CREATE DATABASE, CREATE VIEW, CREATE FLOW";
+                + " SHOW GRANTS, SHOW TOKENS, CREATE DATABASE, CREATE VIEW, CREATE FLOW, COPY";
 
     private static final String PROCESS_LIST =
             "SELECT id AS \"Id\", catalog AS \"Catalog\", query AS \"Query\", elapsed_time AS"
@@ -107,6 +107,7 @@ public final class StatementParser {
             case "SELECT", "WITH", "VALUES", "FROM" -> select();
             case "EXPLAIN" -> explain();
             case "INSERT", "REPLACE" -> InsertParser.parse(cursor);
+            case "COPY" -> CopyParser.parse(cursor);
             case "DELETE" -> delete();
             case "TRUNCATE" -> truncate();
             case "CREATE" -> create();
@@ -134,7 +135,6 @@ public final class StatementParser {
         return switch (first.upper()) {
             case "UPDATE",
                     "MERGE",
-                    "COPY",
                     "ATTACH",
                     "DETACH",
                     "INSTALL",
@@ -288,7 +288,7 @@ public final class StatementParser {
             cursor.expectSymbol("(");
             var name = TableName.of(cursor.schema(), cursor.string("the name of a flow"));
             cursor.expectSymbol(")");
-            return new Statement.FlushFlow(CatalogObject.Key.flow(name));
+            return new Statement.FlushFlow(ObjectKey.flow(name));
         }
         if (cursor.token().isSymbol("(") && cursor.following().isSymbol(")")) {
             cursor.advance();

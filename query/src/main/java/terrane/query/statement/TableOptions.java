@@ -2,7 +2,9 @@ package terrane.query.statement;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
+import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Durations;
 import terrane.query.statement.Token.Kind;
@@ -10,12 +12,14 @@ import terrane.query.statement.Token.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Parses and checks the table options in `WITH (name = 'value', …)`.
-final class TableOptions {
+public final class TableOptions {
     /// Options by which GreptimeDB tunes its storage. Terrane keeps and shows them; no result
     /// depends on them.
     private static final Pattern KEPT =
@@ -44,6 +48,23 @@ final class TableOptions {
             option(cursor, options);
         } while (cursor.acceptSymbol(","));
         return options;
+    }
+
+    /// The schema of a table whose options came without SQL.
+    ///
+    /// @throws TerraneException.Rejected if an option is wrong
+    public static TableSchema schema(List<Column> columns, Map<String, String> given) {
+        var sql =
+                given.entrySet().stream()
+                        .map(option ->
+                                CreateTablePrinter.string(option.getKey())
+                                        + "="
+                                        + CreateTablePrinter.string(option.getValue()))
+                        .collect(Collectors.joining(",", "(", ")"));
+        var cursor = new Cursor(sql, TableName.SCHEMA);
+        var options = parse(cursor);
+        return new TableSchema(1, columns, mergeMode(cursor, cursor.token(), options))
+                .withOptions(options);
     }
 
     static String name(Cursor cursor) {

@@ -116,15 +116,12 @@ public final class TypeCoercion {
             case INT8, INT16, INT32, INT64, UINT8, UINT16, UINT32, UINT64 -> castToWhole(value);
             case FLOAT32, FLOAT64 -> castToReal(value);
             case BOOLEAN -> castToBool(value);
-            case BINARY,
-                    DECIMAL,
-                    JSON,
-                    DATE,
-                    TIMESTAMP_SECOND,
+            case TIMESTAMP_SECOND,
                     TIMESTAMP_MILLISECOND,
                     TIMESTAMP_MICROSECOND,
                     TIMESTAMP_NANOSECOND ->
-                    value;
+                    value instanceof SqlValue.Text ? castToWhole(value) : value;
+            case BINARY, DECIMAL, JSON, DATE -> value;
         };
     }
 

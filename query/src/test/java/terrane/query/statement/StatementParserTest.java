@@ -476,11 +476,11 @@ class StatementParserTest {
                     %s) WITH ('compaction.twcs.trigger_file_num' = '8d')|TRN-001|expected an integer
                     %s, b STRING FULLTEXT INDEX WITH (backend = 'x'))|TRN-001|write bloom or
                     %s) WITH (ttl = 'soon')|TRN-002|'soon', a number in the digits 0 to 9 is
-                    %s) WITH (ttl = 'instant')|TRN-006|keeps no rows, which only flows can use
+                    %s) WITH (ttl = 'instant')|TRN-006|keeps no rows, but flows read stored
                     %s) ENGINE=file|TRN-006|the only engine is mito
                     %s, b INT PRIMARY KEY) PARTITION ON COLUMNS (b) (b < 'x')|TRN-004|column 90: p
                     %s, b INT) PARTITION ON COLUMNS (b) (b < 1)|TRN-002|'b' is not part of
-                    CREATE DATABASE x|TRN-006|CREATE DATABASE is not supported
+                    CREATE SEQUENCE x|TRN-006|CREATE SEQUENCE is not supported
                     UPDATE t SET a = 1|TRN-006|UPDATE is not supported; there are: SELECT
                     DELETE FROM t WHERE|TRN-002|a condition is missing behind WHERE
                     DELETE FROM t WHERE a) OR (b|TRN-002|column 22: this bracket closes none

@@ -27,7 +27,7 @@ class PostgresE2E {
     private static final int BATCH_ROWS = 100;
 
     private static Connection connect(TestCluster cluster) throws SQLException {
-        var url = "jdbc:postgresql://" + cluster.frontendPostgres() + "/public";
+        var url = "jdbc:postgresql://" + cluster.frontendPort("postgres") + "/public";
         return DriverManager.getConnection(url, "ann", "");
     }
 

@@ -1,13 +1,19 @@
 package terrane.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 
+import io.greptime.models.DataType;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import terrane.core.http.ConsoleCookie;
 import terrane.e2e.cluster.ClusterPlan;
@@ -32,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 
 /// Strangers and thieves at a cluster whose clients log in and whose nodes show certificates.
@@ -397,5 +404,40 @@ class SecurityE2E {
             var command = Files.readString(Path.of("/proc/" + node.pid(), "cmdline"));
             assertThat(command).as(node.name()).contains("terrane").doesNotContain(secrets);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(DriversE2E.JdbcDriver.class)
+    void driversNeedAPasswordOrATokenAndPrivileges(DriversE2E.JdbcDriver driver) throws Exception {
+        var user = driver.name().toLowerCase(Locale.ROOT);
+        var token =
+                secret(
+                        admin(
+                                "CREATE USER %s PASSWORD 'right'; CREATE TOKEN t FOR %s"
+                                        .formatted(user, user)));
+        assertThatThrownBy(() -> driver.connect(cluster, user, "wrong").close())
+                .hasStackTraceContaining("TRN-070");
+        assertThatThrownBy(() -> driver.connect(cluster, "not_" + user, "").close())
+                .hasStackTraceContaining("TRN-070");
+        for (var password : List.of("right", token)) {
+            try (var connection = driver.connect(cluster, user, password);
+                    var statement = connection.createStatement()) {
+                assertThat(statement.executeQuery("SELECT 1").next()).isTrue();
+                assertThatThrownBy(() -> statement.executeUpdate("CREATE DATABASE mine"))
+                        .hasStackTraceContaining("TRN-071");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"wrong,TRN-070", "right,TRN-071"})
+    void ingesterNeedsAPasswordAndThePrivilegeToWrite(String password, String code)
+            throws Exception {
+        admin("CREATE USER IF NOT EXISTS ingester PASSWORD 'right'");
+        var ingester = IngesterE2E.connect(cluster, "ingester", password);
+        assertThatThrownBy(() ->
+                        ingester.write(IngesterE2E.row("refused", 1, DataType.Bool, true)).get())
+                .hasStackTraceContaining(code);
+        ingester.shutdownGracefully();
     }
 }

@@ -1,7 +1,9 @@
 package terrane.fuzz;
 
 import terrane.core.TerraneException;
+import terrane.frontend.grpc.IngesterTarget;
 import terrane.frontend.http.BodyTarget;
+import terrane.frontend.mysql.MySqlTarget;
 import terrane.frontend.postgres.PostgresTarget;
 import terrane.metasrv.admin.AdminTarget;
 import terrane.wire.rpc.FrameTarget;
@@ -26,7 +28,9 @@ public enum FuzzTarget {
     MANIFEST(256),
     CHANGE(256),
     FRAME(256),
-    POSTGRES(256);
+    POSTGRES(256),
+    MYSQL(4_096),
+    INGESTER(4_096);
 
     /// What a reader may allocate for any input.
     private static final long CONSTANT_BYTES = 4L << 20;
@@ -61,6 +65,8 @@ public enum FuzzTarget {
             case CHANGE -> StoredBytes::change;
             case FRAME -> FrameTarget::read;
             case POSTGRES -> PostgresTarget::read;
+            case MYSQL -> MySqlTarget::read;
+            case INGESTER -> IngesterTarget::read;
         };
     }
 

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /// Calls the admin API of the metasrv leader.
 public final class Admin {
@@ -51,6 +52,34 @@ public final class Admin {
         var path = "/admin/region-migration?replay_timeout=60s&region_id=" + region;
         var id = get(path + peers + "&request_id=" + request).path("procedure_id");
         return id.isString() ? Optional.of(id.asString()) : Optional.empty();
+    }
+
+    /// What a client does while a region moves.
+    public interface Round {
+        void run(int number) throws Exception;
+    }
+
+    /// Moves the first region of a table, and runs rounds before, during and after the move.
+    ///
+    /// @return the number of rounds
+    public int moveDuring(String table, Round round) throws Exception {
+        var region = route(table).getFirst();
+        int source = region.leader().orElseThrow();
+        int rounds = 0;
+        round.run(rounds++);
+        var move =
+                migrate(
+                                region.region(),
+                                source,
+                                (source + 1) % TestCluster.DATANODES,
+                                UUID.randomUUID().toString())
+                        .orElseThrow();
+        do {
+            round.run(rounds++);
+        } while (procedure(move).path("status").asString().equals("Running"));
+        assertThat(awaitEnd(move).path("status").asString()).isEqualTo("Done");
+        round.run(rounds++);
+        return rounds;
     }
 
     public JsonNode procedure(String id) {

@@ -20,6 +20,8 @@ public final class TestCluster implements AutoCloseable {
     public static final int METASRVS = 3;
     public static final int DATANODES = 3;
 
+    private static final List<String> PROTOCOLS = List.of("grpc", "mysql", "postgres");
+
     /// Names of the processes.
     public static final List<String> CHILDREN =
             List.of(
@@ -45,8 +47,7 @@ public final class TestCluster implements AutoCloseable {
     private final List<String> metasrvHttp = new ArrayList<>();
     private final Map<Integer, String> datanodeHttp = new HashMap<>();
     private volatile String frontendHttp;
-    private final String frontendPostgres;
-    private final String frontendMySql;
+    private final Map<String, String> frontendPorts = new HashMap<>();
     private final String kafka;
     private final HttpCalls calls = new HttpCalls(Duration.ofSeconds(90));
 
@@ -72,10 +73,10 @@ public final class TestCluster implements AutoCloseable {
             datanodes.add(datanode(i, next.next(), next.next(), everybody));
         }
         this.frontendHttp = host("frontend-0") + ":" + next.next();
-        this.frontendPostgres = host("frontend-0") + ":" + next.next();
-        this.frontendMySql = host("frontend-0") + ":" + next.next();
-        this.frontend =
-                frontend("frontend-0", frontendHttp, frontendPostgres, frontendMySql, everybody);
+        for (var protocol : PROTOCOLS) {
+            frontendPorts.put(protocol, host("frontend-0") + ":" + next.next());
+        }
+        this.frontend = frontend("frontend-0", frontendHttp, frontendPorts, everybody);
     }
 
     /// Returns the settings that all roles share, with the present metasrvs.
@@ -152,11 +153,12 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private Child frontend(
-            String name, String http, String postgres, String mysql, List<String> everybody) {
+            String name, String http, Map<String, String> ports, List<String> everybody) {
         var settings = new ArrayList<>(everybody);
         settings.add("frontend.http.bind=" + http);
-        settings.add("frontend.postgres.bind=" + postgres);
-        settings.add("frontend.mysql.bind=" + mysql);
+        PROTOCOLS.forEach(each ->
+                settings.add(
+                        "frontend.%s.bind=%s".formatted(each, ports.getOrDefault(each, "none"))));
         settings.add("frontend.folder=" + folder(name));
         settings.add("frontend.duckdb.memory=256MiB");
         // Longer than any fault in these tests, so that held writes need not fail.
@@ -175,7 +177,7 @@ public final class TestCluster implements AutoCloseable {
 
     /// Starts a cluster as planned, and waits until it is ready.
     public static TestCluster start(ClusterPlan plan) throws IOException, InterruptedException {
-        var cluster = new TestCluster(emptyFolder(plan.name()), plan, Ports.free(20));
+        var cluster = new TestCluster(emptyFolder(plan.name()), plan, Ports.free(21));
         boolean started = false;
         try {
             cluster.startAll();
@@ -292,13 +294,9 @@ public final class TestCluster implements AutoCloseable {
         return frontendHttp;
     }
 
-    /// Returns `host:port` for PostgreSQL's clients.
-    public String frontendPostgres() {
-        return frontendPostgres;
-    }
-
-    public String frontendMySql() {
-        return frontendMySql;
+    /// Returns `host:port` for the clients of `grpc`, `mysql` or `postgres`.
+    public String frontendPort(String protocol) {
+        return Objects.requireNonNull(frontendPorts.get(protocol));
     }
 
     /// Returns `host:port` of the broker, for Kafka clients.
@@ -340,7 +338,7 @@ public final class TestCluster implements AutoCloseable {
     public void restartFrontend() throws IOException, InterruptedException {
         var http = frontendHttp;
         var otherHttp = host("frontend-0") + ":" + Ports.free(1).getFirst();
-        try (var other = frontend("frontend-next", otherHttp, "none", "none", sharedSettings())) {
+        try (var other = frontend("frontend-next", otherHttp, Map.of(), sharedSettings())) {
             restart(other);
             frontend.terminate();
             awaitReady(http, false);
