@@ -27,6 +27,7 @@ import org.apache.arrow.flight.sql.impl.FlightSql.DoPutUpdateResult;
 import org.apache.arrow.flight.sql.impl.FlightSql.SqlSupportedTransaction;
 import org.apache.arrow.flight.sql.impl.FlightSql.TicketStatementQuery;
 import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
@@ -58,7 +59,7 @@ import java.util.stream.Stream;
 /// Answers Flight SQL, and takes the bulk writes of GreptimeDB's ingesters.
 final class FlightSqlService extends BasicFlightSqlProducer {
     /// Of one batch. Columns of nulls take no bytes in a message, but memory here.
-    private static final int ROWS_MAX = 1 << 18;
+    private static final int VALUES_MAX = 4_000_000;
 
     private final PortContext context;
     private final BufferAllocator allocator;
@@ -229,20 +230,29 @@ final class FlightSqlService extends BasicFlightSqlProducer {
         if (!stream.next()) {
             return false;
         }
+        int rows = stream.getRoot().getRowCount();
+        if ((long) rows * Math.max(1, stream.getSchema().getFields().size()) > VALUES_MAX) {
+            throw TerraneException.rejected(
+                    ErrorCode.TOO_LARGE,
+                    "a batch has too many values; send fewer rows: values_max=%d",
+                    VALUES_MAX);
+        }
         for (var vector : stream.getRoot().getFieldVectors()) {
             if (vector.getField().getDictionary() != null
                     || vector.getField().getType().isComplex()
-                    || vector.getValueCount() != stream.getRoot().getRowCount()) {
+                    || vector.getValueCount() != rows) {
                 throw TerraneException.rejected(
                         ErrorCode.UNSUPPORTED,
                         "send plain values, without dictionaries or lists: column=%s",
                         vector.getName());
             }
-            ValueVectorUtility.validateFull(vector);
-        }
-        if (stream.getRoot().getRowCount() > ROWS_MAX) {
-            throw TerraneException.rejected(
-                    ErrorCode.TOO_LARGE, "a batch has too many rows; send fewer: max=%d", ROWS_MAX);
+            if (vector instanceof VarCharVector texts && rows > 0) {
+                // Arrow would also check the UTF-8 of each row, which took a seventh of a bulk
+                // write.
+                var _ = ArrowValues.offsets(texts, 0, rows);
+            } else {
+                ValueVectorUtility.validateFull(vector);
+            }
         }
         return true;
     }

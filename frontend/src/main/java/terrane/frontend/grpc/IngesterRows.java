@@ -231,7 +231,12 @@ final class IngesterRows {
                         found,
                         rows.size(),
                         now,
-                        index -> row -> rows.get(row)[given.get(index).id() - 1]),
+                        (index, from, to) ->
+                                InsertRows.column(
+                                        found.get(index),
+                                        row -> rows.get(row)[given.get(index).id() - 1],
+                                        from,
+                                        to)),
                 isDelete);
     }
 

@@ -114,7 +114,12 @@ final class MySqlStatement {
                         : Long.toString((value << unused) >> unused);
             }
             case FLOAT -> number(Float.toString(Float.intBitsToFloat((int) in.number(4))));
-            case DOUBLE -> number(Double.toString(Double.longBitsToDouble(in.number(8))));
+            case DOUBLE -> {
+                double value = Double.longBitsToDouble(in.number(8));
+                // Clients in JavaScript send integers so, too.
+                boolean isWhole = Double.compare(value, (double) (long) value) == 0;
+                yield isWhole ? Long.toString((long) value) : number(Double.toString(value));
+            }
             case DECIMAL -> number(new String(in.sized(), StandardCharsets.UTF_8));
             case DATE, TIMESTAMP, TIME -> time(type, in.sized());
             case STRING, BLOB -> string(in.sized());
@@ -128,10 +133,7 @@ final class MySqlStatement {
         if (!text.matches("-?[0-9]+(\\.[0-9]*)?([eE][+-]?[0-9]{1,3})?")) {
             throw PacketReader.malformed("a parameter is not a number");
         }
-        // A client in JavaScript sends integers so, too.
-        return text.endsWith(".0") && !text.equals("-0.0")
-                ? text.substring(0, text.length() - 2)
-                : text;
+        return text;
     }
 
     private static String string(byte[] bytes) {

@@ -78,7 +78,8 @@ public final class AutoSchema {
         return changer.existing(name);
     }
 
-    /// Creates a table, or adds the columns that it lacks.
+    /// Creates a table, or adds the columns that it lacks. It adds none if a column has another
+    /// type.
     public Table provide(CreateTable wanted) throws InterruptedException {
         var known = cache.table(wanted.name()).filter(table -> additions(wanted, table).isEmpty());
         if (known.isPresent()) {
@@ -100,6 +101,18 @@ public final class AutoSchema {
     }
 
     private static List<TableAlteration> additions(CreateTable wanted, Table table) {
+        for (var column : wanted.schema().columns()) {
+            var type = table.schema().column(column.name()).orElse(column).typeLabel();
+            if (!type.equals(column.typeLabel())) {
+                throw TerraneException.rejected(
+                        ErrorCode.TYPE_MISMATCH,
+                        "column '%s' of table '%s' is of type %s, given %s; nothing was written",
+                        column.name(),
+                        table.name().table(),
+                        type,
+                        column.typeLabel());
+            }
+        }
         return wanted.schema().columns().stream()
                 .filter(column -> table.schema().column(column.name()).isEmpty())
                 .<TableAlteration>map(

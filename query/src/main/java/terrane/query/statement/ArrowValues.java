@@ -7,24 +7,33 @@ import org.apache.arrow.vector.DecimalVector;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.Float8Vector;
-import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.VarBinaryVector;
 import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.rows.ColumnValues;
+import terrane.core.rows.Dictionary;
 import terrane.core.rows.RowBatch;
+import terrane.core.table.Column;
 import terrane.core.table.Table;
 import terrane.query.result.ArrowCells;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.LocalDate;
 import java.time.ZonedDateTime;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /// Converts the values in Arrow's vectors for an INSERT.
 public final class ArrowValues {
@@ -43,33 +52,121 @@ public final class ArrowValues {
                 columns,
                 rows.getRowCount(),
                 now.toInstant(),
-                index -> {
+                (index, from, to) -> {
                     var column = columns.get(index);
                     var vector = rows.getVector(index);
+                    boolean fits =
+                            types.get(index).type().equals(column.type().label())
+                                    && (column.nullable() || vector.getNullCount() == 0);
                     IntFunction<TypedValue> cast =
                             row ->
                                     InsertRows.convert(
                                             TypeCoercion.cast(value(vector, row), column.type()),
                                             column,
                                             now);
-                    var reader =
-                            types.get(index).type().equals(column.type().label())
-                                    ? direct(vector).orElse(cast)
-                                    : cast;
-                    return row -> vector.isNull(row) ? new TypedValue.Null() : reader.apply(row);
+                    return Optional.of(vector)
+                            .filter(_ -> fits)
+                            .flatMap(_ -> copy(vector, column, from, to))
+                            .orElseGet(() -> InsertRows.column(column, cast, from, to));
                 });
     }
 
-    private static Optional<IntFunction<TypedValue>> direct(FieldVector vector) {
+    /// Takes the most common types without an object for each value.
+    private static Optional<ColumnValues> copy(
+            FieldVector vector, Column column, int from, int to) {
+        var nulls = new BitSet();
+        if (vector.getNullCount() > 0) {
+            IntStream.range(0, to - from)
+                    .filter(row -> vector.isNull(from + row))
+                    .forEach(nulls::set);
+        }
         return switch (vector) {
-            case BigIntVector longs -> Optional.of(row -> new TypedValue.Whole(longs.get(row)));
-            case IntVector ints -> Optional.of(row -> new TypedValue.Whole(ints.get(row)));
-            case TimeStampVector times -> Optional.of(row -> new TypedValue.Whole(times.get(row)));
-            case Float4Vector floats -> Optional.of(row -> new TypedValue.Real(floats.get(row)));
-            case Float8Vector doubles -> Optional.of(row -> new TypedValue.Real(doubles.get(row)));
-            case VarCharVector texts -> Optional.of(row -> new TypedValue.Bytes(texts.get(row)));
+            case BigIntVector _, TimeStampVector _ -> {
+                long[] values = new long[to - from];
+                data(vector, from, to).asLongBuffer().get(values);
+                nulls.stream().forEach(row -> values[row] = 0);
+                yield Optional.of(
+                        new ColumnValues.Longs(
+                                column.id(),
+                                column.type(),
+                                validity(nulls, values.length),
+                                values));
+            }
+            case Float8Vector _ -> {
+                double[] values = new double[to - from];
+                data(vector, from, to).asDoubleBuffer().get(values);
+                nulls.stream().forEach(row -> values[row] = 0);
+                yield Optional.of(
+                        new ColumnValues.Doubles(
+                                column.id(),
+                                column.type(),
+                                validity(nulls, values.length),
+                                values));
+            }
+            case VarCharVector texts when nulls.cardinality() < to - from ->
+                    Optional.of(texts(texts, column, nulls, offsets(texts, from, to)));
             default -> Optional.empty();
         };
+    }
+
+    private static ByteBuffer data(FieldVector vector, int from, int to) {
+        return vector.getDataBuffer()
+                .nioBuffer(8L * from, 8 * (to - from))
+                .order(ByteOrder.nativeOrder());
+    }
+
+    private static Optional<long[]> validity(BitSet nulls, int rows) {
+        var valid = new BitSet();
+        valid.set(0, rows);
+        valid.andNot(nulls);
+        return nulls.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Arrays.copyOf(valid.toLongArray(), Math.ceilDiv(rows, Long.SIZE)));
+    }
+
+    /// Where each text begins, and the last one ends.
+    ///
+    /// @throws TerraneException.Rejected if a client has sent wrong ones
+    public static int[] offsets(VarCharVector texts, int from, int to) {
+        int[] offsets = new int[to - from + 1];
+        texts.getOffsetBuffer()
+                .nioBuffer(4L * from, 4 * offsets.length)
+                .order(ByteOrder.nativeOrder())
+                .asIntBuffer()
+                .get(offsets);
+        long end = texts.getDataBuffer().capacity();
+        int previous = 0;
+        for (int offset : offsets) {
+            if (offset < previous || offset > end) {
+                throw TerraneException.rejected(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "a vector has wrong offsets: column=%s",
+                        texts.getName());
+            }
+            previous = offset;
+        }
+        return offsets;
+    }
+
+    private static ColumnValues texts(
+            VarCharVector texts, Column column, BitSet nulls, int[] offsets) {
+        int[] codes = new int[offsets.length - 1];
+        byte[] bytes = new byte[offsets[codes.length] - offsets[0]];
+        texts.getDataBuffer().getBytes(offsets[0], bytes);
+        var dictionary = new Dictionary();
+        for (int row = 0; row < codes.length; row++) {
+            if (!nulls.get(row)) {
+                codes[row] =
+                        dictionary.code(
+                                bytes, offsets[row] - offsets[0], offsets[row + 1] - offsets[row]);
+            }
+        }
+        return new ColumnValues.Bytes(
+                column.id(),
+                column.type(),
+                validity(nulls, codes.length),
+                Arrays.copyOf(dictionary.shared(), dictionary.size()),
+                codes);
     }
 
     public static List<SqlValue> row(VectorSchemaRoot rows, int row) {

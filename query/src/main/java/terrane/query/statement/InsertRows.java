@@ -3,6 +3,7 @@ package terrane.query.statement;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
+import terrane.core.rows.Dictionary;
 import terrane.core.rows.RowBatch;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -10,16 +11,14 @@ import terrane.core.table.ColumnType.Physical;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
@@ -47,7 +46,12 @@ public final class InsertRows {
                 columns,
                 rows.size(),
                 now.toInstant(),
-                index -> row -> convert(rows.get(row).get(index), columns.get(index), now));
+                (index, from, to) ->
+                        column(
+                                columns.get(index),
+                                row -> convert(rows.get(row).get(index), columns.get(index), now),
+                                from,
+                                to));
     }
 
     static TypedValue convert(SqlValue value, Column column, ZonedDateTime now) {
@@ -59,8 +63,8 @@ public final class InsertRows {
 
     /// The values of some rows, in the types of their columns.
     public interface Cells {
-        /// Returns the value for each number of a row.
-        IntFunction<TypedValue> column(int index);
+        /// @param to the row behind the last
+        ColumnValues column(int index, int from, int to);
     }
 
     /// @param columns from [#columns]; the others get their defaults
@@ -71,7 +75,7 @@ public final class InsertRows {
             int to = Math.min(rowCount, from + RowBatch.ROWS_MAX);
             var values = new ArrayList<ColumnValues>();
             for (int index = 0; index < columns.size(); index++) {
-                values.add(column(columns.get(index), cells.column(index), from, to));
+                values.add(cells.column(index, from, to));
             }
             for (var column : schema.columns()) {
                 if (column.defaultValue().isPresent() && !columns.contains(column)) {
@@ -142,7 +146,8 @@ public final class InsertRows {
         return String.join(", ", schema.columns().stream().map(Column::name).limit(50).toList());
     }
 
-    private static ColumnValues column(
+    /// @param values by the numbers of their rows
+    public static ColumnValues column(
             Column column, IntFunction<TypedValue> values, int from, int to) {
         var builder = new ColumnBuilder(column, to - from);
         for (int row = from; row < to; row++) {
@@ -181,8 +186,7 @@ public final class InsertRows {
         private final long[] longs;
         private final double[] doubles;
         private final int[] codes;
-        private final Map<String, Integer> codeOf = new LinkedHashMap<>();
-        private final List<byte[]> dictionary = new ArrayList<>();
+        private final Dictionary dictionary = new Dictionary();
         private final long[] validity;
         private boolean hasNulls;
         private int row;
@@ -216,21 +220,14 @@ public final class InsertRows {
         }
 
         private int code(byte[] bytes) {
-            // Latin-1 maps every byte to another character, so equal keys mean equal bytes.
-            String key = new String(bytes, StandardCharsets.ISO_8859_1);
-            return codeOf.computeIfAbsent(
-                    key,
-                    _ -> {
-                        dictionary.add(bytes);
-                        return dictionary.size() - 1;
-                    });
+            return dictionary.code(bytes, 0, bytes.length);
         }
 
         ColumnValues build() {
-            if (dictionary.isEmpty()) {
+            if (dictionary.size() == 0) {
                 var type = column.type();
                 // The codes of nulls must refer to an entry.
-                dictionary.add(new byte[type.isWideDecimal() ? ColumnType.WIDE_DECIMAL_BYTES : 0]);
+                var _ = code(new byte[type.isWideDecimal() ? ColumnType.WIDE_DECIMAL_BYTES : 0]);
             }
             var valid = hasNulls ? Optional.of(validity) : Optional.<long[]>empty();
             return switch (column.type().physical()) {
@@ -241,7 +238,7 @@ public final class InsertRows {
                                 column.id(),
                                 column.type(),
                                 valid,
-                                dictionary.toArray(byte[][]::new),
+                                Arrays.copyOf(dictionary.shared(), dictionary.size()),
                                 codes);
             };
         }
