@@ -41,7 +41,7 @@ class ClusterShapeTest {
         assertThat(new ClusterShape(3, 9, 100).ports())
                 .extracting(Port::port)
                 .doesNotHaveDuplicates()
-                .hasSize(3 * 3 + 9 * 2 + 4);
+                .hasSize(3 * 3 + 9 * 2 + 6);
     }
 
     @Test

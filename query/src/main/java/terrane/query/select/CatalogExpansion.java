@@ -112,7 +112,7 @@ final class CatalogExpansion {
             case "COLUMN_REF" -> column(object);
             case "COMPARISON" -> comparison(object);
             case "COLLATE" ->
-                    object.path("collation").asString("").endsWith("default")
+                    object.path("collation").asString("").matches(".*default|utf8(mb[34])?_bin")
                             ? changed(object, object.path("child"))
                             : object;
             case "" -> table(object, active);

@@ -26,7 +26,7 @@ final class ConstantEvaluator {
     private static final Pattern LOCAL_TIME = Pattern.compile("[0-9 T:.-]{1,40}");
 
     private static final Set<String> TIME_TYPES =
-            Set.of("TIMESTAMP", "TIMESTAMP_US", "TIMESTAMP_NS", "DATETIME", "DATE");
+            Set.of("TIMESTAMP", "TIMESTAMP_US", "TIMESTAMP_NS", "TIMESTAMP_S", "DATETIME", "DATE");
 
     private ConstantEvaluator() {}
 
@@ -131,6 +131,9 @@ final class ConstantEvaluator {
             return Optional.empty();
         }
         return instant(node.path("child"))
+                .filter(instant ->
+                        !type.equalsIgnoreCase("TIMESTAMP_S")
+                                || instant.get(ChronoField.NANO_OF_SECOND) == 0)
                 .filter(instant -> !day || instant.getEpochSecond() % 86_400 == 0);
     }
 

@@ -231,11 +231,14 @@ final class FlowAnalyzer {
 
     private FlowQuery.Window window(int column, JsonNode width) throws InterruptedException {
         var time = ArrowLoad.quoted(source.schema().timeIndex().name());
+        // With the table's name, because the window may be named like the time index.
+        var stored =
+                ArrowLoad.quoted(select.path("from_table").path("alias").asString("")) + "." + time;
         var template =
                 SqlAst.query(
                         session,
                         "SELECT 1 FROM (SELECT make_timestamp($1) AS %s) WHERE %s >= $1 AND %s < $2"
-                                .formatted(time, time, time));
+                                .formatted(time, stored, stored));
         var begin =
                 SqlNodes.cast(
                         names.canonical(select.path("select_list").path(column)), "TIMESTAMP");

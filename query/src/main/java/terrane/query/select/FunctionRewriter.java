@@ -363,6 +363,8 @@ final class FunctionRewriter {
                     replace(node, SqlNodes.call("trunc", quotient));
                 }
             }
+            case "from_unixtime/1" -> constantTime(node, arguments.get(0));
+            case "upper/1" -> castChoice(node, arguments.get(0));
             case "count_hash/1" -> {
                 changes++;
                 SqlNodes.rename(node, "count");
@@ -378,6 +380,21 @@ final class FunctionRewriter {
             }
             default -> choice(node, name, arguments);
         }
+    }
+
+    /// Connector/J makes text of numbers by `UPPER(CASE …)`.
+    private void castChoice(ObjectNode node, JsonNode argument) {
+        if (SelectNames.isA(argument, "CASE")) {
+            replace(node, SqlNodes.call("upper", SqlNodes.cast(argument, "VARCHAR")));
+        }
+    }
+
+    /// Grafana writes its range of time so for MySQL. Regions can only apply a constant.
+    private void constantTime(ObjectNode node, JsonNode seconds) {
+        ConstantEvaluator.count(seconds)
+                .filter(value -> value < (1L << 33))
+                .map(value -> SqlNodes.text(Instant.ofEpochSecond(value).toString()))
+                .ifPresent(time -> replace(node, SqlNodes.cast(time, "TIMESTAMP_S")));
     }
 
     /// `elt(2, a, b)` is `b`, `field('x', a, b)` the position of `'x'`.

@@ -81,7 +81,8 @@ final class PredicatePushdown {
         var parts = new ArrayList<String>();
         node.path("column_names").forEach(part -> parts.add(part.asString("")));
         // An alias of the SELECT list may hide a column.
-        if (parts.isEmpty() || aliases.contains(TableReference.lower(parts.getLast()))) {
+        if (parts.isEmpty()
+                || (parts.size() == 1 && aliases.contains(TableReference.lower(parts.getLast())))) {
             return Optional.empty();
         }
         return from.owner(parts)

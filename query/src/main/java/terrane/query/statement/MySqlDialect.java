@@ -107,6 +107,7 @@ public final class MySqlDialect {
         }
         return switch (previous) {
             case "DIV" -> isInQuery && !BEFORE_NAMES.contains(before) ? " // " : text;
+            case "COLLATION" -> isInQuery ? CreateTablePrinter.quoted(text) : text;
             case "-" -> before.equals("-") ? " -" : text; // 1--1 begins no comment
             default -> parameter(text);
         };

@@ -210,4 +210,14 @@ class FunctionRewriterTest {
                 .map(call -> call.group(1))
                 .toList();
     }
+
+    @Test
+    void rangeOfGrafanaIsPushedDownInAnyZoneAndDespiteAnAlias() throws Exception {
+        var plan =
+                plan(
+                        "select n as ts from m where m.ts between from_unixtime(5) and"
+                                + " from_unixtime(9)",
+                        ZoneOffset.ofHours(8));
+        assertThat(plan.scans().getFirst().spec().times()).isEqualTo(new TimeRange(5_000, 9_000));
+    }
 }
