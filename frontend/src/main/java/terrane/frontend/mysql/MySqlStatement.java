@@ -102,7 +102,7 @@ final class MySqlStatement {
         return values;
     }
 
-    private static String value(int number, PacketReader in) {
+    private String value(int number, PacketReader in) {
         var type = MySqlType.of(number & 0xFF);
         return switch (type) {
             case NULL -> "NULL";
@@ -116,8 +116,10 @@ final class MySqlStatement {
             case FLOAT -> number(Float.toString(Float.intBitsToFloat((int) in.number(4))));
             case DOUBLE -> {
                 double value = Double.longBitsToDouble(in.number(8));
-                // Clients in JavaScript send integers so, too.
-                boolean isWhole = Double.compare(value, (double) (long) value) == 0;
+                // JavaScript sends integers as doubles. A query keeps them, or `n / ?` would round.
+                boolean isWhole =
+                        text.rows().isPresent()
+                                && Double.compare(value, (double) (long) value) == 0;
                 yield isWhole ? Long.toString((long) value) : number(Double.toString(value));
             }
             case DECIMAL -> number(new String(in.sized(), StandardCharsets.UTF_8));
