@@ -36,6 +36,12 @@ final class ObjectChanges {
             return drop(catalog, key);
         }
         var stored = Stored.of(change.wanted().get(), catalog.version + 1);
+        if (isTooLarge(catalog, stored)) {
+            return new ChangeResult.Refused(
+                    ErrorCode.TOO_LARGE,
+                    "databases, views and flows take too much room; drop some: bytes_max="
+                            + SIZE_BYTES_MAX);
+        }
         var obstacle =
                 current.isPresent()
                         ? Optional.<ChangeResult>empty()
@@ -47,15 +53,23 @@ final class ObjectChanges {
         return catalog.changed();
     }
 
-    private static Optional<ChangeResult> createObstacle(Catalog catalog, Stored stored) {
-        long usedBytes = catalog.objects.values().stream().mapToLong(Stored::sizeBytes).sum();
-        if (usedBytes + stored.sizeBytes() > SIZE_BYTES_MAX) {
-            return Optional.of(
-                    new ChangeResult.Refused(
-                            ErrorCode.TOO_LARGE,
-                            "there are too many databases, views and flows; drop some: bytes_max="
-                                    + SIZE_BYTES_MAX));
+    /// A flow may always save its progress.
+    private static boolean isTooLarge(Catalog catalog, Stored stored) {
+        var key = stored.object().key();
+        if (stored.object() instanceof CatalogObject.Flow next
+                && catalog.object(key).orElse(null) instanceof CatalogObject.Flow known
+                && known.with(next.progress()).equals(next)) {
+            return false;
         }
+        long othersBytes =
+                catalog.objects.values().stream()
+                        .filter(other -> !other.object().key().equals(key))
+                        .mapToLong(Stored::sizeBytes)
+                        .sum();
+        return othersBytes + stored.sizeBytes() > SIZE_BYTES_MAX;
+    }
+
+    private static Optional<ChangeResult> createObstacle(Catalog catalog, Stored stored) {
         var key = stored.object().key();
         return switch (key.kind()) {
             case DATABASE -> Optional.empty();

@@ -107,4 +107,14 @@ class ObjectChangesTest {
                 .isEqualTo(new CatalogObject.Delta(true, List.of(DATABASE, CatalogObject.PUBLIC)));
         assertThat(catalog.changesSince(catalog.version()).empty()).isTrue();
     }
+
+    @Test
+    void replacedViewStaysWithinTheLimit() {
+        oneOfEach().forEach(catalog::apply);
+        var large =
+                new CatalogObject.View(
+                        NAME, new CatalogObject.Query("x".repeat(2 << 20), "d", ""), List.of());
+        assertThat(catalog.apply(replace(VIEW, Optional.of(large))))
+                .isInstanceOf(ChangeResult.Refused.class);
+    }
 }
