@@ -98,7 +98,9 @@ final class FlowSink {
         client.check(Privilege.READ, new AccessScope.OneTable(sink));
     }
 
-    static FrontendRequest.CreateTable create(TableName name, FlowQuery query) {
+    /// @param wouldAppend whether the table would inherit `append_mode` from its database
+    static FrontendRequest.CreateTable create(
+            TableName name, FlowQuery query, boolean wouldAppend) {
         var columns = new ArrayList<>(query.columns());
         var time = ColumnType.TIMESTAMP_MILLISECOND;
         if (columns.stream().noneMatch(column -> column.name().equals(UPDATED))) {
@@ -110,6 +112,9 @@ final class FlowSink {
                             columns.size() + 1, NO_TIME, time, Column.Semantic.TIMESTAMP, false));
         }
         var options = new TreeMap<>(Map.of(Column.COMMENT, "Auto created table by flow engine"));
+        if (wouldAppend) {
+            options.put("append_mode", "false");
+        }
         return new FrontendRequest.CreateTable(
                 name,
                 new TableSchema(1, columns, MergeMode.LAST_ROW),

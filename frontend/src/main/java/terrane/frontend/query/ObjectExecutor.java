@@ -200,7 +200,11 @@ final class ObjectExecutor {
         FlowSink.checkPrivileges(name, client);
         if (cache.table(name).isEmpty()) {
             client.check(Privilege.DEFINE, new AccessScope.OneTable(name));
-            ddl.create(FlowSink.create(name, query));
+            boolean wouldAppend =
+                    cache.object(ObjectKey.database(name.schema())).orElse(null)
+                                    instanceof Database database
+                            && database.options().containsKey("append_mode");
+            ddl.create(FlowSink.create(name, query, wouldAppend));
         }
         return ddl.existing(name);
     }
