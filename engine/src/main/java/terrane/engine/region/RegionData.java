@@ -83,7 +83,8 @@ public final class RegionData implements AutoCloseable {
             List<Manifest.DataFile> files,
             List<MemtableSnapshot> memtables,
             WalOffset applied) {
-        /// Covers the times of all rows that were written or deleted from an offset on.
+        /// Covers the times of all rows that were written or deleted from an offset on. It misses
+        /// deleted rows that a compaction has removed.
         public List<TimeRange> timesSince(WalOffset since) {
             var times = new ArrayList<TimeRange>();
             memtables.forEach(memtable -> times.addAll(memtable.timesSince(since)));

@@ -7,7 +7,6 @@ import org.apache.arrow.vector.types.pojo.Field;
 import java.util.Arrays;
 
 /// The types of columns and parameters, by MySQL's names.
-
 enum MySqlType {
     TINY(1, 1),
     SHORT(2, 2),

@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /// Reads the payload of a client's packet.
-
 final class PacketReader {
     private final byte[] bytes;
     private int at;

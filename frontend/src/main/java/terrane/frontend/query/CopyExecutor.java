@@ -16,7 +16,6 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /// Executes COPY, one at a time, because each takes memory and disk of its own.
-
 final class CopyExecutor {
     private final StatementExecutor.CopyFiles files;
     private final DdlClient catalog;

@@ -138,8 +138,8 @@ final class FlowRun {
                 == 1;
     }
 
-    /// The first window that may be computed. One of which rows have expired, or may during this
-    /// run, keeps its result, unless it is still open.
+    /// Returns the first window to compute. An earlier window keeps its result, because its rows
+    /// have expired or soon will. The current window is always computed.
     private Instant oldest() throws InterruptedException {
         var now = uses.clock().now();
         var limits = new ArrayList<>(List.of(Instant.MIN));

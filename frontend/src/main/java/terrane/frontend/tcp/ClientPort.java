@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.time.Duration;
 
 /// An open port besides that of HTTP.
-
 public interface ClientPort extends AutoCloseable {
     /// The real port, where 0 was asked for.
     int port();

@@ -7,5 +7,4 @@ import terrane.core.access.Protection;
 ///
 /// @param bind where it listens; port 0 for any
 /// @param protection how clients are treated while there are no users
-
 public record PortConfig(Address bind, Protection protection) {}

@@ -16,7 +16,6 @@ import java.util.Optional;
 /// @param budget for large messages
 /// @param timeout of a query, if the client names none
 /// @param version of Terrane
-
 public record PortContext(
         PortLogin login,
         StatementExecutor executor,

@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /// Parses `COPY table TO 'file'`, `COPY (query) TO 'file'` and `COPY table FROM 'file'`.
-
 final class CopyParser {
     private final Cursor cursor;
     private Statement.FileFormat format = Statement.FileFormat.PARQUET;
