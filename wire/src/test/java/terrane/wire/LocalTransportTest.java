@@ -127,10 +127,11 @@ class LocalTransportTest {
     void closingOneEndOrTheListenerClosesBothEnds() throws InterruptedException {
         var listener = listen(transport);
         var first = transport.dial(listener.address(), LONG);
+        // Each channel is accepted on its own thread, so two could arrive in either order.
+        var otherEnd = accepted.take();
         var second = transport.dial(listener.address(), LONG);
         first.close();
-        assertThatThrownBy(accepted.take()::receive)
-                .isInstanceOf(TerraneException.Unavailable.class);
+        assertThatThrownBy(otherEnd::receive).isInstanceOf(TerraneException.Unavailable.class);
         listener.close();
         assertThatThrownBy(second::receive).isInstanceOf(TerraneException.Unavailable.class);
         assertThatThrownBy(() -> second.send(new byte[] {1}))
