@@ -77,8 +77,10 @@
     <ratis.version>3.3.0</ratis.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <slf4j.version>2.0.18</slf4j.version>
-    <!-- The ones that kafka-clients brings. -->
+    <!-- The ones that Kafka brings. -->
     <lz4.version>1.11.2</lz4.version>
+    <re2j.version>1.8</re2j.version>
+    <snappy.version>1.1.10.7</snappy.version>
     <zstd.version>1.5.7-17</zstd.version>
 
     <!-- Arrow and DuckDB need the first three wherever our code runs; bin/terrane passes the same. -->
@@ -359,6 +361,16 @@
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>${snappy.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
       </dependency>
       <dependency>
         <groupId>at.yawk.lz4</groupId>

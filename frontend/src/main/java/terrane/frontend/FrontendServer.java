@@ -20,6 +20,8 @@ import terrane.frontend.catalog.MetasrvClient;
 import terrane.frontend.catalog.PooledRpcClient;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.grpc.GrpcServer;
+import terrane.frontend.http.ApiCall;
+import terrane.frontend.http.ApiEndpoint;
 import terrane.frontend.http.FrontendHttp;
 import terrane.frontend.http.HttpLogin;
 import terrane.frontend.http.LineEndpoint;
@@ -29,6 +31,9 @@ import terrane.frontend.http.SqlEndpoint;
 import terrane.frontend.lineprotocol.LineParserPool;
 import terrane.frontend.mysql.MySqlConnection;
 import terrane.frontend.postgres.PostgresConnection;
+import terrane.frontend.prometheus.MetricWriter;
+import terrane.frontend.prometheus.PrometheusApi;
+import terrane.frontend.prometheus.RemoteStorageApi;
 import terrane.frontend.query.AuditLog;
 import terrane.frontend.query.ClusterInformationSchema;
 import terrane.frontend.query.ProcessManager;
@@ -59,8 +64,10 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// Creates and connects everything that a frontend needs.
 ///
@@ -122,7 +129,7 @@ public final class FrontendServer implements AutoCloseable {
         var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         var metasrv = new MetasrvClient(config.metasrvs(), rpcClient, clock);
         cache = new CatalogCache(metasrv, clock);
-        var changer = new DdlClient(metasrv, cache, clock, DDL_TIMEOUT);
+        var changer = new DdlClient(metasrv, cache, clock, randomness, DDL_TIMEOUT);
         var meters = new WriteMeters(registry);
         gaps = new WriteGapReporter(metasrv, meters);
         var budget = requestMemory(config.writes().heldBytesMax(), registry);
@@ -146,7 +153,18 @@ public final class FrontendServer implements AutoCloseable {
         var tables = new AutoSchema(cache, changer);
         var lines = new LineEndpoint(parsers(randomness), tables, writer, keys, budget, clock);
         requestGate = new RequestGate(clock);
-        var endpoints = endpoints(sql, lines, metasrv, budget);
+        var metrics = new MetricWriter(sql, new StatementExecutor.Writes(writer, keys), clock);
+        var endpoints =
+                endpoints(
+                        sql,
+                        lines,
+                        Stream.of(
+                                        new PrometheusApi(sql, VERSION).endpoints(),
+                                        new RemoteStorageApi(sql, metrics).endpoints())
+                                .flatMap(List::stream)
+                                .toList(),
+                        metasrv,
+                        budget);
         var authenticator = new Authenticator(clock, randomness);
         try {
             http = listen(authenticator, endpoints, registry);
@@ -172,12 +190,15 @@ public final class FrontendServer implements AutoCloseable {
     private FrontendHttp.Endpoints endpoints(
             StatementExecutor sql,
             LineEndpoint lines,
+            List<ApiEndpoint> apis,
             MetasrvClient metasrv,
             MemoryLimiter budget) {
         return new FrontendHttp.Endpoints(
                 new SqlEndpoint(sql, budget, config.queryTimeout(), clock),
                 lines,
                 new MetasrvEndpoint(metasrv, config.tls().map(NodeTls::client), budget, clock),
+                apis,
+                new ApiCall.Limits(budget, config.queryTimeout(), clock),
                 requestGate,
                 cache::loaded);
     }

@@ -74,6 +74,8 @@ class AccessControlTest {
         needs.put("EXPLAIN SELECT * FROM cpu", Set.of(READ));
         needs.put("EXPLAIN SELECT host, max(usage) FROM cpu GROUP BY host", Set.of(READ));
         needs.put("EXPLAIN SELECT 1 WHERE 1 IN (SELECT usage FROM cpu)", Set.of(READ));
+        needs.put("EXPLAIN WITH t AS (TQL EVAL cpu) SELECT * FROM t", Set.of(READ));
+        needs.put("TQL EXPLAIN cpu", Set.of(READ));
         needs.put("DESCRIBE cpu", Set.of(READ));
         needs.put("SHOW CREATE TABLE cpu", Set.of(READ));
         needs.put("INSERT INTO cpu (host, greptime_timestamp) VALUES ('a', 1)", Set.of(WRITE));
@@ -236,7 +238,8 @@ class AccessControlTest {
                     HttpRequest.newBuilder()
                             .method(route.method(), BodyPublishers.ofString("cpu usage=2 8"));
             int expected = route.audience() == Audience.EVERYBODY ? 200 : 401;
-            var reply = send("", route.path() + "?sql=SELECT%201&q=x", request);
+            var path = route.path().replace("{name}", "job");
+            var reply = send("", path + "?sql=SELECT%201&q=x", request);
             assertThat(reply.statusCode() == 204 ? 200 : reply.statusCode())
                     .as("%s", route)
                     .isEqualTo(expected);
@@ -245,7 +248,7 @@ class AccessControlTest {
                 assertThat(reply.body()).contains("TRN-070");
                 var wrong =
                         HttpRequest.newBuilder().method(route.method(), BodyPublishers.noBody());
-                assertThat(send("Bearer wrong", route.path(), wrong).statusCode()).isEqualTo(401);
+                assertThat(send("Bearer wrong", path, wrong).statusCode()).isEqualTo(401);
             }
         }
     }

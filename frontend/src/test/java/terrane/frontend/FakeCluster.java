@@ -295,7 +295,7 @@ public final class FakeCluster implements RpcClient {
                     FrontendRequest.UndropTable _ ->
                     throw new UnsupportedOperationException("no test renames a table here");
             case FrontendRequest.DropTable drop -> dropTable(drop);
-            case FrontendRequest.ReplaceObject(var replacement) -> replace(replacement);
+            case FrontendRequest.ReplaceObjects(var replacement) -> replace(replacement);
             case FrontendRequest.AlterUsers alter -> alterUsers(alter);
             case FrontendRequest.ReportWriteGap gap -> {
                 gaps.add(gap);
@@ -325,8 +325,8 @@ public final class FakeCluster implements RpcClient {
         };
     }
 
-    private Reply replace(CatalogObject.Replacement replacement) {
-        var result = catalog.apply(new Change.ReplaceObject(replacement));
+    private Reply replace(List<CatalogObject.Replacement> replacements) {
+        var result = catalog.apply(new Change.ReplaceObjects(replacements));
         if (result instanceof ChangeResult.Refused(var code, var text)) {
             throw new TerraneException.Rejected(code, text, null);
         }

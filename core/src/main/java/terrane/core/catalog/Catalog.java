@@ -95,7 +95,7 @@ public final class Catalog {
             case Change.SubmitAlter c -> TableChanges.submitAlter(this, c);
             case Change.AlterDone c -> TableChanges.alterDone(this, c);
             case Change.RenameTable c -> TableChanges.rename(this, c);
-            case Change.ReplaceObject c -> ObjectChanges.replace(this, c.replacement());
+            case Change.ReplaceObjects c -> ObjectChanges.replace(this, c.replacements());
             case Change.DropTable c -> TableChanges.drop(this, c);
             case Change.KeepDropped c -> TableChanges.keepDropped(this, c);
             case Change.Undrop c -> TableChanges.undrop(this, c);

@@ -1,6 +1,7 @@
 package terrane.core.catalog;
 
 import terrane.core.RegionId;
+import terrane.core.TableId;
 import terrane.core.WalOffset;
 import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
@@ -9,14 +10,16 @@ import terrane.core.table.TableSchema;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 
-/// What the catalog keeps under a name, and has no regions: a database, a view or a flow.
+/// What the catalog keeps under a name, and has no regions.
 public sealed interface CatalogObject {
     /// The database that exists from the start.
     Database PUBLIC = new Database(TableName.SCHEMA, Collections.emptySortedMap());
@@ -117,9 +120,39 @@ public sealed interface CatalogObject {
 
     record SourceOffset(RegionId region, WalOffset offset) {}
 
+    /// A table whose rows lie in a physical table; see [terrane.core.table.MetricTables].
+    ///
+    /// @param labels sorted
+    record LogicalTable(TableName name, TableId physical, String dataId, List<String> labels)
+            implements CatalogObject {
+        @Override
+        public ObjectKey key() {
+            return ObjectKey.table(name);
+        }
+
+        /// The same table with more labels.
+        public LogicalTable with(Collection<String> more) {
+            var all = new TreeSet<>(labels);
+            all.addAll(more);
+            return new LogicalTable(name, physical, dataId, List.copyOf(all));
+        }
+    }
+
     /// Creates, replaces or drops an object, unless another client has changed it.
     record Replacement(
-            ObjectKey key, Optional<CatalogObject> expected, Optional<CatalogObject> wanted) {}
+            ObjectKey key, Optional<CatalogObject> expected, Optional<CatalogObject> wanted) {
+        public static Replacement create(CatalogObject object) {
+            return new Replacement(object.key(), Optional.empty(), Optional.of(object));
+        }
+
+        public static Replacement drop(CatalogObject object) {
+            return new Replacement(object.key(), Optional.of(object), Optional.empty());
+        }
+
+        public static Replacement of(CatalogObject known, CatalogObject next) {
+            return new Replacement(known.key(), Optional.of(known), Optional.of(next));
+        }
+    }
 
     /// @param isComplete whether there are no other objects
     record Delta(boolean isComplete, List<CatalogObject> changed) {

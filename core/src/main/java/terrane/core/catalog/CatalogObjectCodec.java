@@ -1,5 +1,6 @@
 package terrane.core.catalog;
 
+import terrane.core.TableId;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
@@ -15,7 +16,7 @@ import terrane.core.catalog.ObjectKey.Kind;
 import terrane.core.table.TableCodec;
 import terrane.core.table.TableSchema;
 
-/// Encodes databases, views and flows, for the catalog and for messages.
+/// Encodes [CatalogObject]s, for the catalog and for messages.
 public final class CatalogObjectCodec {
     private CatalogObjectCodec() {}
 
@@ -38,6 +39,10 @@ public final class CatalogObjectCodec {
             case Database database -> TableCodec.options(out, database.options());
             case View view ->
                     query(out, view.query()).list(view.columns(), TableSchema::encodeColumn);
+            case CatalogObject.LogicalTable table ->
+                    out.i32(table.physical().value())
+                            .string(table.dataId())
+                            .list(table.labels(), ByteWriter::string);
             case Flow flow -> {
                 options(query(out, flow.query()), flow.options());
                 out.list(flow.sources(), TableCodec::name)
@@ -54,6 +59,12 @@ public final class CatalogObjectCodec {
         return switch (key.kind()) {
             case DATABASE -> new Database(key.shortName(), TableCodec.options(in));
             case VIEW -> new View(key.name(), query(in), in.list(TableSchema::decodeColumn));
+            case TABLE ->
+                    new CatalogObject.LogicalTable(
+                            key.name(),
+                            new TableId(in.i32()),
+                            in.string(),
+                            in.list(ByteReader::string));
             case FLOW ->
                     new Flow(
                             key.name(),
@@ -73,6 +84,7 @@ public final class CatalogObjectCodec {
                     case DATABASE -> 1;
                     case VIEW -> 2;
                     case FLOW -> 3;
+                    case TABLE -> 4;
                 };
         TableCodec.name(out.u8(tag), key.name());
     }
@@ -83,6 +95,7 @@ public final class CatalogObjectCodec {
                     case 1 -> Kind.DATABASE;
                     case 2 -> Kind.VIEW;
                     case 3 -> Kind.FLOW;
+                    case 4 -> Kind.TABLE;
                     default -> throw in.corrupt("unknown kind of object");
                 };
         return new ObjectKey(kind, TableCodec.name(in));

@@ -124,7 +124,7 @@ public sealed interface Change {
     /// Gives a table another name.
     record RenameTable(TableId table, TableName name) implements Change {}
 
-    record ReplaceObject(CatalogObject.Replacement replacement) implements Change {}
+    record ReplaceObjects(List<CatalogObject.Replacement> replacements) implements Change {}
 
     /// Removes the table from the catalog and ends its procedures. Stale while one of its regions
     /// is handed over.

@@ -88,7 +88,8 @@ public final class ChangeCodec {
             case Change.EndMaintenance c -> out.u8(45).string(c.id());
             case Change.CountDown c -> OrderCodec.countDown(out.u8(46), c);
             case Change.SetBalancePolicy c -> balancePolicy(out.u8(31), c);
-            case Change.ReplaceObject(var c) -> CatalogObjectCodec.replacement(out.u8(32), c);
+            case Change.ReplaceObjects(var c) ->
+                    out.u8(32).list(c, CatalogObjectCodec::replacement);
         }
     }
 
@@ -161,7 +162,7 @@ public final class ChangeCodec {
             case 30 -> new Change.AlterUsers(AccessCodec.change(in));
             case 31 ->
                     new Change.SetBalancePolicy(BalancePolicy.decode(in), BalancePolicy.decode(in));
-            case 32 -> new Change.ReplaceObject(CatalogObjectCodec.replacement(in));
+            case 32 -> new Change.ReplaceObjects(in.list(CatalogObjectCodec::replacement));
             default -> throw in.corrupt("unknown change " + tag);
         };
     }

@@ -1,16 +1,18 @@
 package terrane.core.catalog;
 
 import terrane.core.ErrorCode;
+import terrane.core.TableId;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.table.TableName;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Applies changes of databases, views and flows.
+/// Applies changes of [CatalogObject]s.
 final class ObjectChanges {
     /// A frontend gets all of them in one message, beside the tables.
-    private static final int SIZE_BYTES_MAX = 2 << 20;
+    private static final int SIZE_BYTES_MAX = 5 << 20;
 
     /// @param changedAt the catalog's version
     record Stored(CatalogObject object, long changedAt, int sizeBytes) {
@@ -23,64 +25,92 @@ final class ObjectChanges {
 
     private ObjectChanges() {}
 
-    static ChangeResult replace(Catalog catalog, CatalogObject.Replacement change) {
-        var key = change.key();
-        var current = catalog.object(key);
-        if (current.equals(change.wanted())) {
-            return catalog.done(); // the client has repeated its request
-        }
-        if (!current.equals(change.expected())) {
-            return new ChangeResult.Stale("another client has changed " + key);
-        }
-        if (change.wanted().isEmpty()) {
-            return drop(catalog, key);
-        }
-        var stored = Stored.of(change.wanted().get(), catalog.version + 1);
-        if (isTooLarge(catalog, stored)) {
-            return new ChangeResult.Refused(
-                    ErrorCode.TOO_LARGE,
-                    "databases, views and flows take too much room; drop some: bytes_max="
-                            + SIZE_BYTES_MAX);
+    /// Applies all changes or none.
+    ///
+    /// @param changes of different objects, none of which depends on another
+    static ChangeResult replace(Catalog catalog, List<CatalogObject.Replacement> changes) {
+        // The others are done: the client has repeated its request.
+        var open =
+                changes.stream()
+                        .filter(change -> !catalog.object(change.key()).equals(change.wanted()))
+                        .toList();
+        if (open.isEmpty()) {
+            return catalog.done();
         }
         var obstacle =
-                current.isPresent()
-                        ? Optional.<ChangeResult>empty()
-                        : createObstacle(catalog, stored);
+                open.stream().flatMap(change -> obstacle(catalog, change).stream()).findFirst();
         if (obstacle.isPresent()) {
             return obstacle.get();
         }
-        catalog.objects.put(stored.object().key(), stored);
+        if (isTooLarge(catalog, open)) {
+            return new ChangeResult.Refused(
+                    ErrorCode.TOO_LARGE,
+                    "logical tables, views and flows take too much room; drop some: bytes_max="
+                            + SIZE_BYTES_MAX);
+        }
+        for (var change : open) {
+            if (change.wanted().isPresent()) {
+                catalog.objects.put(
+                        change.wanted().get().key(),
+                        Stored.of(change.wanted().get(), catalog.version + 1));
+            } else {
+                catalog.objects.remove(change.key());
+                catalog.objectDroppedVersion = catalog.version + 1;
+            }
+        }
         return catalog.changed();
     }
 
-    /// A flow may always save its progress.
-    private static boolean isTooLarge(Catalog catalog, Stored stored) {
-        var key = stored.object().key();
-        if (stored.object() instanceof CatalogObject.Flow next
-                && catalog.object(key).orElse(null) instanceof CatalogObject.Flow known
-                && known.with(next.progress()).equals(next)) {
-            return false;
-        }
-        long othersBytes =
-                catalog.objects.values().stream()
-                        .filter(other -> !other.object().key().equals(key))
-                        .mapToLong(Stored::sizeBytes)
+    private static boolean isTooLarge(Catalog catalog, List<CatalogObject.Replacement> changes) {
+        long growth =
+                changes.stream()
+                        .filter(change -> !isProgress(change))
+                        .mapToLong(
+                                change -> sizeBytes(change.wanted()) - sizeBytes(change.expected()))
                         .sum();
-        return othersBytes + stored.sizeBytes() > SIZE_BYTES_MAX;
+        return growth > 0
+                && growth + catalog.objects.values().stream().mapToLong(Stored::sizeBytes).sum()
+                        > SIZE_BYTES_MAX;
     }
 
-    private static Optional<ChangeResult> createObstacle(Catalog catalog, Stored stored) {
-        var key = stored.object().key();
+    private static long sizeBytes(Optional<CatalogObject> object) {
+        return object.map(present -> Stored.of(present, 0).sizeBytes()).orElse(0);
+    }
+
+    /// A flow may always save its progress.
+    private static boolean isProgress(CatalogObject.Replacement change) {
+        return change.expected().orElse(null) instanceof CatalogObject.Flow flow
+                && change.wanted().orElse(null) instanceof CatalogObject.Flow next
+                && flow.with(next.progress()).equals(next);
+    }
+
+    private static Optional<ChangeResult> obstacle(
+            Catalog catalog, CatalogObject.Replacement change) {
+        var key = change.key();
+        if (!catalog.object(key).equals(change.expected())) {
+            return Optional.of(new ChangeResult.Stale("another client has changed " + key));
+        }
+        if (change.wanted().isEmpty()) {
+            return dropObstacle(catalog, key);
+        }
+        if (change.wanted().get() instanceof CatalogObject.LogicalTable table
+                && (!catalog.tables.containsKey(table.physical())
+                        || catalog.keptTables.containsKey(table.physical()))) {
+            return Optional.of(new ChangeResult.Stale("the physical table was dropped"));
+        }
+        if (change.expected().isPresent()) {
+            return Optional.empty();
+        }
         return switch (key.kind()) {
             case DATABASE -> Optional.empty();
-            case VIEW -> nameObstacle(catalog, key.name());
+            case VIEW, TABLE -> nameObstacle(catalog, key.name());
             case FLOW -> missingDatabase(catalog, key.name());
         };
     }
 
     /// Says why no table or view can get this name.
     static Optional<ChangeResult> nameObstacle(Catalog catalog, TableName name) {
-        if (catalog.names.containsKey(name)) {
+        if (catalog.names.containsKey(name) || catalog.objects.containsKey(ObjectKey.table(name))) {
             return Optional.of(
                     new ChangeResult.Refused(ErrorCode.TABLE_EXISTS, "the table exists: " + name));
         }
@@ -102,7 +132,23 @@ final class ObjectChanges {
                                 ErrorCode.DATABASE_NOT_FOUND, key.notFound().text()));
     }
 
-    private static ChangeResult drop(Catalog catalog, ObjectKey key) {
+    /// Says why a physical table cannot be dropped.
+    static Optional<ChangeResult> dropObstacle(Catalog catalog, TableId id) {
+        return catalog.objects.values().stream()
+                .map(Stored::object)
+                .filter(object ->
+                        object instanceof CatalogObject.LogicalTable table
+                                && table.physical().equals(id))
+                .findFirst()
+                .map(object ->
+                        new ChangeResult.Refused(
+                                ErrorCode.INVALID_ARGUMENT,
+                                "the table holds the rows of logical tables; drop these first, such"
+                                        + " as "
+                                        + object.key()));
+    }
+
+    private static Optional<ChangeResult> dropObstacle(Catalog catalog, ObjectKey key) {
         var others =
                 catalog.objects.keySet().stream()
                         .filter(other -> !other.equals(key))
@@ -110,13 +156,14 @@ final class ObjectChanges {
         if (key.kind() == ObjectKey.Kind.DATABASE
                 && Stream.concat(catalog.names.keySet().stream(), others)
                         .anyMatch(name -> name.schema().equals(key.shortName()))) {
-            return new ChangeResult.Refused(
-                    ErrorCode.INVALID_ARGUMENT,
-                    key + " is not empty; stop the clients that write to it, and drop it again");
+            return Optional.of(
+                    new ChangeResult.Refused(
+                            ErrorCode.INVALID_ARGUMENT,
+                            key
+                                    + " is not empty; stop the clients that write to it, and drop"
+                                    + " it again"));
         }
-        catalog.objects.remove(key);
-        catalog.objectDroppedVersion = catalog.version + 1;
-        return catalog.changed();
+        return Optional.empty();
     }
 
     /// @param since negative for all

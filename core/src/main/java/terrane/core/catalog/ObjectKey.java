@@ -14,7 +14,9 @@ public record ObjectKey(Kind kind, TableName name) implements Comparable<ObjectK
     public enum Kind {
         DATABASE,
         VIEW,
-        FLOW
+        FLOW,
+        /// A logical one.
+        TABLE
     }
 
     public static ObjectKey database(String name) {
@@ -23,6 +25,10 @@ public record ObjectKey(Kind kind, TableName name) implements Comparable<ObjectK
 
     public static ObjectKey view(TableName name) {
         return new ObjectKey(Kind.VIEW, name);
+    }
+
+    public static ObjectKey table(TableName name) {
+        return new ObjectKey(Kind.TABLE, name);
     }
 
     public static ObjectKey flow(TableName name) {
@@ -45,7 +51,7 @@ public record ObjectKey(Kind kind, TableName name) implements Comparable<ObjectK
         var code =
                 switch (kind) {
                     case DATABASE -> ErrorCode.DATABASE_NOT_FOUND;
-                    case VIEW -> ErrorCode.TABLE_NOT_FOUND;
+                    case VIEW, TABLE -> ErrorCode.TABLE_NOT_FOUND;
                     case FLOW -> ErrorCode.INVALID_ARGUMENT;
                 };
         return TerraneException.rejected(

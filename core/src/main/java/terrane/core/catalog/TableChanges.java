@@ -206,6 +206,10 @@ final class TableChanges {
         if (record == null) {
             return noTable(change.table());
         }
+        var obstacle = ObjectChanges.dropObstacle(catalog, change.table());
+        if (obstacle.isPresent()) {
+            return obstacle.get();
+        }
         if (catalog.keptTables.containsKey(change.table())) {
             return new ChangeResult.Stale("the table was dropped: " + record.table().name());
         }
@@ -249,6 +253,10 @@ final class TableChanges {
             return noTable(change.table());
         }
         var table = record.table();
+        var obstacle = ObjectChanges.dropObstacle(catalog, change.table());
+        if (obstacle.isPresent()) {
+            return obstacle.get();
+        }
         var snapshots = catalog.snapshotsOf(table.id());
         if (!snapshots.isEmpty()) {
             return new ChangeResult.Refused(

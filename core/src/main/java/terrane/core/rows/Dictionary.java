@@ -23,7 +23,7 @@ public final class Dictionary {
     /// Neighbouring rows often have one value.
     private int last = -1;
 
-    byte[][] entries() {
+    public byte[][] entries() {
         return Arrays.copyOf(entries, size);
     }
 
@@ -58,6 +58,20 @@ public final class Dictionary {
         }
         last = add(Arrays.copyOfRange(value, from, from + length), hash, place);
         return last;
+    }
+
+    /// @return the code of a value; -1 if it has none
+    public int find(byte[] value) {
+        int hash = hash(value, 0, value.length);
+        for (int place = hash & (table.length - 1);
+                table[place] != 0;
+                place = (place + 1) & (table.length - 1)) {
+            int code = table[place] - 1;
+            if (hashes[code] == hash && Arrays.equals(entries[code], value)) {
+                return code;
+            }
+        }
+        return -1;
     }
 
     private int add(byte[] entry, int hash, int place) {

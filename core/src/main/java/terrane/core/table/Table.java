@@ -4,11 +4,38 @@ import terrane.core.RegionId;
 import terrane.core.TableId;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
 
 /// A table: its current columns and options, and its partition rule.
-public record Table(TableId id, TableName name, TableSchema schema, PartitionRule partitions) {
+///
+/// @param storage present for a logical table, which only frontends see as a table. Its id and
+///   partition rule are those of its physical table
+public record Table(
+        TableId id,
+        TableName name,
+        TableSchema schema,
+        PartitionRule partitions,
+        Optional<Storage> storage) {
+    /// Where the rows of a logical table are.
+    ///
+    /// @param dataId their value of [MetricTables#DATA_ID]
+    public record Storage(Table physical, String dataId) {}
+
+    public Table(TableId id, TableName name, TableSchema schema, PartitionRule partitions) {
+        this(id, name, schema, partitions, Optional.empty());
+    }
+
+    public boolean isLogical() {
+        return storage.isPresent();
+    }
+
+    /// Whether it holds the rows of logical tables.
+    public boolean isPhysical() {
+        return options().containsKey(MetricTables.PHYSICAL);
+    }
+
     /// A new table, whose schema has no options yet.
     public Table(
             TableId id,

@@ -45,13 +45,12 @@ class ObjectChangesTest {
     }
 
     private static Change create(CatalogObject object) {
-        return new Change.ReplaceObject(
-                new CatalogObject.Replacement(object.key(), Optional.empty(), Optional.of(object)));
+        return new Change.ReplaceObjects(List.of(CatalogObject.Replacement.create(object)));
     }
 
     private static Change replace(CatalogObject object, Optional<CatalogObject> wanted) {
-        return new Change.ReplaceObject(
-                new CatalogObject.Replacement(object.key(), Optional.of(object), wanted));
+        return new Change.ReplaceObjects(
+                List.of(new CatalogObject.Replacement(object.key(), Optional.of(object), wanted)));
     }
 
     private static Change lease(int frontend) {
@@ -109,11 +108,35 @@ class ObjectChangesTest {
     }
 
     @Test
+    void logicalTablesAreCreatedAllOrNoneAndKeepTheirPhysicalTable() {
+        catalog.apply(create(DATABASE));
+        catalog.apply(CatalogTown.create(NAME, 40));
+        var physical = catalog.table(NAME).orElseThrow().table().id();
+        var up =
+                new CatalogObject.LogicalTable(
+                        TableName.of("d", "up"), physical, "1", List.of("job"));
+        var namesake = new CatalogObject.LogicalTable(NAME, physical, "2", List.of());
+        var both =
+                new Change.ReplaceObjects(
+                        List.of(
+                                CatalogObject.Replacement.create(up),
+                                CatalogObject.Replacement.create(namesake)));
+        assertThat(catalog.apply(both)).isInstanceOf(ChangeResult.Refused.class);
+        assertThat(catalog.object(up.key())).isEmpty();
+
+        catalog.apply(ChangeCodec.decode(ChangeCodec.encode(create(up))));
+        assertThat(CatalogTown.decoded(CatalogTown.bytes(catalog)).object(up.key())).contains(up);
+        assertThat(catalog.apply(CatalogTown.create(up.name(), 50)))
+                .isInstanceOf(ChangeResult.Refused.class);
+        assertThat(ObjectChanges.dropObstacle(catalog, physical)).isPresent();
+    }
+
+    @Test
     void replacedViewStaysWithinTheLimit() {
         oneOfEach().forEach(catalog::apply);
         var large =
                 new CatalogObject.View(
-                        NAME, new CatalogObject.Query("x".repeat(2 << 20), "d", ""), List.of());
+                        NAME, new CatalogObject.Query("x".repeat(5 << 20), "d", ""), List.of());
         assertThat(catalog.apply(replace(VIEW, Optional.of(large))))
                 .isInstanceOf(ChangeResult.Refused.class);
     }

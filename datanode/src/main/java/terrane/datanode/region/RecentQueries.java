@@ -44,6 +44,9 @@ final class RecentQueries {
         return switch (query) {
             case RegionRequest.Aggregate(_, _, _, var request) ->
                     List.of(request.aggregates(), request.tagIds(), request.bucketLength());
+            // The first condition says which metrics it reads.
+            case RegionRequest.Evaluate(_, _, _, var rows, _) ->
+                    List.of(rows.columnIds(), rows.predicates().stream().findFirst());
             case RegionRequest.SelectRows select -> kind(select.request());
             case RegionRequest.SelectText select -> kind(select.request());
         };

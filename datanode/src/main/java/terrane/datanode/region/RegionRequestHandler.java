@@ -2,6 +2,7 @@ package terrane.datanode.region;
 
 import terrane.core.ErrorCode;
 import terrane.core.Incarnation;
+import terrane.core.MemoryLimiter;
 import terrane.core.Node;
 import terrane.core.TerraneException;
 import terrane.core.scan.ScanRequest;
@@ -15,6 +16,10 @@ import terrane.engine.region.ScanStep;
 import terrane.engine.region.SourceFile;
 import terrane.engine.storage.FileCache;
 import terrane.engine.wal.Wal;
+import terrane.query.promql.FragmentCodec;
+import terrane.query.promql.FragmentRun;
+import terrane.query.promql.QueryMemory;
+import terrane.query.promql.RawSeries;
 import terrane.query.result.RowText;
 import terrane.query.select.QueryCheck;
 import terrane.wire.Reply;
@@ -51,6 +56,7 @@ final class RegionRequestHandler implements RequestHandler {
     private final RegionEngine engine;
     private final FileCache cache;
     private final Load load;
+    private final MemoryLimiter promqlMemory = QueryMemory.newLimiter();
     private final Clock clock;
 
     /// Counts requests.
@@ -150,6 +156,14 @@ final class RegionRequestHandler implements RequestHandler {
         try {
             var region = sources(replica, query, view, expiry, open);
             switch (query) {
+                case RegionRequest.Evaluate evaluate -> {
+                    try (var memory = new QueryMemory(promqlMemory)) {
+                        FragmentCodec.send(
+                                parts.runWhileOpen(
+                                        () -> evaluate(evaluate, expiry, region, memory)),
+                                part -> parts.send(new RegionRequest.ScanChunk(0, part)));
+                    }
+                }
                 case RegionRequest.Aggregate aggregate -> {
                     var request = aggregate.request().from(expiry);
                     for (var groups : parts.runWhileOpen(() -> engine.aggregate(request, region))) {
@@ -185,6 +199,11 @@ final class RegionRequestHandler implements RequestHandler {
         try {
             var region = sources(follower, query, view.get(), expiry, open);
             switch (query) {
+                case RegionRequest.Evaluate evaluate -> {
+                    try (var memory = new QueryMemory(promqlMemory)) {
+                        evaluate(evaluate, expiry, region, memory);
+                    }
+                }
                 case RegionRequest.Aggregate aggregate ->
                         engine.aggregate(aggregate.request().from(expiry), region);
                 case RegionRequest.SelectRows select -> {
@@ -215,11 +234,23 @@ final class RegionRequestHandler implements RequestHandler {
                 switch (query) {
                     case RegionRequest.Aggregate aggregate ->
                             aggregate.request().columns(view.schema());
+                    case RegionRequest.Evaluate evaluate -> evaluate.rows();
                     case RegionRequest.SelectRows select -> select.request().rows();
                     case RegionRequest.SelectText select -> select.request().rows();
                 };
         var files = openAll(replica, rows.from(expiry), view, open);
         return new RegionEngine.RegionSources(view.schema(), files, view.memtables());
+    }
+
+    private List<RawSeries> evaluate(
+            RegionRequest.Evaluate request,
+            long expiry,
+            RegionEngine.RegionSources region,
+            QueryMemory memory)
+            throws InterruptedException {
+        var run = new FragmentRun(FragmentCodec.decode(request.fragment()), memory);
+        engine.samples(request.rows().from(expiry), region, run);
+        return run.result();
     }
 
     private RegionEngine.TextRows text(

@@ -10,6 +10,7 @@ import terrane.core.rows.RowWriter;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.RowRequest;
+import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
@@ -244,6 +245,12 @@ final class FlushFixture implements AutoCloseable {
             var groups = engine.aggregate(request, region);
             aggregated.add(region.rowsRead().sum());
             return groups;
+        }
+
+        @Override
+        public void samples(ScanRequest request, RegionSources region, SampleSink sink)
+                throws InterruptedException {
+            engine.samples(request, region, sink);
         }
 
         @Override

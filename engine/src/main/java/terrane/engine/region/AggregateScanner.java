@@ -7,6 +7,8 @@ import terrane.core.TerraneException;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.Predicate;
+import terrane.core.scan.SampleSink;
+import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
@@ -15,6 +17,7 @@ import terrane.core.time.Threads;
 import terrane.engine.aggregate.RegionAggregation;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.series.FileCaches;
+import terrane.engine.series.SampleScan;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -58,12 +61,7 @@ final class AggregateScanner implements AutoCloseable {
     /// native, unless there is little to read.
     List<AggregateGroups> aggregate(AggregateRequest request, RegionEngine.RegionSources region)
             throws InterruptedException {
-        if (!places.tryAcquire()) {
-            throw TerraneException.unavailable(
-                    ErrorCode.OVERLOADED,
-                    "too many queries at once on this datanode, try again in a moment: max=%d",
-                    QUERIES_MAX);
-        }
+        takePlace();
         var isCancelled = new AtomicBoolean();
         try {
             if (SmallScan.isSmall(onTags(request, region.schema()), region, files)) {
@@ -76,6 +74,48 @@ final class AggregateScanner implements AutoCloseable {
                             pool.submit(() -> compute(request, region, isCancelled, pool)),
                             isCancelled);
         } finally {
+            places.release();
+        }
+    }
+
+    private void takePlace() {
+        if (!places.tryAcquire()) {
+            throw TerraneException.unavailable(
+                    ErrorCode.OVERLOADED,
+                    "too many queries at once on this datanode, try again in a moment: max=%d",
+                    QUERIES_MAX);
+        }
+    }
+
+    /// See [RegionEngine#samples].
+    void samples(ScanRequest request, RegionEngine.RegionSources region, SampleSink sink)
+            throws InterruptedException {
+        var _ = RowScanner.columns(request, region.schema());
+        var slices =
+                Overlap.groups(request.times(), region.files(), region.memtables()).stream()
+                        .flatMap(part ->
+                                RowScanner.slices(
+                                        part, region.memtables(), RowScanner.MEMTABLE_ROWS)
+                                        .stream())
+                        .toList();
+        var running = new Semaphore(1);
+        takePlace();
+        var scan =
+                pool.submit(() -> {
+                    running.acquire();
+                    try {
+                        return new SampleScan(request, region.schema(), sink, files).run(slices);
+                    } finally {
+                        running.release();
+                    }
+                });
+        try {
+            region.rowsRead().add(scan.get());
+        } catch (ExecutionException e) {
+            throw failure(e.getCause());
+        } finally {
+            scan.cancel(true);
+            running.acquireUninterruptibly(); // the caller gives the files back
             places.release();
         }
     }

@@ -7,6 +7,7 @@ import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.DuckSetup;
 import terrane.core.scan.RowRequest;
+import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
@@ -125,5 +126,11 @@ public final class DuckEngine implements RegionEngine {
         writer.close();
         merger.close();
         duck.close();
+    }
+
+    @Override
+    public void samples(ScanRequest request, RegionSources region, SampleSink sink)
+            throws InterruptedException {
+        aggregates.samples(request, region, sink);
     }
 }

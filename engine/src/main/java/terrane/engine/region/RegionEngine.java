@@ -4,6 +4,7 @@ import terrane.core.rows.RowWriter;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.RowRequest;
+import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
@@ -97,6 +98,14 @@ public interface RegionEngine extends AutoCloseable {
     /// @throws terrane.core.TerraneException.Rejected with code UNSUPPORTED if there are too many
     ///   groups or a sum does not fit into 64 bits: then [#query] must answer
     List<AggregateGroups> aggregate(AggregateRequest request, RegionSources region)
+            throws InterruptedException;
+
+    /// Passes rows on as samples, on another thread, which an interrupt reaches. Blocks until all
+    /// are read.
+    ///
+    /// @param request its columns are tags and one numeric field; without a field the sink gets
+    ///   only series
+    void samples(ScanRequest request, RegionSources region, SampleSink sink)
             throws InterruptedException;
 
     /// Reads where the columns and series of a file are, which queries then find in memory. Blocks

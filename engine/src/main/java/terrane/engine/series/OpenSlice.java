@@ -106,7 +106,9 @@ final class OpenSlice implements Closeable {
             // A scan of many series adds no pages to the cache, but a filter uses those that are
             // there.
             boolean isFilter = !request.rowConditions().isEmpty();
-            if ((hasFewSeries || (isFilter && rows.isCached(request.columns())))
+            if ((hasFewSeries
+                            || series.isReadAgain()
+                            || (isFilter && rows.isCached(request.columns())))
                     && hasSharedPages(known.get().footer())) {
                 wanted.add(chosen);
                 sources.add(new SharedPageSource(rows, request.columns(), range));

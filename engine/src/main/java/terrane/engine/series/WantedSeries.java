@@ -30,6 +30,12 @@ public class WantedSeries {
         return known.computeIfAbsent(series, _ -> find(source, series));
     }
 
+    /// Whether dashboards read these series again and again, so that their pages should be cached
+    /// however many they are.
+    boolean isReadAgain() {
+        return false;
+    }
+
     /// About how many rows of a source are of these series.
     ///
     /// @param rowCount of all series

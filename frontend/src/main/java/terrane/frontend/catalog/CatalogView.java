@@ -6,6 +6,7 @@ import terrane.core.TableId;
 import terrane.core.access.Access;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
+import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.wire.message.FrontendRequest.CatalogChanges;
@@ -45,7 +46,18 @@ final class CatalogView {
     }
 
     Optional<Table> table(TableName name) {
-        return Optional.ofNullable(names.get(name));
+        var stored = names.get(name);
+        if (stored == null
+                && objects.get(ObjectKey.table(name))
+                        instanceof CatalogObject.LogicalTable logical) {
+            return table(logical.physical())
+                    .map(physical ->
+                            MetricTables.logical(
+                                    name,
+                                    logical.labels(),
+                                    new Table.Storage(physical, logical.dataId())));
+        }
+        return Optional.ofNullable(stored);
     }
 
     Optional<Table> table(TableId id) {

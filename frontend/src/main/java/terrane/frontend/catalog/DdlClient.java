@@ -1,10 +1,12 @@
 package terrane.frontend.catalog;
 
 import terrane.core.ErrorCode;
+import terrane.core.Randomness;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
+import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
@@ -19,8 +21,13 @@ import terrane.wire.message.FrontendRequest.TableDescription;
 import terrane.wire.message.FrontendRequest.UndropTable;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /// Changes tables at the metasrv and answers when this frontend's own cache has the change, so that
@@ -29,13 +36,23 @@ public final class DdlClient {
     /// How long a statement about an unknown table waits for a metasrv that could know it.
     private static final Duration LOOKUP_MAX = Duration.ofSeconds(3);
 
+    /// Of one change, which must fit into an entry of the Raft log.
+    private static final int REPLACEMENTS_MAX = 2_000;
+
     private final MetasrvClient metasrv;
     private final CatalogCache cache;
     private final Clock clock;
+    private final Randomness randomness;
     private final Duration atMost;
 
     /// @param atMost for one change, the wait for all its regions included
-    public DdlClient(MetasrvClient metasrv, CatalogCache cache, Clock clock, Duration atMost) {
+    public DdlClient(
+            MetasrvClient metasrv,
+            CatalogCache cache,
+            Clock clock,
+            Randomness randomness,
+            Duration atMost) {
+        this.randomness = randomness;
         this.metasrv = metasrv;
         this.cache = cache;
         this.clock = clock;
@@ -43,6 +60,81 @@ public final class DdlClient {
     }
 
     public void create(CreateTable request) throws InterruptedException {
+        if (request.ifNotExists() && logical(request.name()).isPresent()) {
+            return;
+        }
+        var physical = request.options().get(MetricTables.LOGICAL);
+        if (physical == null) {
+            createStored(
+                    request.options().containsKey(MetricTables.PHYSICAL)
+                            ? MetricDdl.physical(request)
+                            : request);
+            return;
+        }
+        var table =
+                MetricDdl.logical(
+                        request,
+                        existing(TableName.of(request.name().schema(), physical)),
+                        randomness);
+        changeAll(() ->
+                request.ifNotExists() && cache.table(table.name()).isPresent()
+                        ? List.of()
+                        : List.of(creation(table)));
+    }
+
+    private CatalogObject.Replacement creation(CatalogObject.LogicalTable table) {
+        if (cache.table(table.name()).isPresent()) {
+            throw TerraneException.rejected(
+                    ErrorCode.TABLE_EXISTS, "the table exists: %s", table.name());
+        }
+        return CatalogObject.Replacement.create(table);
+    }
+
+    /// As far as this frontend knows.
+    public Optional<CatalogObject.LogicalTable> logical(TableName name) {
+        return cache.object(ObjectKey.table(name)).map(CatalogObject.LogicalTable.class::cast);
+    }
+
+    private void changeLogical(TableName name, UnaryOperator<CatalogObject.LogicalTable> change)
+            throws InterruptedException {
+        changeAll(() -> {
+            var known = logical(name).orElseThrow(ObjectKey.table(name)::notFound);
+            var next = change.apply(known);
+            return next.name().equals(name)
+                    ? List.of(CatalogObject.Replacement.of(known, next))
+                    : List.of(CatalogObject.Replacement.drop(known), creation(next));
+        });
+    }
+
+    /// Creates logical tables, and adds labels to those that exist. Leaves out names that other
+    /// tables or views have.
+    public void provideLogical(Table physical, Map<TableName, ? extends Collection<String>> labels)
+            throws InterruptedException {
+        changeAll(() -> {
+            var changes = new ArrayList<CatalogObject.Replacement>();
+            labels.forEach(
+                    (name, wanted) -> provision(physical, name, wanted).ifPresent(changes::add));
+            return changes;
+        });
+    }
+
+    private Optional<CatalogObject.Replacement> provision(
+            Table physical, TableName name, Collection<String> labels) {
+        if (cache.table(name).isEmpty() && cache.view(name).isEmpty()) {
+            var empty =
+                    new CatalogObject.LogicalTable(
+                            name,
+                            physical.id(),
+                            MetricTables.newDataId(name.table(), randomness),
+                            List.of());
+            return Optional.of(CatalogObject.Replacement.create(empty.with(labels)));
+        }
+        return logical(name)
+                .filter(known -> !known.labels().containsAll(labels))
+                .map(known -> CatalogObject.Replacement.of(known, known.with(labels)));
+    }
+
+    private void createStored(CreateTable request) throws InterruptedException {
         long deadline = clock.nanosAfter(atMost);
         // If the outcome of an earlier attempt is unknown, an existing table is taken for the one
         // that it created.
@@ -81,6 +173,10 @@ public final class DdlClient {
         // this one is dropped.
         cache.refresh(atMost);
         var before = cache.table(request.name());
+        if (before.filter(Table::isLogical).isPresent()) {
+            change(ObjectKey.table(request.name()), _ -> Optional.empty());
+            return;
+        }
         metasrv.call(
                 request,
                 new DropTable(request.name(), true, request.isFinal()),
@@ -106,6 +202,14 @@ public final class DdlClient {
     }
 
     public void rename(TableName name, TableName to) throws InterruptedException {
+        if (existing(name).isLogical()) {
+            changeLogical(
+                    name,
+                    known ->
+                            new CatalogObject.LogicalTable(
+                                    to, known.physical(), known.dataId(), known.labels()));
+            return;
+        }
         long deadline = clock.nanosAfter(atMost);
         var again = new RenameTable(name, to, true);
         metasrv.call(new RenameTable(name, to, false), again, atMost);
@@ -113,6 +217,13 @@ public final class DdlClient {
     }
 
     public void alter(AlterTable request) throws InterruptedException {
+        var table = existing(request.name());
+        if (table.isLogical()) {
+            var labels = MetricDdl.addedLabels(table, request.alterations());
+            changeLogical(table.name(), known -> known.with(labels));
+            return;
+        }
+        request.alterations().forEach(alteration -> MetricDdl.check(table, alteration));
         long deadline = clock.nanosAfter(atMost);
         var made = metasrv.call(request, request.repeat(), atMost);
         int version = made.table().schema().version();
@@ -141,12 +252,15 @@ public final class DdlClient {
                         ErrorCode.TABLE_NOT_FOUND, "table '%s' does not exist", name.table()));
     }
 
-    /// Creates, replaces or drops a database, view or flow.
+    /// Creates, replaces or drops an object.
     ///
     /// @return false if it was not as expected; the cache then has it as it is
     public boolean replace(CatalogObject.Replacement replacement) throws InterruptedException {
-        boolean isDone =
-                metasrv.call(new FrontendRequest.ReplaceObject(replacement), atMost).isDone();
+        return replace(List.of(replacement));
+    }
+
+    private boolean replace(List<CatalogObject.Replacement> all) throws InterruptedException {
+        boolean isDone = metasrv.call(new FrontendRequest.ReplaceObjects(all), atMost).isDone();
         cache.refresh(atMost);
         return isDone;
     }
@@ -155,16 +269,28 @@ public final class DdlClient {
     ///   was faster
     public void change(ObjectKey key, UnaryOperator<Optional<CatalogObject>> change)
             throws InterruptedException {
+        changeAll(() -> {
+            var known = cache.object(key);
+            return List.of(new CatalogObject.Replacement(key, known, change.apply(known)));
+        });
+    }
+
+    /// Changes several objects, atomically if they are not thousands.
+    ///
+    /// @param changes computes from the cache what is still to do; may be called several times
+    public void changeAll(Supplier<List<CatalogObject.Replacement>> changes)
+            throws InterruptedException {
         long deadline = clock.nanosAfter(atMost);
         cache.refresh(atMost);
         while (!clock.passed(deadline)) {
-            var known = cache.object(key);
-            if (replace(new CatalogObject.Replacement(key, known, change.apply(known)))) {
+            var open = changes.get();
+            var next = open.subList(0, Math.min(open.size(), REPLACEMENTS_MAX));
+            if (open.isEmpty() || (replace(next) && next.size() == open.size())) {
                 return;
             }
         }
         throw TerraneException.unavailable(
-                ErrorCode.OVERLOADED, "%s changes all the time; try again", key);
+                ErrorCode.OVERLOADED, "other clients change the same all the time; try again");
     }
 
     /// Looks an object up, asking the metasrv before it says that there is none.

@@ -97,7 +97,7 @@ public final class MetasrvClient {
                             FrontendRequest.UndropTable _,
                             FrontendRequest.AlterTable _,
                             FrontendRequest.RenameTable _,
-                            FrontendRequest.ReplaceObject _,
+                            FrontendRequest.ReplaceObjects _,
                             FrontendRequest.FlushTable _,
                             FrontendRequest.FlushRegion _,
                             FrontendRequest.CompactTable _,

@@ -390,7 +390,7 @@ final class FlightSqlService extends BasicFlightSqlProducer {
             CommandGetTables command, CallContext call, ServerStreamListener client) {
         var readable = context.executor().readable(session());
         var tables =
-                readable.all().stream()
+                readable.withLogical()
                         .map(table -> new Listed(table.name(), "TABLE", table.schema().columns()));
         var views =
                 readable.objects(CatalogObject.View.class)

@@ -93,7 +93,7 @@ record FlightStatement(StatementText text, String bound) {
         // Drivers take a statement without columns for an update. The true ones come with the rows.
         var columns = List.of(ResultVectors.field("result", ColumnType.STRING));
         switch (text.word(0)) {
-            case "SELECT", "WITH", "VALUES", "FROM", "(" -> {
+            case "SELECT", "WITH", "VALUES", "FROM", "TQL", "(" -> {
                 var found = describer.select(text.sql(), session);
                 types = found.parameters().stream().map(SelectDescription::columnType).toList();
                 columns = found.columns().isPresent() ? found.fields() : columns;

@@ -10,6 +10,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.IntegerRange;
 import terrane.core.table.Table;
 import terrane.core.table.TableSchema;
+import terrane.frontend.write.ProtoMessage;
 import terrane.frontend.write.TableRows;
 import terrane.query.statement.InsertRows;
 import terrane.query.statement.SqlValue;

@@ -20,6 +20,7 @@ import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.frontend.query.Session;
 import terrane.frontend.tcp.PortContext;
+import terrane.frontend.write.ProtoMessage;
 import terrane.frontend.write.TableRows;
 import terrane.query.statement.TableOptions;
 import terrane.wire.message.FrontendRequest;

@@ -53,11 +53,22 @@ record Body(byte[] bytes, int length, MemoryLimiter.Reservation hold, BodyBuffer
             Clock clock,
             BodyBuffers buffers)
             throws InterruptedException {
+        var encoding = request.headers().value(HeaderNames.CONTENT_ENCODING).orElse("identity");
+        return read(request, response, encoding, budget, clock, buffers);
+    }
+
+    static Body read(
+            ServerRequest request,
+            ServerResponse response,
+            String encoding,
+            MemoryLimiter budget,
+            Clock clock,
+            BodyBuffers buffers)
+            throws InterruptedException {
         var raw =
                 request.content().hasEntity()
                         ? request.content().inputStream()
                         : InputStream.nullInputStream();
-        var encoding = request.headers().value(HeaderNames.CONTENT_ENCODING).orElse("identity");
         long announced = request.headers().contentLength().orElse(0L);
         try {
             return read(raw, encoding, announced, budget, clock, buffers);

@@ -30,6 +30,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +43,7 @@ public final class FrontendHttp implements AutoCloseable {
     private static final String PATHS =
             "GET or POST /v1/sql; POST /v1/influxdb/write, /v1/influxdb/api/v2/write, /write,"
                     + " /api/v2/write; GET /ping, /health, /ready, /metrics; the console at /; the"
-                    + " metasrv's admin API at /admin/";
+                    + " metasrv's admin API at /admin/; Prometheus' APIs under /v1/prometheus/";
 
     /// Further requests wait in the network. Each request has a body of up to 64 MiB, which the
     /// memory limit covers, and a few tens of KiB of buffers, 100 MiB in all.
@@ -66,6 +67,8 @@ public final class FrontendHttp implements AutoCloseable {
             SqlEndpoint sql,
             LineEndpoint lines,
             MetasrvEndpoint admin,
+            List<ApiEndpoint> apis,
+            ApiCall.Limits limits,
             RequestGate gate,
             BooleanSupplier ready) {}
 
@@ -134,6 +137,16 @@ public final class FrontendHttp implements AutoCloseable {
                             this::health,
                             Method.GET,
                             Method.HEAD);
+        }
+        for (var api : endpoints.apis()) {
+            routes.add(
+                    Audience.USERS,
+                    api.path(),
+                    gated((client, request, response) ->
+                            new ApiCall(client, request, response, endpoints.limits()).answer(api)),
+                    Arrays.stream(api.methods().split(" "))
+                            .map(Method::create)
+                            .toArray(Method[]::new));
         }
         routes.add(Audience.EVERYBODY, "/ready", this::ready, Method.GET, Method.HEAD);
         // Not gated: a viewer of the live stream would keep the frontend from shutting down. The

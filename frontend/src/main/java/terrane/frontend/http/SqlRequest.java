@@ -67,7 +67,7 @@ final class SqlRequest {
         return fields;
     }
 
-    private static String decoded(String name, String text) {
+    static String decoded(String name, String text) {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {

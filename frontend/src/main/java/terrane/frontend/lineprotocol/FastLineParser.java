@@ -125,7 +125,7 @@ public final class FastLineParser {
 
     /// @return false if the table has changed, so that this parser must learn it again
     private boolean begin(KnownTable table) {
-        var current = tables.table(table.table().name());
+        var current = tables.stored(table.table().name());
         if (current.isEmpty() || !table.begin(current.get())) {
             forget();
             return false;
@@ -148,7 +148,10 @@ public final class FastLineParser {
                                 cursor.text, cursor.from, cursor.length, StandardCharsets.UTF_8));
         var table = known.get(name);
         if (table == null) {
-            var created = tables.table(name).map(found -> new KnownTable(found, tagSections));
+            var created =
+                    tables.stored(name)
+                            .filter(found -> !found.isPhysical())
+                            .map(found -> new KnownTable(found, tagSections));
             if (created.isEmpty()) {
                 return -1;
             }

@@ -276,8 +276,8 @@ final class MessageHandler {
     /// became of a write that is interrupted.
     private static boolean hasRows(StatementText text) {
         return switch (text.word(0)) {
-            case "SELECT", "WITH", "VALUES", "FROM", "(" -> true;
-            case "SHOW", "DESC", "DESCRIBE", "EXPLAIN", "TQL", "ADMIN" -> true;
+            case "SELECT", "WITH", "VALUES", "FROM", "TQL", "(" -> true;
+            case "SHOW", "DESC", "DESCRIBE", "EXPLAIN", "ADMIN" -> true;
             default -> false;
         };
     }

@@ -44,7 +44,7 @@ final class QueryDescription {
     /// Empty for a statement that returns no rows.
     Optional<List<ResultColumn>> columns() throws InterruptedException {
         return switch (text.word(0)) {
-            case "SELECT", "WITH", "VALUES", "FROM", "(" -> select();
+            case "SELECT", "WITH", "VALUES", "FROM", "TQL", "(" -> select();
             // It must run only once. The result has one column, named like the call.
             case "ADMIN" -> Optional.of(List.of(new ResultColumn(text.word(1), PostgresType.TEXT)));
             default -> {

@@ -10,11 +10,13 @@ import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
 import terrane.core.migration.MigrationPlan;
+import terrane.core.table.Table;
 import terrane.core.table.TableCodec;
 import terrane.core.table.TableName;
 import terrane.frontend.catalog.MetasrvClient;
 import terrane.query.result.QueryResult;
 import terrane.query.result.QueryResult.ResultColumn;
+import terrane.query.select.TableLookup;
 import terrane.query.statement.SqlValue;
 import terrane.query.statement.Statement.Admin;
 import terrane.wire.Reply;
@@ -46,10 +48,12 @@ final class AdminFunctions {
     private static final Duration AT_MOST = Duration.ofSeconds(30);
 
     private final MetasrvClient metasrv;
+    private final TableLookup tables;
     private final Randomness randomness;
     private final ObjectMapper json = new ObjectMapper();
 
-    AdminFunctions(MetasrvClient metasrv, Randomness randomness) {
+    AdminFunctions(MetasrvClient metasrv, TableLookup tables, Randomness randomness) {
+        this.tables = tables;
         this.metasrv = metasrv;
         this.randomness = randomness;
     }
@@ -114,8 +118,13 @@ final class AdminFunctions {
         };
     }
 
-    private static TableName table(SqlValue name, String schema) {
-        return new TableName(TableName.CATALOG, schema, text(name));
+    /// The table that has the regions: for a logical one, its physical table.
+    private TableName table(SqlValue value, String schema) {
+        var name = new TableName(TableName.CATALOG, schema, text(value));
+        return tables.table(name)
+                .flatMap(Table::storage)
+                .map(storage -> storage.physical().name())
+                .orElse(name);
     }
 
     private static RegionId region(SqlValue id) {

@@ -21,6 +21,7 @@ final class AuditedStatement {
         return switch (statement) {
             case Statement.Select _,
                     Statement.Explain _,
+                    Statement.ExplainTql _,
                     Statement.Insert _,
                     Statement.InsertComputed _,
                     Statement.InsertQuery _,

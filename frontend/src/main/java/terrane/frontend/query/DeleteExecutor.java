@@ -32,8 +32,16 @@ final class DeleteExecutor {
         this.selects = selects;
     }
 
-    StatementResult truncate(Truncate statement, RequestKeys keys) throws InterruptedException {
-        writes.writer().truncate(catalog.existing(statement.table()), keys);
+    /// Deletes the rows of a logical table by their keys. A new data id would be faster, but rows
+    /// would be lost that another frontend still writes under the former one.
+    StatementResult truncate(Truncate statement, Session session, RequestKeys keys)
+            throws InterruptedException {
+        var table = catalog.existing(statement.table());
+        if (table.isLogical()) {
+            delete(new Delete(table.name(), "", session.schema()), session, keys);
+        } else {
+            writes.writer().truncate(table, keys);
+        }
         return new StatementResult.AffectedRows(0);
     }
 
@@ -48,6 +56,9 @@ final class DeleteExecutor {
                     "table '%s' is in append mode, where rows have no key to delete them by; use"
                             + " TRUNCATE to remove all, or a ttl",
                     table.name().table());
+        }
+        if (statement.condition().isEmpty() && table.isLogical()) {
+            return delete(new Delete(table.name(), "true", statement.schema()), session, keys);
         }
         if (statement.condition().isEmpty()) {
             long count = count(table, session);

@@ -228,7 +228,7 @@ final class ExplainExecutor {
     private static Method method(ReadRequest request, Method answered) {
         return switch (request) {
             case RegionRequest.Aggregate _ -> Method.AGGREGATES;
-            case RegionRequest.SelectRows _ -> Method.ROWS;
+            case RegionRequest.SelectRows _, RegionRequest.Evaluate _ -> Method.ROWS;
             case RegionRequest.Query _ ->
                     answered == Method.DISTRIBUTED ? answered : Method.DATANODE;
             case RegionRequest.Scan _ -> Method.FRONTEND;

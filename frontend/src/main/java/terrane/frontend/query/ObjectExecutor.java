@@ -25,6 +25,7 @@ import terrane.wire.message.FrontendRequest;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -77,11 +78,8 @@ final class ObjectExecutor {
             }
             case Statement.ShowCreateObject _ -> {
                 var kind =
-                        switch (key.kind()) {
-                            case DATABASE -> "Database";
-                            case VIEW -> "View";
-                            case FLOW -> "Flow";
-                        };
+                        key.kind().name().charAt(0)
+                                + key.kind().name().substring(1).toLowerCase(Locale.ROOT);
                 var sql = CreateTablePrinter.print(cache.object(key).orElseThrow(key::notFound));
                 return StatementResult.strings(
                         List.of(kind, "Create " + kind), List.of(List.of(key.shortName(), sql)));
@@ -253,11 +251,12 @@ final class ObjectExecutor {
         if (schema.equals(session.schema())) {
             throw invalid(database + " is in use by this session; USE another one first");
         }
-        for (var object : cache.objects()) {
-            if (!(object instanceof Database) && object.key().name().schema().equals(schema)) {
-                ddl.change(object.key(), _ -> Optional.empty());
-            }
-        }
+        ddl.changeAll(() ->
+                cache.objects().stream()
+                        .filter(object -> !(object instanceof Database))
+                        .filter(object -> object.key().name().schema().equals(schema))
+                        .map(CatalogObject.Replacement::drop)
+                        .toList());
         for (var table : cache.all()) {
             if (table.name().schema().equals(schema)) {
                 ddl.drop(new FrontendRequest.DropTable(table.name(), true, false));

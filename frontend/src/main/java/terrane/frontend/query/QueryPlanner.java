@@ -90,11 +90,12 @@ public final class QueryPlanner {
 
     /// Plans a statement for DuckDB, wherever that runs.
     SelectPlan select(Select select, Session session) throws InterruptedException {
+        var tables = new TqlTables(ReadableTables.of(cache, session.client()), select.schema());
         return planner.plan(
-                select.sql(),
+                tables.rewrite(select.sql()),
                 select.schema(),
                 session.timeZone(),
-                ReadableTables.of(cache, session.client()),
+                tables,
                 session.variables());
     }
 
@@ -133,7 +134,7 @@ public final class QueryPlanner {
         if (excluded.containsKey(Method.AGGREGATES)) {
             return Optional.empty();
         }
-        var parsed = AggregateQueryParser.parse(select.sql(), select.schema(), tables::table);
+        var parsed = AggregateQueryParser.parse(select.sql(), select.schema(), tables::stored);
         return found(parsed, Method.AGGREGATES, excluded)
                 .flatMap(query -> {
                     var leaders = leaders(query.table(), query.request().conditions());
@@ -157,7 +158,7 @@ public final class QueryPlanner {
         if (excluded.containsKey(Method.ROWS)) {
             return Optional.empty();
         }
-        var parsed = RowQueryParser.parse(select.sql(), select.schema(), tables::table);
+        var parsed = RowQueryParser.parse(select.sql(), select.schema(), tables::stored);
         return found(parsed, Method.ROWS, excluded)
                 .flatMap(query -> {
                     var leaders = leaders(query.table(), query.request().rows().predicates());
@@ -204,7 +205,10 @@ public final class QueryPlanner {
         if (excluded.containsKey(Method.DATANODE) && excluded.containsKey(Method.DISTRIBUTED)) {
             return Optional.empty();
         }
-        if (!select.virtual().isEmpty() || select.scans().isEmpty()) {
+        if (!select.virtual().isEmpty()
+                || select.scans().isEmpty()
+                || select.scans().stream()
+                        .anyMatch(scan -> TqlTables.query(scan.table()).isPresent())) {
             return notOnDatanodes("it reads something else than stored tables", excluded);
         }
         var leaders = new ArrayList<List<LeaderHint>>();

@@ -1,6 +1,8 @@
 package terrane.frontend.query;
 
 import terrane.core.ErrorCode;
+import terrane.core.LeaderHint;
+import terrane.core.MemoryLimiter;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.TerraneException.NotLeader;
@@ -13,14 +15,17 @@ import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.query.QueryPlan.Method;
+import terrane.query.promql.QueryMemory;
 import terrane.query.result.QueryResult;
 import terrane.query.result.RowSink;
 import terrane.query.select.InformationSchemaSource;
 import terrane.query.select.SelectExecutor;
+import terrane.query.select.SelectPlan;
 import terrane.query.select.SelectPlanner;
 import terrane.query.select.SelectedKeys;
 import terrane.query.statement.Statement.Delete;
 import terrane.query.statement.Statement.Select;
+import terrane.query.statement.TqlQuery;
 import terrane.wire.message.RegionRequest;
 
 import java.time.Duration;
@@ -52,6 +57,7 @@ public final class SelectRunner {
     private final AggregateExecutor aggregates;
     private final RowExecutor rows;
     private final RemoteQueryExecutor remote;
+    private final MemoryLimiter promqlMemory = QueryMemory.newLimiter();
 
     public SelectRunner(
             QueryPlanner planner, SelectExecutor executor, Sources sources, Clock clock) {
@@ -126,14 +132,7 @@ public final class SelectRunner {
                 case QueryPlan.Rows query -> rows.run(query, atMost, sink);
                 case QueryPlan.OnDatanode query -> remote.run(query, atMost, sink);
                 case QueryPlan.Distributed query -> remote.run(query, atMost, sink);
-                case QueryPlan.OnFrontend(var query) ->
-                        executor.execute(
-                                query,
-                                ReadableTables.of(sources.cache(), session.client()),
-                                regions(atMost),
-                                new VisibleInformationSchema(sources.virtual(), session.client()),
-                                atMost,
-                                sink);
+                case QueryPlan.OnFrontend(var query) -> onFrontend(query, session, atMost, sink);
             }
             return true;
         } catch (TerraneException e) {
@@ -151,6 +150,10 @@ public final class SelectRunner {
     /// Finds the rows of a table that meet a condition.
     SelectedKeys keys(Table table, Delete delete, Session session) throws InterruptedException {
         var select = new Select(SelectedKeys.query(table, delete.condition()), delete.schema());
+        if (!TqlQuery.replaceAll(select.sql(), _ -> "").equals(select.sql())) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED, "the condition of a DELETE cannot have TQL");
+        }
         return repeat(
                 session,
                 atMost ->
@@ -171,31 +174,85 @@ public final class SelectRunner {
     /// Asks a region's leader at which times rows have changed from an offset on.
     RegionRequest.ChangedTimes changes(RegionId region, WalOffset since, Session session)
             throws InterruptedException {
+        return askLeader(
+                region,
+                session,
+                (leader, atMost) ->
+                        sources.rpcClient()
+                                .call(
+                                        leader.address(),
+                                        new RegionRequest.ListChanges(
+                                                region, leader.epoch(), since),
+                                        Collections.min(List.of(atMost, REFRESH_MAX))));
+    }
+
+    /// A request that changes nothing.
+    interface LeaderRequest<T> {
+        T send(LeaderHint leader, Duration atMost) throws InterruptedException;
+    }
+
+    /// Repeats a request until a leader of the region has replied, or the session's time is over.
+    <T> T askLeader(RegionId region, Session session, LeaderRequest<T> request)
+            throws InterruptedException {
         return repeat(
                 session,
                 atMost -> {
-                    var known =
-                            sources.cache()
-                                    .leader(region)
-                                    .orElseThrow(() ->
-                                            TerraneException.rejected(
-                                                    ErrorCode.REGION_NOT_FOUND,
-                                                    "the table was dropped: region=%s",
-                                                    region));
-                    var leader =
-                            known.leader()
-                                    .orElseThrow(() ->
-                                            TerraneException.unavailable(
-                                                    ErrorCode.NOT_READY,
-                                                    "a region has no leader: region=%s",
-                                                    region));
-                    return sources.rpcClient()
-                            .call(
-                                    leader.address(),
-                                    new RegionRequest.ListChanges(region, known.epoch(), since),
-                                    Collections.min(List.of(atMost, REFRESH_MAX)));
+                    while (true) {
+                        var leader = leader(region);
+                        try {
+                            return request.send(leader, atMost);
+                        } catch (NotLeader e) {
+                            e.hint().ifPresent(sources.cache()::learn);
+                            if (leader(region).equals(leader)) {
+                                throw e;
+                            }
+                        }
+                    }
                 },
                 () -> false);
+    }
+
+    private LeaderHint leader(RegionId region) {
+        var known =
+                sources.cache()
+                        .leader(region)
+                        .orElseThrow(() ->
+                                TerraneException.rejected(
+                                        ErrorCode.REGION_NOT_FOUND,
+                                        "the table was dropped: region=%s",
+                                        region));
+        var leader =
+                known.leader()
+                        .orElseThrow(() ->
+                                TerraneException.unavailable(
+                                        ErrorCode.NOT_READY,
+                                        "a region has no leader: region=%s",
+                                        region));
+        return new LeaderHint(region, known.epoch(), leader.node(), leader.address());
+    }
+
+    RegionMetricStore metrics(Session session) {
+        return new RegionMetricStore(this, sources, session);
+    }
+
+    QueryMemory newPromqlMemory() {
+        return new QueryMemory(promqlMemory);
+    }
+
+    private void onFrontend(SelectPlan query, Session session, Duration atMost, RowSink sink)
+            throws InterruptedException {
+        try (var memory = newPromqlMemory()) {
+            var source =
+                    new TqlExecutor(this, session, memory)
+                            .source(query, regions(atMost), executor.allocator());
+            executor.execute(
+                    query,
+                    ReadableTables.of(sources.cache(), session.client()),
+                    source,
+                    new VisibleInformationSchema(sources.virtual(), session.client()),
+                    atMost,
+                    sink);
+        }
     }
 
     private DistributedTableSource regions(Duration atMost) {

@@ -35,7 +35,7 @@ public final class ShowStatements {
                 InformationSchemaTable.isSystem(statement.schema())
                         ? InformationSchemaTable.names(statement.schema())
                         : Stream.concat(
-                                        tables.all().stream().map(Table::name),
+                                        tables.withLogical().map(Table::name),
                                         tables.objects(CatalogObject.View.class)
                                                 .map(CatalogObject.View::name))
                                 .filter(name -> name.schema().equals(statement.schema()))

@@ -1,8 +1,11 @@
 package terrane.frontend.query;
 
+import terrane.core.ErrorCode;
 import terrane.core.ProcedureId;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
+import terrane.core.catalog.ObjectKey;
+import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
@@ -11,6 +14,7 @@ import terrane.frontend.catalog.MetasrvClient;
 import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.frontend.write.Inserter;
 import terrane.frontend.write.TableRows;
+import terrane.query.promql.QueryMemory;
 import terrane.query.result.CollectedRows;
 import terrane.query.select.InformationSchemaTable;
 import terrane.query.select.TableLookup;
@@ -23,6 +27,7 @@ import terrane.wire.message.FrontendRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Executes the statements of one request in order.
 public final class StatementExecutor {
@@ -48,6 +53,7 @@ public final class StatementExecutor {
     private final Randomness randomness;
     private final UserExecutor users;
     private final AuditLog audit;
+    private final Clock clock;
     private final FlowScheduler flows;
     private final ObjectExecutor objects;
 
@@ -66,10 +72,11 @@ public final class StatementExecutor {
         this.explains = selects.explainExecutor();
         this.processes = processes;
         this.audit = audit;
+        this.clock = clock;
         this.deletes = new DeleteExecutor(catalog.changer(), writes, selects);
         this.inserts = new InsertExecutor(catalog, writes, selects, clock);
         this.copies = new CopyExecutor(files, catalog.changer(), selects, inserts, clock);
-        this.admin = new AdminFunctions(catalog.metasrv(), randomness);
+        this.admin = new AdminFunctions(catalog.metasrv(), catalog.cache(), randomness);
         this.snapshots = new SnapshotStatements(catalog.metasrv(), randomness);
         this.randomness = randomness;
         this.users = new UserExecutor(catalog.metasrv(), catalog.cache(), randomness, clock);
@@ -94,6 +101,41 @@ public final class StatementExecutor {
     /// @return their number
     public long write(List<TableRows> rows) throws InterruptedException {
         return writes.writer().write(rows, writes.keys().fresh()).rows();
+    }
+
+    /// What a client does with the series that it may read.
+    public interface MetricQuery {
+        void run(RegionMetricStore store, QueryMemory memory) throws InterruptedException;
+    }
+
+    /// Runs PromQL as a query that has a time limit and can be killed.
+    ///
+    /// @param text for the list of processes
+    public void queryMetrics(String text, Session session, MetricQuery query)
+            throws InterruptedException {
+        try (var memory = selects.newPromqlMemory()) {
+            query(text, session, () -> query.run(selects.metrics(session), memory));
+        }
+    }
+
+    /// Creates the session's database if it is missing and the client may do so.
+    public void provideDatabase(Session session) throws InterruptedException {
+        var key = ObjectKey.database(session.schema());
+        if (catalog.changer().find(key).isEmpty()) {
+            var create =
+                    new Statement.CreateDatabase(key, Statement.IfExists.KEEP, new TreeMap<>());
+            audited(
+                    create,
+                    session,
+                    () -> {
+                        StatementPrivileges.check(create, session);
+                        objects.run(create, session);
+                    });
+        }
+    }
+
+    public Catalog catalog() {
+        return catalog;
     }
 
     public FlowScheduler flows() {
@@ -169,6 +211,15 @@ public final class StatementExecutor {
                             "EXPLAIN " + explain.select().sql(),
                             session,
                             () -> selects.pass(explains.run(explain, session), sink));
+            case Statement.ExplainTql explain ->
+                    queryMetrics(
+                            explain.query().promql(),
+                            session,
+                            (_, memory) ->
+                                    pass(
+                                            new TqlExecutor(selects, session, memory)
+                                                    .explain(explain, clock),
+                                            sink));
             case Statement.CopyTo copy ->
                     query(
                             "COPY TO " + copy.path(),
@@ -235,7 +286,7 @@ public final class StatementExecutor {
             case Statement.InsertComputed insert -> inserts.insert(insert, session, keys);
             case Statement.InsertQuery insert -> inserts.insertQuery(insert, session, keys);
             case Statement.Delete delete -> deletes.delete(delete, session, keys);
-            case Statement.Truncate truncate -> deletes.truncate(truncate, keys);
+            case Statement.Truncate truncate -> deletes.truncate(truncate, session, keys);
             case Statement.Admin order -> admin.run(order, session.schema());
             case Statement.OfObject object -> objects.run(object, session);
             case Statement.ShowTables show -> ShowStatements.tables(show, readable(session));
@@ -243,7 +294,10 @@ public final class StatementExecutor {
             case Statement.Describe describe -> describe(describe.table(), session);
             case Statement.ShowCreateTable show ->
                     ShowStatements.createTable(catalog.changer().existing(show.table()));
-            case Statement.CreateSnapshot create -> snapshots.create(create);
+            case Statement.CreateSnapshot create -> {
+                checkHasRegions(create.table());
+                yield snapshots.create(create);
+            }
             case Statement.DropSnapshot drop -> snapshots.drop(drop);
             case Statement.ShowSnapshots show -> snapshots.show(show);
             case Statement.Use use -> {
@@ -266,6 +320,7 @@ public final class StatementExecutor {
             case Statement.ShowGrants show -> users.grants(show, session.client());
             case Statement.Select _,
                     Statement.Explain _,
+                    Statement.ExplainTql _,
                     Statement.CopyTo _,
                     Statement.CopyFrom _ ->
                     throw new IllegalArgumentException("a query: " + statement);
@@ -300,7 +355,20 @@ public final class StatementExecutor {
         return new StatementResult.AffectedRows(0);
     }
 
+    private void checkHasRegions(TableName name) {
+        var storage = catalog.cache().table(name).flatMap(Table::storage);
+        if (storage.isPresent()) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED,
+                    "table '%s' is a logical one, and has no files of its own; name its physical"
+                            + " table '%s', or use INSERT … SELECT",
+                    name.table(),
+                    storage.get().physical().name().table());
+        }
+    }
+
     private StatementResult clone(Statement.CloneTable clone) throws InterruptedException {
+        checkHasRegions(clone.source());
         catalog.changer()
                 .clone(
                         new FrontendRequest.CloneTable(

@@ -30,6 +30,7 @@ final class StatementPrivileges {
         return switch (statement) {
             case Statement.Select _,
                     Statement.Explain _,
+                    Statement.ExplainTql _,
                     Statement.ShowTables _,
                     Statement.ShowDatabases _,
                     Statement.Use _,

@@ -65,6 +65,11 @@ public final class Inserter {
 
     /// The rows as [#writeBatches] takes them.
     public List<List<RegionBatch>> split(List<TableRows> tables) {
+        return splitStored(tables.stream().map(LogicalRows::toStored).toList());
+    }
+
+    /// As [#split], for rows of tables that have regions. It takes those of physical tables too.
+    public List<List<RegionBatch>> splitStored(List<TableRows> tables) {
         return new ArrayList<>(RowSplitter.split(tables, this::prunerOf).values());
     }
 
@@ -95,6 +100,10 @@ public final class Inserter {
     /// @throws TerraneException as [#write]
     public void truncate(Table table, IdempotencyKeyFactory.RequestKeys keys)
             throws InterruptedException {
+        if (table.isLogical()) {
+            throw new IllegalArgumentException(
+                    "other tables have rows in the regions of " + table.name());
+        }
         var schema = table.schema();
         byte[] bytes = RowBatchCodec.encodeTruncate(schema);
         var name = table.name().table();

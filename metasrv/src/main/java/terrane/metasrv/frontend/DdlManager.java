@@ -413,13 +413,14 @@ final class DdlManager {
     }
 
     /// Blocks until the tables of a database have its options.
-    FrontendRequest.ObjectReplaced replace(CatalogObject.Replacement replacement)
+    FrontendRequest.ObjectReplaced replace(List<CatalogObject.Replacement> replacements)
             throws InterruptedException {
-        checkSchema(replacement.key().name());
-        boolean isDone = tryCommit(new Change.ReplaceObject(replacement));
-        if (isDone
-                && replacement.wanted().orElse(null) instanceof CatalogObject.Database database) {
-            passOnTtl(database.name());
+        replacements.forEach(each -> checkSchema(each.key().name()));
+        boolean isDone = tryCommit(new Change.ReplaceObjects(replacements));
+        for (var each : replacements) {
+            if (isDone && each.wanted().orElse(null) instanceof CatalogObject.Database database) {
+                passOnTtl(database.name());
+            }
         }
         return new FrontendRequest.ObjectReplaced(isDone);
     }

@@ -92,7 +92,7 @@ public final class FrontendService {
             case FrontendRequest.UndropTable r -> ddlManager.undrop(r);
             case FrontendRequest.AlterTable r -> ddlManager.alter(r);
             case FrontendRequest.RenameTable r -> ddlManager.rename(r);
-            case FrontendRequest.ReplaceObject r -> ddlManager.replace(r.replacement());
+            case FrontendRequest.ReplaceObjects r -> ddlManager.replace(r.replacements());
             case FrontendRequest.AlterUsers r -> alterUsers(r);
             case FrontendRequest.WatchCatalog r -> catalogWatch.watch(r);
             case FrontendRequest.FlushTable r -> maintenance.flush(r);

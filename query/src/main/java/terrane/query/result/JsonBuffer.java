@@ -70,7 +70,7 @@ public final class JsonBuffer {
     }
 
     /// Writes finished text.
-    JsonBuffer raw(byte[] text) {
+    public JsonBuffer raw(byte[] text) {
         ensure(text.length);
         System.arraycopy(text, 0, bytes, size, text.length);
         size += text.length;

@@ -3,6 +3,7 @@ package terrane.query.select;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.Table;
+import terrane.query.statement.IsoTimeParser;
 import terrane.query.statement.QuerySyntax;
 
 import tools.jackson.databind.JsonNode;
@@ -354,6 +355,15 @@ final class FunctionRewriter {
             case "to_timestamp/1" -> {
                 if (SqlNodes.text(arguments.get(0)).isPresent()) {
                     replace(node, SqlNodes.cast(arguments.get(0), "TIMESTAMP"));
+                }
+            }
+            case "to_unixtime/1" -> { // as a constant, the time is in the session's zone
+                if (SqlNodes.text(arguments.get(0))
+                        .flatMap(text -> IsoTimeParser.parseInstant(text, zone))
+                        .isPresent()) {
+                    replace(
+                            node,
+                            SqlNodes.call(name, SqlNodes.cast(arguments.get(0), "TIMESTAMP")));
                 }
             }
             case "///2" -> { // also MySQL's DIV; DuckDB keeps the fraction of other numbers

@@ -26,7 +26,7 @@ final class InformationSchemaRows {
     static List<? extends VirtualRow> rows(
             InformationSchemaTable table, TableLookup tables, InformationSchemaSource virtual)
             throws InterruptedException {
-        var stored = tables.all().stream().filter(each -> !each.name().isDropped());
+        var stored = tables.withLogical().filter(each -> !each.name().isDropped());
         var views = tables.objects(CatalogObject.View.class);
         return switch (table) {
             case TABLES ->
@@ -124,10 +124,10 @@ final class InformationSchemaRows {
                         table.name().schema(),
                         table.name().table(),
                         "BASE TABLE",
-                        VirtualRow.unsigned(table.id()),
-                        "mito",
+                        SystemCatalog.oid(table),
+                        CreateTablePrinter.engine(table),
                         options,
-                        (long) table.partitions().regionCount()));
+                        table.isLogical() ? 0L : (long) table.partitions().regionCount()));
     }
 
     private static Stream<VirtualRow> columns(TableName table, List<Column> columns) {

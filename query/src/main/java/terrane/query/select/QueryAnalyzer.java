@@ -2,6 +2,7 @@ package terrane.query.select;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.table.Table;
 import terrane.core.table.TableName;
 
 import tools.jackson.databind.JsonNode;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Walks through the tree of a query once. It finds the tables that the query reads (a common table
 /// expression hides a table of the same name, as in SQL), collects the names of columns, rejects
@@ -76,6 +78,16 @@ final class QueryAnalyzer {
 
     List<TableReference> mentions() {
         return mentions;
+    }
+
+    List<Table> storedTables() {
+        return mentions.stream()
+                .flatMap(mention ->
+                        mention.source instanceof TableReference.Source.Stored(var table)
+                                ? Stream.of(table)
+                                : Stream.empty())
+                .distinct()
+                .toList();
     }
 
     /// References to columns, for those that name their table by more than its alias.

@@ -12,6 +12,7 @@ import terrane.query.statement.OtherQueryException;
 import terrane.query.statement.ParsedQuery;
 import terrane.query.statement.QuerySyntax;
 import terrane.query.statement.SessionVariables;
+import terrane.query.statement.TqlQuery;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -64,7 +65,7 @@ public final class SelectPlanner {
             throws InterruptedException {
         long deadline = database.clock().nanosAfter(TIMEOUT);
         try (var session = database.session(deadline)) {
-            String text = QuerySyntax.toDuck(sql);
+            String text = QuerySyntax.toDuck(TqlQuery.replaceAll(sql, SelectPlanner::refuse));
             var tree = SqlAst.parse(session, text);
             boolean hasViews = ViewExpansion.expand(session, tree, schema, tables);
             boolean isRewritten =
@@ -88,6 +89,13 @@ public final class SelectPlanner {
             var relations = replace(walk);
             return relations.plan(SqlAst.print(session, tree), !walk.hasCommonTables());
         }
+    }
+
+    private static String refuse(TqlQuery query) {
+        throw TerraneException.rejected(
+                ErrorCode.UNSUPPORTED,
+                "views and flows cannot have TQL; write a SELECT in place of %s",
+                TerraneException.quoted(query.promql()));
     }
 
     /// Divides a SELECT between the datanodes that have its rows and the frontend.
@@ -136,8 +144,13 @@ public final class SelectPlanner {
             throws InterruptedException {
         var plan = plan(query.sql(), query.schema(), tables);
         var columns = columns(plan);
-        var sources = plan.scans().stream().map(TableScan::table).distinct().toList();
         try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
+            var sources = plan.scans().stream().map(TableScan::table).distinct().toList();
+            if (sources.stream().anyMatch(Table::isPhysical)) { // the query names logical tables
+                var tree = SqlAst.parse(session, QuerySyntax.toDuck(query.sql()));
+                ViewExpansion.expand(session, tree, query.schema(), tables);
+                sources = walk(tree, query.schema(), tables).storedTables();
+            }
             return new FlowAnalyzer(session, query, sources, functions(session)).analyze(columns);
         }
     }
@@ -215,6 +228,13 @@ public final class SelectPlanner {
 
         void replace(TableReference mention, QueryAnalyzer walk) {
             mentionCount++;
+            if (mention.source instanceof TableReference.Source.Stored(var table)
+                    && table.isLogical()) {
+                var scan = new LogicalScan(table, mention.spec(table, walk.names()));
+                refer(mention, stored(scan.physical(), scan.spec()));
+                scan.wrap(mention.node, mention.alias);
+                return;
+            }
             String relation =
                     switch (mention.source) {
                         case TableReference.Source.Stored(var table) ->
@@ -222,6 +242,10 @@ public final class SelectPlanner {
                         case TableReference.Source.Virtual(var table) ->
                                 names.computeIfAbsent(table, _ -> virtual(table));
                     };
+            refer(mention, relation);
+        }
+
+        private static void refer(TableReference mention, String relation) {
             if (!mention.node.has("alias")) {
                 mention.node.put("alias", mention.alias);
             }

@@ -2,6 +2,7 @@ package terrane.query.select;
 
 import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
+import terrane.core.table.Table;
 import terrane.core.table.TableName;
 
 import tools.jackson.databind.JsonNode;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /// The views and functions of `information_schema` and `pg_catalog` that are SQL text, in two
 /// resource files. [CatalogExpansion] puts them into queries.
@@ -110,9 +112,20 @@ final class SystemCatalog {
                 .map(name -> name.substring(schema.length() + 1));
     }
 
-    /// Views have no id. This is far above those of tables, and fits into a signed integer.
+    static long oid(Table table) {
+        return table.isLogical() ? oid(table.name()) : VirtualRow.unsigned(table.id());
+    }
+
     static long oid(CatalogObject.View view) {
-        return (1L << 30) | (view.name().toString().hashCode() & Integer.MAX_VALUE);
+        return oid(view.name());
+    }
+
+    /// Views and logical tables have no id. This is far above those of tables, and fits into a
+    /// signed integer.
+    private static long oid(TableName name) {
+        var sum = new CRC32C();
+        sum.update(name.toString().getBytes(StandardCharsets.UTF_8));
+        return (1L << 30) | (sum.getValue() & Integer.MAX_VALUE);
     }
 
     /// The OID of a table, as PostgreSQL's `'name'::regclass` finds it.
@@ -123,11 +136,11 @@ final class SystemCatalog {
         var parts = text.replace("\"", "").split("\\.", -1);
         String name = parts[parts.length - 1];
         String named = parts.length > 1 ? parts[parts.length - 2] : schema;
-        return tables.all().stream()
+        return tables.withLogical()
                 .filter(table -> table.name().table().equals(name))
                 .filter(table -> table.name().schema().equals(named))
                 .findFirst()
-                .map(table -> VirtualRow.unsigned(table.id()))
+                .map(SystemCatalog::oid)
                 .or(() -> tables.view(TableName.of(named, name)).map(SystemCatalog::oid))
                 .or(() -> Optional.ofNullable(RELATIONS.get(name)))
                 .orElseThrow(() ->

@@ -13,10 +13,23 @@ import java.util.stream.Stream;
 public interface TableLookup {
     Optional<Table> table(TableName name);
 
-    /// All of them, of all schemas, in order of their names.
+    /// A table that has regions of its own.
+    default Optional<Table> stored(TableName name) {
+        return table(name).filter(table -> !table.isLogical());
+    }
+
+    /// All that have regions of their own, of all schemas, in order of their names.
     List<Table> all();
 
-    /// Databases, views and flows, in order of their keys.
+    /// [#all], and then the logical ones.
+    default Stream<Table> withLogical() {
+        return Stream.concat(
+                all().stream(),
+                objects(CatalogObject.LogicalTable.class)
+                        .flatMap(each -> table(each.name()).stream()));
+    }
+
+    /// In order of their keys.
     default List<CatalogObject> objects() {
         return List.of(CatalogObject.PUBLIC);
     }

@@ -2,6 +2,7 @@ package terrane.query.statement;
 
 import terrane.core.ErrorCode;
 import terrane.core.table.Column;
+import terrane.core.table.MetricTables;
 import terrane.core.table.PartitionRule;
 import terrane.core.table.TableSchema;
 
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Parses CREATE TABLE after those two words. The columns of the primary key are ordered as they
 /// are defined, not as in the PRIMARY KEY clause: the schema has only one order of columns, and for
@@ -58,6 +60,7 @@ final class CreateTableParser {
         Optional<PartitionRule> partitions = Optional.empty();
         Optional<SortedMap<String, String>> options = Optional.empty();
         var mergeWhere = cursor.token();
+        boolean isMetric = false;
         while (true) {
             var where = cursor.token();
             if (partitions.isEmpty() && cursor.accept("PARTITION")) {
@@ -69,12 +72,23 @@ final class CreateTableParser {
                 mergeWhere = where;
                 options = Optional.of(TableOptions.parse(cursor));
             } else if (cursor.accept("ENGINE")) {
-                engine();
+                isMetric = isMetricEngine();
             } else {
                 break;
             }
         }
         var settings = options.orElseGet(TreeMap::new);
+        long roles =
+                Stream.of(MetricTables.PHYSICAL, MetricTables.LOGICAL)
+                        .filter(option -> settings.containsKey(option))
+                        .count();
+        if (roles != (isMetric ? 1 : 0)) {
+            throw cursor.rejected(
+                    mergeWhere,
+                    ErrorCode.INVALID_ARGUMENT,
+                    "ENGINE = metric goes with one of the options physical_metric_table and"
+                            + " on_physical_table");
+        }
         var mergeMode = TableOptions.mergeMode(cursor, mergeWhere, settings);
         return new Statement.CreateTable(
                 name,
@@ -84,11 +98,14 @@ final class CreateTableParser {
                 settings);
     }
 
-    private void engine() {
+    private boolean isMetricEngine() {
         cursor.expectSymbol("=");
-        if (!cursor.accept("mito")) {
-            throw cursor.unsupported(cursor.token(), "the only engine is mito; leave ENGINE out");
+        boolean isMetric = cursor.accept("metric");
+        if (!isMetric && !cursor.accept("mito")) {
+            throw cursor.unsupported(
+                    cursor.token(), "the engines are mito and metric; leave ENGINE out");
         }
+        return isMetric;
     }
 
     private void definitions() {

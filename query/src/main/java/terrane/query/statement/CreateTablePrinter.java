@@ -38,12 +38,17 @@ public final class CreateTablePrinter {
                             .map(tag -> quoted(tag.name()))
                             .collect(Collectors.joining(", ", "PRIMARY KEY (", ")")));
         }
-        return "CREATE TABLE IF NOT EXISTS %s (\n  %s\n)\n%s\nENGINE=mito\n%s"
+        return "CREATE TABLE IF NOT EXISTS %s (\n  %s\n)\n%s\nENGINE=%s\n%s"
                 .formatted(
                         quoted(table.name().table()),
                         String.join(",\n  ", lines),
-                        partitions(table),
+                        table.isLogical() ? "" : partitions(table),
+                        engine(table),
                         options(table.options()));
+    }
+
+    public static String engine(Table table) {
+        return table.isLogical() || table.isPhysical() ? "metric" : "mito";
     }
 
     private static String partitions(Table table) {
@@ -67,6 +72,8 @@ public final class CreateTablePrinter {
                     "CREATE DATABASE IF NOT EXISTS %s\n%s"
                             .formatted(plain(name), options(options))
                             .strip();
+            case CatalogObject.LogicalTable _ ->
+                    throw new IllegalArgumentException(object.key().toString());
             case CatalogObject.View view -> view.query().statement();
             case CatalogObject.Flow flow -> flow.query().statement();
         };

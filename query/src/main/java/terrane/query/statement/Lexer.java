@@ -4,18 +4,93 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.query.statement.Token.Kind;
 
+import java.util.Optional;
+import java.util.regex.Pattern;
+
 /// Splits a text into tokens, one at a time. It treats quotes and comments as DuckDB does, so that
-/// the parser finds the end of a SELECT without parsing it.
+/// the parser finds the end of a SELECT without parsing it. The PromQL of a `TQL` statement has
+/// other rules, and is one string.
 final class Lexer {
+    private static final Pattern TQL_VERB =
+            Pattern.compile("(?i)\\s++(EVAL|EVALUATE|EXPLAIN|ANALYZE)\\b(\\s++VERBOSE\\b)?");
+    private static final Pattern TQL_ALIAS = Pattern.compile("(?i)\\sAS\\s");
+
     private final String sql;
     private int at;
 
+    /// Where the keywords of a `TQL` statement end; -1 if no PromQL is to come.
+    private int tqlKeywordsEnd = -1;
+
+    /// Open brackets of that statement's bounds.
+    private int tqlDepth;
+
     Lexer(String sql) {
+        this(sql, 0);
+    }
+
+    Lexer(String sql, int from) {
         this.sql = sql;
+        this.at = from;
     }
 
     Token next() {
+        boolean isBehindKeywords = at == tqlKeywordsEnd;
+        boolean isInTql = tqlKeywordsEnd >= 0 && at >= tqlKeywordsEnd;
         skipBlanks();
+        if (isInTql && tqlDepth == 0 && !(isBehindKeywords && charAt(at) == '(')) {
+            return promql();
+        }
+        var token = nextOfSql();
+        if (isInTql) {
+            tqlDepth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
+        } else if (token.is("TQL")) {
+            var verb = TQL_VERB.matcher(sql).region(at, sql.length());
+            tqlKeywordsEnd = verb.lookingAt() ? verb.end() : -1;
+        }
+        return token;
+    }
+
+    /// Finds the PromQL of a `TQL` statement that begins here, or the end if its bounds have none.
+    Optional<Token> findPromql() {
+        var token = next();
+        boolean isTql = tqlKeywordsEnd >= 0;
+        while (tqlKeywordsEnd >= 0 && token.kind() != Kind.END) {
+            token = next();
+        }
+        return isTql ? Optional.of(token) : Optional.empty();
+    }
+
+    /// Reads up to a semicolon, `AS`, or a bracket that was opened before.
+    private Token promql() {
+        tqlKeywordsEnd = -1;
+        int begin = at;
+        var alias = TQL_ALIAS.matcher(sql);
+        for (int depth = 0; at < sql.length() && charAt(at) != ';'; at++) {
+            char c = charAt(at);
+            if (depth == 0 && (c == ')' || alias.region(at, sql.length()).lookingAt())) {
+                break;
+            }
+            switch (c) {
+                case '(', '{' -> depth++;
+                case ')', '}' -> depth--;
+                case '"', '\'', '`' -> skipTo(c, c != '`');
+                case '#' -> skipTo('\n', false);
+                default -> {}
+            }
+        }
+        at = Math.min(at, sql.length());
+        return new Token(Kind.STRING, sql.substring(begin, at).strip(), begin, at);
+    }
+
+    /// PromQL's parser complains if the character does not come.
+    private void skipTo(char last, boolean hasEscapes) {
+        at++;
+        while (at < sql.length() && charAt(at) != last) {
+            at += hasEscapes && charAt(at) == '\\' ? 2 : 1;
+        }
+    }
+
+    private Token nextOfSql() {
         int begin = at;
         if (begin >= sql.length()) {
             return new Token(Kind.END, "", begin, begin);

@@ -61,11 +61,19 @@ public final class MySqlDialect {
     private String translate() {
         var token = TOKEN.matcher(sql);
         int at = 0;
+        Token promql = null;
         while (at < sql.length()) {
             char first = sql.charAt(at);
-            if (first == '\'' || first == '"') {
+            if (promql != null && at >= promql.begin()) { // it has its own quotes and escapes
+                out.append(sql, at, Math.max(at, promql.end()));
+                at = Math.max(at, promql.end());
+                promql = null;
+            } else if (first == '\'' || first == '"') {
                 at = quoted(at);
             } else if (token.find(at)) {
+                if (promql == null && token.group().equalsIgnoreCase("TQL")) {
+                    promql = new Lexer(sql, at).findPromql().orElse(null);
+                }
                 out.append(rewrite(token));
                 at = token.end();
             }

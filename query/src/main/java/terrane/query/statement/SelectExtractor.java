@@ -74,6 +74,10 @@ final class SelectExtractor {
         while (cursor.token().kind() != Kind.END
                 && !cursor.token().isSymbol(";")
                 && !(isBracketed && depth == 0 && cursor.token().isSymbol(")"))) {
+            if (TqlQuery.isAt(cursor)) {
+                var _ = TqlQuery.parse(cursor); // its text stays as it is
+                continue;
+            }
             var token = cursor.advance();
             if (token.is("OPERATOR") && cursor.following().is("pg_catalog")) {
                 sql.append(cursor.sql(), copiedUntil, token.begin());

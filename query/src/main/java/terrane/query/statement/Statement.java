@@ -292,4 +292,7 @@ public sealed interface Statement {
 
     /// @param user empty for all that the client may see
     record ShowGrants(Optional<String> user) implements Statement {}
+
+    /// `TQL EXPLAIN` or `TQL ANALYZE`. `TQL EVAL` is a [Select].
+    record ExplainTql(TqlQuery query, boolean isAnalyzed) implements Statement {}
 }

@@ -24,7 +24,7 @@ public final class StatementParser {
                 + " TABLE, ALTER TABLE, CREATE SNAPSHOT, DROP SNAPSHOT, ADMIN, SHOW TABLES, SHOW"
                 + " DATABASES, SHOW CREATE TABLE, SHOW SNAPSHOTS, SHOW PROCESSLIST, DESCRIBE, USE,"
                 + " SET, KILL, CREATE USER, CREATE ROLE, CREATE TOKEN, GRANT, REVOKE, SHOW USERS,"
-                + " SHOW GRANTS, SHOW TOKENS, CREATE DATABASE, CREATE VIEW, CREATE FLOW, COPY";
+                + " SHOW GRANTS, SHOW TOKENS, CREATE DATABASE, CREATE VIEW, CREATE FLOW, COPY, TQL";
 
     private static final String PROCESS_LIST =
             "SELECT id AS \"Id\", catalog AS \"Catalog\", query AS \"Query\", elapsed_time AS"
@@ -106,6 +106,7 @@ public final class StatementParser {
         return switch (first.upper()) {
             case "SELECT", "WITH", "VALUES", "FROM" -> select();
             case "EXPLAIN" -> explain();
+            case "TQL" -> TqlQuery.isAt(cursor) ? select() : explainTql();
             case "INSERT", "REPLACE" -> InsertParser.parse(cursor);
             case "COPY" -> CopyParser.parse(cursor);
             case "DELETE" -> delete();
@@ -144,7 +145,6 @@ public final class StatementParser {
                     "RESET",
                     "EXPORT",
                     "IMPORT",
-                    "TQL",
                     "BEGIN",
                     "START",
                     "COMMIT",
@@ -191,6 +191,15 @@ public final class StatementParser {
                     first, "EXPLAIN shows how a SELECT runs, and works with no other statement");
         }
         return new Statement.Explain(select(), isAnalyzed);
+    }
+
+    private Statement explainTql() {
+        boolean isAnalyzed = cursor.at("TQL", "ANALYZE");
+        if (!isAnalyzed && !cursor.at("TQL", "EXPLAIN")) {
+            cursor.advance();
+            throw cursor.expected("EVAL, EXPLAIN or ANALYZE");
+        }
+        return new Statement.ExplainTql(TqlQuery.parse(cursor), isAnalyzed);
     }
 
     private Statement delete() {

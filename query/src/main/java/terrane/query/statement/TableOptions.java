@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
+import terrane.core.table.MetricTables;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Durations;
@@ -25,7 +26,7 @@ public final class TableOptions {
     private static final Pattern KEPT =
             Pattern.compile(
                     "comment|sst_format|skip_wal|wal_options|write_buffer_size|table_data_model"
-                            + "|(compaction|memtable|index)\\.[a-z0-9_.]+");
+                            + "|primary_key_encoding|(compaction|memtable|index)\\.[a-z0-9_.]+");
 
     private TableOptions() {}
 
@@ -121,6 +122,7 @@ public final class TableOptions {
                             value,
                             value.text().matches("last_row|last_non_null"),
                             "'last_row' or 'last_non_null'");
+            case MetricTables.PHYSICAL, MetricTables.LOGICAL -> {}
             case TableSchema.TTL -> checkTtl(cursor, value);
             case "followers" ->
                     checkValue(

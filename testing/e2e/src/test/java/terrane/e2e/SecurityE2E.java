@@ -14,12 +14,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.xerial.snappy.Snappy;
 
+import terrane.core.bytes.ByteWriter;
 import terrane.core.http.ConsoleCookie;
 import terrane.e2e.cluster.ClusterPlan;
 import terrane.e2e.cluster.HttpCalls;
 import terrane.e2e.cluster.StorageChoice;
 import terrane.e2e.cluster.TestCluster;
+import terrane.frontend.prometheus.RemoteWrite;
+import terrane.frontend.write.ProtoMessage;
+import terrane.query.promql.Labels;
+import terrane.query.promql.RawSeries;
 import terrane.wire.tls.CertificateAuthority;
 
 import java.io.IOException;
@@ -39,6 +45,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 
 /// Strangers and thieves at a cluster whose clients log in and whose nodes show certificates.
@@ -259,6 +266,56 @@ class SecurityE2E {
             var other = basic("admin", PASSWORD);
             assertThat(send(node, "GET", "/admin/members", "", "Authorization", other).statusCode())
                     .isEqualTo(200);
+        }
+    }
+
+    private static int writeSample(String login, String metric) throws Exception {
+        var labels = Labels.of(Map.of(Labels.NAME, metric, "of_" + metric, "x"));
+        var series = RemoteWrite.encode(new RawSeries(labels, new long[1], new double[1]));
+        var body = new ByteWriter().u8(ProtoMessage.sizedTag(1)).bytes(series).toBytes();
+        var request =
+                HttpRequest.newBuilder(
+                                URI.create(
+                                        "http://"
+                                                + cluster.frontendHttp()
+                                                + "/v1/prometheus/write"))
+                        .timeout(TIMEOUT)
+                        .header("Authorization", login)
+                        .POST(BodyPublishers.ofByteArray(Snappy.compress(body)));
+        return CLIENT.send(request.build(), BodyHandlers.discarding()).statusCode();
+    }
+
+    private static HttpResponse<String> prometheus(String login, String path) throws Exception {
+        return send(
+                cluster.frontendHttp(),
+                "GET",
+                "/v1/prometheus/api/v1/" + path,
+                "",
+                "Authorization",
+                login);
+    }
+
+    @Test
+    void metricsOfOnePhysicalTableHaveTheirOwnPrivileges() throws Exception {
+        admin("CREATE USER sam PASSWORD 'sam-2718'; GRANT READ, WRITE ON TABLE mine TO sam");
+        var sam = basic("sam", "sam-2718");
+        assertThat(writeSample(basic("admin", PASSWORD), "hidden")).isEqualTo(204);
+        assertThat(writeSample(sam, "mine")).isEqualTo(204);
+        assertThat(writeSample(sam, "hidden")).isEqualTo(403);
+        assertThat(prometheus(sam, "query?query=hidden").statusCode()).isEqualTo(403);
+        assertThat(sql(sam, "SELECT * FROM greptime_physical_table").statusCode()).isEqualTo(403);
+        assertThat(sql(sam, "SELECT * FROM mine").body()).contains("of_mine");
+        var all = HttpCalls.encoded("{__name__=~'.+'}");
+        for (var path :
+                List.of(
+                        "query?time=0&query=" + all,
+                        "series?match%5B%5D=" + all,
+                        "labels",
+                        "label/__name__/values")) {
+            assertThat(prometheus(sam, path).body())
+                    .as(path)
+                    .contains("mine")
+                    .doesNotContain("hidden");
         }
     }
 

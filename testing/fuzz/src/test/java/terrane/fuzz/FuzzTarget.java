@@ -5,6 +5,7 @@ import terrane.frontend.grpc.IngesterTarget;
 import terrane.frontend.http.BodyTarget;
 import terrane.frontend.mysql.MySqlTarget;
 import terrane.frontend.postgres.PostgresTarget;
+import terrane.frontend.prometheus.PrometheusTarget;
 import terrane.metasrv.admin.AdminTarget;
 import terrane.wire.rpc.FrameTarget;
 
@@ -30,7 +31,9 @@ public enum FuzzTarget {
     FRAME(256),
     POSTGRES(256),
     MYSQL(4_096),
-    INGESTER(4_096);
+    INGESTER(4_096),
+    REMOTE_WRITE(4_096),
+    PROMQL(16_384);
 
     /// What a reader may allocate for any input.
     private static final long CONSTANT_BYTES = 4L << 20;
@@ -67,6 +70,8 @@ public enum FuzzTarget {
             case POSTGRES -> PostgresTarget::read;
             case MYSQL -> MySqlTarget::read;
             case INGESTER -> IngesterTarget::read;
+            case REMOTE_WRITE -> PrometheusTarget::remoteWrite;
+            case PROMQL -> PrometheusTarget::promql;
         };
     }
 

@@ -57,6 +57,7 @@ final class Statements {
             case Statement.InsertQuery insert -> read(insert.query());
             case Statement.InsertComputed insert -> insert.queries().forEach(Statements::read);
             case Statement.DropTable _,
+                    Statement.ExplainTql _,
                     Statement.Delete _,
                     Statement.Truncate _,
                     Statement.AlterTable _,

@@ -170,7 +170,7 @@ public sealed interface FrontendRequest<R extends Reply> extends Request<R> {
     record ReportWriteGap(RegionId region, Epoch epoch, Duration gap, long writes)
             implements FrontendRequest<Reply.Ack> {}
 
-    record ReplaceObject(CatalogObject.Replacement replacement)
+    record ReplaceObjects(List<CatalogObject.Replacement> replacements)
             implements FrontendRequest<ObjectReplaced> {}
 
     /// @param isDone false if another client has changed the object

@@ -434,12 +434,12 @@ final class FrontendRequestCodec {
                                                 in.bool(), in.list(CatalogObjectCodec::object)))),
                 MessageType.request(
                         132,
-                        FrontendRequest.ReplaceObject.class,
+                        FrontendRequest.ReplaceObjects.class,
                         FrontendRequest.ObjectReplaced.class,
-                        (out, m) -> CatalogObjectCodec.replacement(out, m.replacement()),
+                        (out, m) -> out.list(m.replacements(), CatalogObjectCodec::replacement),
                         in ->
-                                new FrontendRequest.ReplaceObject(
-                                        CatalogObjectCodec.replacement(in))),
+                                new FrontendRequest.ReplaceObjects(
+                                        in.list(CatalogObjectCodec::replacement))),
                 MessageType.reply(
                         133,
                         FrontendRequest.ObjectReplaced.class,

@@ -73,6 +73,14 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
     record Aggregate(RegionId region, Epoch epoch, Incarnation leader, AggregateRequest request)
             implements ReadRequest, DirectQuery {}
 
+    /// Computes a part of a PromQL query. The leader replies as to [Scan], with series in each
+    /// chunk.
+    ///
+    /// @param fragment and the chunks are encoded by `FragmentCodec`
+    record Evaluate(
+            RegionId region, Epoch epoch, Incarnation leader, ScanRequest rows, byte[] fragment)
+            implements ReadRequest, DirectQuery {}
+
     /// Runs a statement over rows of regions that one datanode leads. The leader replies as to
     /// [Scan], with the columns of the statement's result.
     ///

@@ -23,7 +23,7 @@ final class RegionRequestCodec {
     private RegionRequestCodec() {}
 
     static Stream<MessageType<?>> all() {
-        return Stream.of(writes(), scans(), texts(), queries(), changes(), replies())
+        return Stream.of(writes(), scans(), textsAndSeries(), queries(), changes(), replies())
                 .flatMap(types -> types);
     }
 
@@ -90,8 +90,26 @@ final class RegionRequestCodec {
                                         new RowRequest(spec(in), selection(in)))));
     }
 
-    private static Stream<MessageType<?>> texts() {
+    private static Stream<MessageType<?>> textsAndSeries() {
         return Stream.of(
+                MessageType.request(
+                        136,
+                        RegionRequest.Evaluate.class,
+                        RegionRequest.ScanChunk.class,
+                        (out, m) -> {
+                            CoreTypeCodec.region(out, m.region());
+                            CoreTypeCodec.epoch(out, m.epoch());
+                            CoreTypeCodec.incarnation(out, m.leader());
+                            spec(out, m.rows());
+                            out.bytes(m.fragment());
+                        },
+                        in ->
+                                new RegionRequest.Evaluate(
+                                        CoreTypeCodec.region(in),
+                                        CoreTypeCodec.epoch(in),
+                                        CoreTypeCodec.incarnation(in),
+                                        spec(in),
+                                        in.bytes())),
                 MessageType.request(
                         48,
                         RegionRequest.SelectText.class,

@@ -4,8 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import terrane.core.Address;
 import terrane.core.Epoch;
+import terrane.core.TableId;
 import terrane.core.WalOffset;
 import terrane.core.table.ColumnType;
+import terrane.core.table.PartitionRule;
+import terrane.core.table.Table;
+import terrane.core.table.TableName;
+import terrane.core.table.TableSchema;
 
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -74,6 +79,13 @@ final class RandomMessages {
             return below(4) == 0
                     ? ColumnType.decimal(precision, below(precision + 1))
                     : plainTypes.get(below(plainTypes.size()));
+        }
+        if (plain == Table.class) { // no message has a logical table
+            return new Table(
+                    (TableId) value(TableId.class, depth + 1),
+                    (TableName) value(TableName.class, depth + 1),
+                    (TableSchema) value(TableSchema.class, depth + 1),
+                    (PartitionRule) value(PartitionRule.class, depth + 1));
         }
         if (plain.isRecord()) {
             return record(plain, depth);

@@ -46,7 +46,11 @@ public final class ClusterInvariants {
     private static List<String> tables(TestCluster cluster)
             throws IOException, InterruptedException {
         var tables = new ArrayList<String>();
-        JSON.readTree(cluster.sql("SHOW TABLES"))
+        // Logical tables have no regions, and so no partitions.
+        JSON.readTree(
+                        cluster.sql(
+                                "SELECT DISTINCT table_name FROM information_schema.partitions"
+                                    + " WHERE table_schema = 'public'"))
                 .path("output")
                 .path(0)
                 .path("records")

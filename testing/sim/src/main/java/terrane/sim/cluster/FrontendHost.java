@@ -72,7 +72,8 @@ public final class FrontendHost extends SimHost {
                 new Parts(
                         cache,
                         metasrv,
-                        new DdlClient(metasrv, cache, clock, DDL_TIMEOUT),
+                        new DdlClient(
+                                metasrv, cache, clock, environment.world().random(), DDL_TIMEOUT),
                         new Inserter(
                                 cache,
                                 calls,

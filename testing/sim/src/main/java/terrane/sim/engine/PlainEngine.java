@@ -9,6 +9,7 @@ import terrane.core.rows.RowWriter;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.RowRequest;
+import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
@@ -272,4 +273,9 @@ public final class PlainEngine implements RegionEngine {
 
     @Override
     public void close() {}
+
+    @Override
+    public void samples(ScanRequest request, RegionSources region, SampleSink sink) {
+        throw new IllegalStateException("the simulation scans regions and runs no PromQL");
+    }
 }

@@ -1,4 +1,4 @@
-package terrane.frontend.grpc;
+package terrane.frontend.write;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
@@ -9,22 +9,34 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A message of Protocol Buffers, whose fields are searched by their numbers when they are needed.
-record ProtoMessage(byte[] bytes, int from, int length) {
-    private static final ProtoMessage EMPTY = new ProtoMessage(new byte[0], 0, 0);
+public record ProtoMessage(byte[] bytes, int from, int length) {
+    public static final ProtoMessage EMPTY = new ProtoMessage(new byte[0], 0, 0);
 
     /// Of one repeated field. Each takes more memory here than in the message.
     private static final int REPEATED_MAX = 1 << 20;
 
-    CodedInputStream open() {
+    public ProtoMessage(byte[] bytes) {
+        this(bytes, 0, bytes.length);
+    }
+
+    /// The field whose tag a stream of [#open] has just read.
+    public ProtoMessage next(CodedInputStream in) throws IOException {
+        int size = in.readRawVarint32();
+        var field = new ProtoMessage(bytes, from + in.getTotalBytesRead(), size);
+        in.skipRawBytes(size);
+        return field;
+    }
+
+    public CodedInputStream open() {
         return CodedInputStream.newInstance(bytes, from, length);
     }
 
     /// The tag of a field that has a message, a text or bytes.
-    static int sizedTag(int field) {
+    public static int sizedTag(int field) {
         return (field << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     }
 
-    List<ProtoMessage> all(int field) throws IOException {
+    public List<ProtoMessage> all(int field) throws IOException {
         var found = new ArrayList<ProtoMessage>();
         var in = open();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
@@ -35,25 +47,26 @@ record ProtoMessage(byte[] bytes, int from, int length) {
             if (found.size() == REPEATED_MAX) {
                 throw new IOException("it has too many rows; send fewer: max=" + REPEATED_MAX);
             }
-            int size = in.readRawVarint32();
-            found.add(new ProtoMessage(bytes, from + in.getTotalBytesRead(), size));
-            in.skipRawBytes(size);
+            found.add(next(in));
         }
         return found;
     }
 
     /// Empty if the field is missing.
-    ProtoMessage message(int field) throws IOException {
+    public ProtoMessage message(int field) throws IOException {
         var found = all(field);
         return found.isEmpty() ? EMPTY : found.getLast();
     }
 
-    String text(int field) throws IOException {
-        var text = message(field);
-        return new String(text.bytes, text.from, text.length, StandardCharsets.UTF_8);
+    public String text(int field) throws IOException {
+        return message(field).text();
     }
 
-    long number(int field) throws IOException {
+    public String text() {
+        return new String(bytes, from, length, StandardCharsets.UTF_8);
+    }
+
+    public long number(int field) throws IOException {
         var in = open();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             if (tag == (field << 3)) {

@@ -1,0 +1,32 @@
+package terrane.core.scan;
+
+import java.util.List;
+
+/// Gets the rows of a scan as samples: times in milliseconds, and the values of one field.
+public interface SampleSink {
+    /// Prometheus' stale marker. No arithmetic has this result.
+    long ABSENT_BITS = 0x7FF0_0000_0000_0002L;
+
+    /// Stands for null, and for a step without a sample.
+    double ABSENT = Double.longBitsToDouble(ABSENT_BITS);
+
+    /// What [#open] returns for a series whose samples are not needed.
+    int UNWANTED = -1;
+
+    static boolean isAbsent(double value) {
+        return Double.doubleToRawLongBits(value) == ABSENT_BITS;
+    }
+
+    /// Is called once for each series that is wanted, and maybe again for others. The series may
+    /// have no samples of the times in question.
+    ///
+    /// @param tags those that the scan asks for, as text; empty for null
+    /// @return a number for [#add], or [#UNWANTED]
+    int open(List<String> tags);
+
+    /// Takes the next samples of a series, in order of time. Other series may come in between.
+    void add(int series, long[] times, double[] values, int from, int to);
+
+    /// Is called after the last sample.
+    void end();
+}

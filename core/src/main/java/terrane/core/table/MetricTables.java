@@ -1,0 +1,115 @@
+package terrane.core.table;
+
+import terrane.core.Randomness;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Defines how many logical tables share one physical table (decision 0046). That has four columns,
+/// whatever their labels are.
+public final class MetricTables {
+    /// The option of a physical table.
+    public static final String PHYSICAL = "physical_metric_table";
+
+    /// The option of a logical table, with the name of its physical one.
+    public static final String LOGICAL = "on_physical_table";
+
+    /// The tag that says to which logical table a row belongs.
+    public static final String DATA_ID = "__table";
+
+    /// The tag with the labels of a series, as a JSON object with sorted names.
+    public static final String LABELS = "__labels";
+
+    /// The physical table of metrics whose sender names no other.
+    public static final String DEFAULT_NAME = "greptime_physical_table";
+
+    public static final int TIME_COLUMN = 1;
+    public static final int VALUE_COLUMN = 2;
+    public static final int DATA_ID_COLUMN = 3;
+    public static final int LABELS_COLUMN = 4;
+
+    private MetricTables() {}
+
+    public static TableSchema physicalSchema(Column time, Column value, MergeMode mode) {
+        return new TableSchema(
+                1,
+                List.of(
+                        numbered(TIME_COLUMN, time),
+                        numbered(VALUE_COLUMN, value),
+                        tag(DATA_ID_COLUMN, DATA_ID),
+                        tag(LABELS_COLUMN, LABELS)),
+                mode);
+    }
+
+    private static Column numbered(int id, Column column) {
+        return new Column(
+                id,
+                column.name(),
+                column.type(),
+                column.semantic(),
+                id == VALUE_COLUMN,
+                column.defaultValue(),
+                Optional.empty(),
+                column.attributes());
+    }
+
+    private static Column tag(int id, String name) {
+        return new Column(id, name, ColumnType.STRING, Column.Semantic.TAG, true);
+    }
+
+    /// Spreads the logical tables evenly. Each lies in one region.
+    public static PartitionRule partitions(int regionCount) {
+        if (regionCount == 1) {
+            return PartitionRule.SINGLE;
+        }
+        var regions = new ArrayList<PartitionExpr>();
+        for (int i = 0; i < regionCount; i++) {
+            var from = border(PartitionExpr.Operator.GT_EQ, i, regionCount);
+            var before = border(PartitionExpr.Operator.LT, i + 1, regionCount);
+            regions.add(
+                    i == 0
+                            ? before
+                            : i == regionCount - 1 ? from : new PartitionExpr.And(from, before));
+        }
+        return new PartitionRule(List.of(DATA_ID), regions);
+    }
+
+    private static PartitionExpr border(PartitionExpr.Operator operator, long region, int count) {
+        return new PartitionExpr.Comparison(
+                DATA_ID, operator, new Literal.Text("%04x".formatted((region << 16) / count)));
+    }
+
+    /// Draws an id such as `3fa9c2d1:up`. The name in it tells a reader of the files, or of a
+    /// restored physical table, which metric a row belongs to.
+    public static String newDataId(String name, Randomness randomness) {
+        return HexFormat.of().toHexDigits((int) randomness.nextLong()) + ":" + name;
+    }
+
+    /// A logical table as SQL sees it. Its columns are sorted by name, as in GreptimeDB.
+    ///
+    /// @param labels one with the name of the time or the value is no column
+    public static Table logical(TableName name, List<String> labels, Table.Storage storage) {
+        var physical = storage.physical();
+        var schema = physical.schema();
+        var columns = new TreeMap<String, Column>();
+        for (var column : List.of(schema.timeIndex(), schema.fields().getFirst())) {
+            columns.put(column.name(), column);
+        }
+        labels.forEach(
+                label -> columns.putIfAbsent(label, tag(LABELS_COLUMN + columns.size(), label)));
+        var options = new TreeMap<>(schema.options());
+        options.keySet().retainAll(Set.of(TableSchema.TTL, TableSchema.DATABASE_TTL));
+        options.put(LOGICAL, physical.name().table());
+        return new Table(
+                physical.id(),
+                name,
+                new TableSchema(schema.version(), List.copyOf(columns.values()), schema.mergeMode())
+                        .withOptions(options),
+                physical.partitions(),
+                Optional.of(storage));
+    }
+}

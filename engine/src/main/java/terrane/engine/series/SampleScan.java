@@ -1,0 +1,202 @@
+package terrane.engine.series;
+
+import terrane.core.bytes.ByteWriter;
+import terrane.core.rows.ColumnValues;
+import terrane.core.rows.Dictionary;
+import terrane.core.rows.TagBytes;
+import terrane.core.scan.SampleSink;
+import terrane.core.scan.ScanRequest;
+import terrane.core.table.ColumnType;
+import terrane.core.table.TableSchema;
+import terrane.engine.memtable.SeriesTable;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.WeakHashMap;
+
+/// Passes the rows of a region to a [SampleSink], which chooses the series by their tags.
+public final class SampleScan {
+    private final SeriesRequest request;
+    private final List<Integer> tagIds;
+    private final SampleSink sink;
+    private final FileCaches files;
+    private final ChosenSeries chosen;
+
+    /// The tags of the series that the sink has wanted, and its number for each.
+    private final Dictionary keys = new Dictionary();
+
+    private int[] numbers = new int[64];
+
+    /// @param rows its columns are tags and one numeric field; without a field no rows are read
+    public SampleScan(ScanRequest rows, TableSchema schema, SampleSink sink, FileCaches files) {
+        this.request = SeriesRequest.of(rows, schema);
+        this.tagIds = rows.columnIds().stream().filter(id -> request.place(id) < 0).toList();
+        this.sink = sink;
+        this.files = files;
+        this.chosen = new ChosenSeries();
+    }
+
+    /// @param slices in order of time
+    /// @return the number of rows read
+    public long run(List<SeriesSlice> slices) throws IOException {
+        long rows = 0;
+        for (var slice : slices) {
+            if (request.columns().size() == 1) {
+                list(slice);
+            } else {
+                rows += read(slice);
+            }
+        }
+        sink.end();
+        return rows;
+    }
+
+    private void list(SeriesSlice slice) throws IOException {
+        for (var file : slice.files()) {
+            var index = files.index(file.file().name(), file.path(), request.schema());
+            chosen.of(index.seriesName(), index.series());
+        }
+        slice.memtables().forEach(memtable -> chosen.of(memtable.identity(), memtable.series()));
+    }
+
+    private long read(SeriesSlice slice) throws IOException {
+        long rows = 0;
+        try (var reader = SliceReader.open(request, slice, chosen, files)) {
+            for (var run = reader.next(); run.isPresent(); run = reader.next()) {
+                pass(run.get());
+                rows += run.get().to() - run.get().from();
+            }
+        }
+        return rows;
+    }
+
+    private void pass(SeriesRun run) throws IOException {
+        int series = chosen.number(run);
+        var times = (ColumnValues.Longs) run.values(SeriesRequest.TIME);
+        var values = run.values(1);
+        long perSecond = times.type().unitsPerSecond();
+        if (perSecond == 1_000
+                && values instanceof ColumnValues.Doubles doubles
+                && doubles.validity().isEmpty()) {
+            sink.add(series, times.values(), doubles.values(), run.from(), run.to());
+            return;
+        }
+        long[] millis = Arrays.copyOfRange(times.values(), run.from(), run.to());
+        double[] samples = new double[millis.length];
+        for (int i = 0; i < millis.length; i++) {
+            millis[i] =
+                    perSecond == 1
+                            ? millis[i] * 1_000
+                            : Math.floorDiv(millis[i], perSecond / 1_000);
+            samples[i] =
+                    values.isNull(run.from() + i)
+                            ? SampleSink.ABSENT
+                            : number(values, run.from() + i);
+        }
+        sink.add(series, millis, samples, 0, millis.length);
+    }
+
+    private static double number(ColumnValues values, int row) {
+        if (values instanceof ColumnValues.Doubles doubles) {
+            return doubles.values()[row];
+        }
+        long whole = ((ColumnValues.Longs) values).values()[row];
+        var type = values.type();
+        return type.kind() == ColumnType.Kind.DECIMAL
+                ? whole / Math.pow(10, type.scale())
+                : whole + (whole < 0 && type == ColumnType.UINT64 ? 0x1p64 : 0);
+    }
+
+    /// Asks the sink, unless it has wanted the same series in another source.
+    private int open(List<Optional<SeriesTable.TagView>> tags, int series) {
+        var key = new ByteWriter(128);
+        for (var tag : tags) {
+            key.optional(value(tag, series), ByteWriter::bytes);
+        }
+        byte[] bytes = key.toBytes();
+        int known = keys.find(bytes);
+        if (known >= 0) {
+            return numbers[known];
+        }
+        var texts = new ArrayList<String>(tags.size());
+        for (var tag : tags) {
+            texts.add(
+                    value(tag, series)
+                            .map(value -> text(tag.orElseThrow().type(), value))
+                            .orElse(""));
+        }
+        int number = sink.open(texts);
+        if (number != SampleSink.UNWANTED) {
+            int code = keys.code(bytes, 0, bytes.length);
+            numbers = code < numbers.length ? numbers : Arrays.copyOf(numbers, 2 * code);
+            numbers[code] = number;
+        }
+        return number;
+    }
+
+    private static Optional<byte[]> value(Optional<SeriesTable.TagView> tag, int series) {
+        return tag.filter(view -> view.codes()[series] > 0)
+                .map(view -> view.values()[view.codes()[series] - 1]);
+    }
+
+    private static String text(ColumnType type, byte[] value) {
+        return switch (type.kind()) {
+            case STRING, BINARY -> new String(value, StandardCharsets.UTF_8);
+            case FLOAT32, FLOAT64 -> Double.toString(TagBytes.toDouble(value));
+            case BOOLEAN -> Boolean.toString(TagBytes.toLong(type, value) != 0);
+            case UINT64 -> Long.toUnsignedString(TagBytes.toLong(type, value));
+            case DECIMAL ->
+                    BigDecimal.valueOf(TagBytes.toLong(type, value), type.scale()).toPlainString();
+            default -> Long.toString(TagBytes.toLong(type, value));
+        };
+    }
+
+    /// @param own numbers of series in a source, ascending
+    /// @param ofSink the sink's number for each
+    private record Numbers(int[] own, int[] ofSink) {}
+
+    /// The series that meet the conditions, and that the sink wants.
+    private final class ChosenSeries extends WantedSeries {
+        private final Map<SeriesTable.View, Numbers> known = new WeakHashMap<>();
+
+        ChosenSeries() {
+            super(request.tagConditions(), files.pages());
+        }
+
+        @Override
+        public BitSet of(Object source, SeriesTable.View series) {
+            var wanted = super.of(source, series);
+            known.computeIfAbsent(series, _ -> narrow(series, wanted));
+            return wanted;
+        }
+
+        @Override
+        boolean isReadAgain() {
+            return true;
+        }
+
+        private Numbers narrow(SeriesTable.View series, BitSet wanted) {
+            var tags = tagIds.stream().map(series::tag).toList();
+            int[] own = wanted.stream().toArray();
+            int[] ofSink = new int[own.length];
+            for (int i = 0; i < own.length; i++) {
+                ofSink[i] = open(tags, own[i]);
+                wanted.set(own[i], ofSink[i] != SampleSink.UNWANTED);
+            }
+            return new Numbers(own, ofSink);
+        }
+
+        int number(SeriesRun run) {
+            var found = Objects.requireNonNull(known.get(run.series()));
+            return found.ofSink()[Arrays.binarySearch(found.own(), run.number())];
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package terrane.query.promql;
+
+import static terrane.core.scan.SampleSink.ABSENT;
+import static terrane.core.scan.SampleSink.isAbsent;
+
+import java.util.Arrays;
+import java.util.Optional;
+
+/// An aggregation that takes series one by one, so that regions can compute parts of it. The state
+/// of a group is an array with one section for each number that it keeps of a step; the first has
+/// the counts.
+public enum Accumulator {
+    COUNT(1),
+    GROUP(1),
+    MIN(2),
+    MAX(2),
+    /// Keeps the sum and its rounding error.
+    SUM(3),
+    /// As [#SUM], and a scaled sum in case that one overflows.
+    AVG(4),
+    /// Keeps the mean and the sum of squared deviations.
+    STDDEV(3),
+    STDVAR(3);
+
+    private final int sections;
+
+    Accumulator(int sections) {
+        this.sections = sections;
+    }
+
+    static Optional<Accumulator> named(String name) {
+        return Arrays.stream(values())
+                .filter(each -> each.name().equalsIgnoreCase(name))
+                .findFirst();
+    }
+
+    double[] newState(int steps, QueryMemory memory) {
+        memory.add(8L * sections * steps);
+        return new double[sections * steps];
+    }
+
+    /// Adds some steps of a series.
+    void add(double[] state, double[] values, int from, int to) {
+        for (int step = from; step < to; step++) {
+            double value = values[step];
+            if (!isAbsent(value)) {
+                add(state, step, values.length, 1, value, 0, value * Statistics.SCALE);
+            }
+        }
+    }
+
+    private void add(
+            double[] state,
+            int step,
+            int steps,
+            double count,
+            double first,
+            double second,
+            double scaled) {
+        int at = step + steps;
+        double known = state[step];
+        state[step] += count;
+        if (this == SUM || this == AVG) {
+            double sum = state[at] + first;
+            state[at + steps] += Statistics.error(state[at], first, sum) + second;
+            state[at] = sum;
+            if (this == AVG) {
+                state[at + 2 * steps] += scaled;
+            }
+        } else if (this == MIN || this == MAX) {
+            if (known == 0
+                    || Double.isNaN(state[at])
+                    || (this == MIN ? first < state[at] : first > state[at])) {
+                state[at] = first;
+            }
+        } else if (this == STDDEV || this == STDVAR) {
+            double delta = first - state[at];
+            state[at] += delta * (count / state[step]);
+            state[at + steps] += second + delta * (first - state[at]) * count;
+        }
+    }
+
+    /// Adds the state that another region has of the same group.
+    double[] merge(double[] state, double[] other) {
+        int steps = state.length / sections;
+        double[] all = Arrays.copyOf(other, AVG.sections * steps);
+        for (int step = 0; step < steps; step++) {
+            if (all[step] > 0) {
+                add(
+                        state,
+                        step,
+                        steps,
+                        all[step],
+                        all[step + steps],
+                        all[step + 2 * steps],
+                        all[step + 3 * steps]);
+            }
+        }
+        return state;
+    }
+
+    double[] result(double[] state) {
+        double[] values = new double[state.length / sections];
+        Arrays.setAll(
+                values, step -> state[step] == 0 ? ABSENT : result(state, step, values.length));
+        return values;
+    }
+
+    private double result(double[] state, int step, int steps) {
+        int at = step + steps;
+        return switch (this) {
+            case COUNT -> state[step];
+            case GROUP -> 1;
+            case MIN, MAX -> state[at];
+            case SUM -> Statistics.corrected(state[at], state[at + steps]);
+            case AVG ->
+                    Double.isFinite(state[at])
+                            ? SUM.result(state, step, steps) / state[step]
+                            : state[at + 2 * steps] / state[step] / Statistics.SCALE;
+            case STDVAR -> state[at + steps] / state[step];
+            case STDDEV -> Math.sqrt(state[at + steps] / state[step]);
+        };
+    }
+}

@@ -1,0 +1,150 @@
+package terrane.query.promql;
+
+import static terrane.core.scan.SampleSink.ABSENT;
+
+import terrane.query.promql.PromExpr.Grouping;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Aggregates series that are in the frontend's memory.
+record Aggregations(Grouping grouping, int steps, QueryMemory memory) {
+    static Map<Labels, List<StepSeries>> groups(List<StepSeries> all, Predicate<String> isKept) {
+        return all.stream()
+                .collect(
+                        Collectors.groupingBy(
+                                series -> series.labels().filter(isKept),
+                                LinkedHashMap::new,
+                                Collectors.toList()));
+    }
+
+    private List<StepSeries> reduce(
+            List<StepSeries> all, Function<List<StepSeries>, double[]> values) {
+        return groups(all, grouping::isKept).entrySet().stream()
+                .map(group ->
+                        new StepSeries(
+                                group.getKey(),
+                                group.getValue().stream().anyMatch(StepSeries::isNameDropped),
+                                values.apply(group.getValue())))
+                .toList();
+    }
+
+    List<StepSeries> accumulate(Accumulator accumulator, List<StepSeries> all) {
+        return reduce(
+                all,
+                members -> {
+                    double[] state = accumulator.newState(steps, memory);
+                    members.forEach(series -> accumulator.add(state, series.values(), 0, steps));
+                    return accumulator.result(state);
+                });
+    }
+
+    List<StepSeries> quantile(double[] quantiles, List<StepSeries> all) {
+        return reduce(
+                all,
+                members -> {
+                    double[] result = members.getFirst().values();
+                    Arrays.setAll(
+                            result,
+                            step -> {
+                                double[] values =
+                                        present(members, step)
+                                                .mapToDouble(series -> series.values()[step])
+                                                .toArray();
+                                return values.length == 0
+                                        ? ABSENT
+                                        : Statistics.quantile(quantiles[step], values);
+                            });
+                    return result;
+                });
+    }
+
+    private static Stream<StepSeries> present(List<StepSeries> members, int step) {
+        QueryMemory.checkInterrupt();
+        return members.stream().filter(series -> series.has(step));
+    }
+
+    /// NaN comes last in either direction.
+    ///
+    /// @param sign -1 for the greatest first; 0 for no order
+    static Comparator<StepSeries> byValue(int sign, int step) {
+        return Comparator.comparingDouble(series -> sign == 0 ? 0 : sign * series.values()[step]);
+    }
+
+    /// Keeps at each step the first series of each group.
+    List<StepSeries> first(double[] counts, int sign, List<StepSeries> all) {
+        if (Arrays.stream(counts).anyMatch(count -> !(count < 0x1p63))) {
+            throw PromValues.failed("the number of series is NaN, or overflows int64");
+        }
+        var result = new ArrayList<StepSeries>();
+        for (var members : groups(all, grouping::isKept).values()) {
+            for (int step = 0; step < steps; step++) {
+                keepFirst(members, (long) counts[step], sign, step);
+            }
+            members.stream().sorted(byValue(sign, 0)).forEach(result::add);
+        }
+        return result;
+    }
+
+    private static void keepFirst(List<StepSeries> members, long count, int sign, int step) {
+        var order = byValue(sign, step);
+        var kept = new PriorityQueue<>(order.reversed());
+        present(members, step)
+                .forEach(series -> {
+                    if (kept.size() < count) {
+                        kept.add(series);
+                    } else if (count > 0 && order.compare(series, kept.element()) < 0) {
+                        kept.remove().values()[step] = ABSENT;
+                        kept.add(series);
+                    } else {
+                        series.values()[step] = ABSENT;
+                    }
+                });
+    }
+
+    /// Chooses by the labels' hash. A negative ratio chooses from the other end.
+    static List<StepSeries> share(double[] ratios, List<StepSeries> all) {
+        if (Arrays.stream(ratios).anyMatch(Double::isNaN)) {
+            throw PromValues.failed("ratio value is NaN");
+        }
+        return all.stream()
+                .map(series -> {
+                    double place = Integer.toUnsignedLong(series.labels().hashCode()) / 0x1p32;
+                    return series.map(
+                            false,
+                            (value, step) ->
+                                    place < ratios[step] || place >= 1 + ratios[step]
+                                            ? value
+                                            : ABSENT);
+                })
+                .toList();
+    }
+
+    List<StepSeries> countValues(String label, List<StepSeries> all) {
+        LabelFunctions.checkName(label);
+        var counts = new LinkedHashMap<Labels, StepSeries>();
+        for (int step = 0; step < steps; step++) {
+            for (var series : present(all, step).toList()) {
+                var labels =
+                        series.labels()
+                                .with(label, PromValues.plain(series.values()[step]))
+                                .filter(name ->
+                                        grouping.isKept(name)
+                                                || (!grouping.isWithout() && name.equals(label)));
+                var count =
+                        counts.computeIfAbsent(labels, _ -> memory.series(labels, false, steps));
+                count.values()[step] = count.has(step) ? count.values()[step] + 1 : 1;
+            }
+        }
+        return List.copyOf(counts.values());
+    }
+}

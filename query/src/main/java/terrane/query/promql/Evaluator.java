@@ -1,0 +1,453 @@
+package terrane.query.promql;
+
+import static terrane.core.scan.SampleSink.ABSENT;
+
+import terrane.core.scan.TimeRange;
+import terrane.query.promql.PromExpr.Aggregation;
+import terrane.query.promql.PromExpr.Binary;
+import terrane.query.promql.PromExpr.Call;
+import terrane.query.promql.PromExpr.Constant;
+import terrane.query.promql.PromExpr.Edges;
+import terrane.query.promql.PromExpr.Grouping;
+import terrane.query.promql.PromExpr.Negation;
+import terrane.query.promql.PromExpr.Selection;
+import terrane.query.promql.PromExpr.Shift;
+import terrane.query.promql.PromExpr.Subquery;
+import terrane.query.promql.PromExpr.Text;
+import terrane.query.promql.PromExpr.ValueType;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.Stream;
+
+/// Evaluates an expression node by node, each for all steps at once. Regions compute the functions
+/// over selectors, and an aggregation directly above one. For one thread.
+public final class Evaluator {
+    /// How old a sample may be, unless a query says something else.
+    public static final long LOOKBACK_MILLIS = 300_000;
+
+    /// A month of seconds.
+    private static final int SUBQUERY_STEPS_MAX = 3_000_000;
+
+    private final MetricStore store;
+    private final Steps steps;
+    private final long lookback;
+    private final QueryMemory memory;
+
+    public Evaluator(MetricStore store, Steps steps, long lookback, QueryMemory memory) {
+        this.store = store;
+        this.steps = steps;
+        this.lookback = lookback;
+        this.memory = memory;
+    }
+
+    /// @return for a scalar one series without labels. Sorted by labels, unless an instant query
+    ///   has its own order
+    public List<StepSeries> evaluate(PromExpr expression) throws InterruptedException {
+        if (expression.type() == ValueType.RANGE_VECTOR || expression.type() == ValueType.STRING) {
+            throw PromValues.invalid(
+                    "invalid expression type \"%s\", must be scalar or instant vector"
+                            .formatted(expression.type().label()));
+        }
+        var result =
+                StepSeries.merge(
+                        vector(expression).stream()
+                                .map(series ->
+                                        new StepSeries(
+                                                series.finalLabels(), false, series.values())));
+        return steps.count() == 1
+                ? result
+                : result.stream().sorted(Comparator.comparing(StepSeries::labels)).toList();
+    }
+
+    /// Evaluates a range vector at one time.
+    public List<RawSeries> samples(PromExpr expression) throws InterruptedException {
+        Stream<RawSeries> found;
+        if (expression instanceof Subquery subquery) {
+            var inner = inner(subquery);
+            long[] times = inner.steps.times();
+            found =
+                    inner.evaluate(subquery.inner()).stream()
+                            .map(series -> new RawSeries(series.labels(), times, series.values()));
+        } else {
+            var selection = (Selection) expression;
+            if (selection.edges() != Edges.PLAIN) {
+                throw PromValues.failed(
+                        "anchored and smoothed ranges need a function such as rate");
+            }
+            long end = selection.shift().apply(steps).end();
+            found =
+                    read(
+                            selection,
+                            new Fragment.Samples(new TimeRange(end - selection.range() + 1, end)));
+        }
+        return found.map(RawSeries::withoutStaleMarkers)
+                .filter(series -> series.times().length > 0)
+                .toList();
+    }
+
+    private List<StepSeries> vector(PromExpr expression) throws InterruptedException {
+        QueryMemory.checkInterrupt();
+        if (steps.count() == 0) {
+            return List.of();
+        }
+        long held = memory.heldBytes();
+        var computed =
+                switch (expression) {
+                    case Constant(double value) -> generate(_ -> value);
+                    case Negation(var operand) -> map(vector(operand), (value, _) -> -value);
+                    case Selection _ -> select(pushdown(expression).orElseThrow());
+                    case Call call -> call(call);
+                    case Aggregation aggregation -> aggregate(aggregation);
+                    case Binary binary -> binary(binary);
+                    case Text _, Subquery _ ->
+                            throw new IllegalArgumentException(expression.type().label());
+                };
+        var result = computed.stream().filter(StepSeries::hasSamples).toList();
+        // The operands are garbage now.
+        memory.add(
+                held + result.stream().mapToLong(StepSeries::sizeBytes).sum() - memory.heldBytes());
+        return result;
+    }
+
+    private double[] scalar(PromExpr expression) throws InterruptedException {
+        return vector(expression).getFirst().values();
+    }
+
+    private List<double[]> scalars(List<PromExpr> arguments) throws InterruptedException {
+        var scalars = new ArrayList<double[]>();
+        for (var argument : arguments) {
+            if (argument.type() == ValueType.SCALAR) {
+                scalars.add(scalar(argument));
+            }
+        }
+        return scalars;
+    }
+
+    private List<StepSeries> generate(IntToDoubleFunction value) {
+        var series = memory.series(Labels.EMPTY, false, steps.count());
+        Arrays.setAll(series.values(), value);
+        return List.of(series);
+    }
+
+    private static List<StepSeries> map(List<StepSeries> all, StepSeries.Mapping mapping) {
+        return all.stream().map(series -> series.map(true, mapping)).toList();
+    }
+
+    /// A function over a selector.
+    private record Pushdown(Selection selection, Rollup rollup) {}
+
+    private Optional<Pushdown> pushdown(PromExpr expression) throws InterruptedException {
+        if (expression instanceof Selection selection) {
+            return Optional.of(pushdown(RollupFunction.SAMPLE, selection, List.of()));
+        }
+        if (expression instanceof Call call
+                && operand(call).orElse(null) instanceof Selection selection) {
+            var function =
+                    call.function().equals("timestamp")
+                            ? Optional.of(RollupFunction.SAMPLE_TIME)
+                            : RollupFunction.named(call.function());
+            if (function.isPresent()) {
+                return Optional.of(pushdown(function.get(), selection, scalars(call.arguments())));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Pushdown pushdown(
+            RollupFunction function, Selection selection, List<double[]> parameters) {
+        return new Pushdown(
+                selection,
+                rollup(
+                        function,
+                        selection.shift(),
+                        selection.range(),
+                        selection.edges(),
+                        parameters));
+    }
+
+    private Rollup rollup(
+            RollupFunction function,
+            Shift shift,
+            long range,
+            Edges edges,
+            List<double[]> parameters) {
+        if (!function.canHave(edges)) {
+            throw PromValues.failed(
+                    "the %s modifier cannot be used with %s"
+                            .formatted(edges.name().toLowerCase(Locale.ROOT), function.label()));
+        }
+        var ends = shift.apply(steps);
+        if (function == RollupFunction.PREDICT_LINEAR) {
+            // It predicts from the step on, not from the window's end.
+            double[] seconds = parameters.getFirst();
+            Arrays.setAll(
+                    seconds, step -> seconds[step] + (steps.time(step) - ends.time(step)) / 1e3);
+        }
+        return new Rollup(function, ends, range, lookback, edges, parameters);
+    }
+
+    /// The first argument that has series.
+    static Optional<PromExpr> operand(Call call) {
+        return call.arguments().stream()
+                .filter(each -> each.type() != ValueType.SCALAR && each.type() != ValueType.STRING)
+                .findFirst();
+    }
+
+    private Stream<RawSeries> read(Selection selection, Fragment.Task task)
+            throws InterruptedException {
+        return store.read(selection.matchers(), task, memory).stream()
+                .sorted(Comparator.comparing(RawSeries::labels));
+    }
+
+    private List<StepSeries> select(Pushdown part) throws InterruptedException {
+        boolean isNameDropped = part.rollup().function().isNameDropped();
+        return read(part.selection(), new Fragment.Values(part.rollup()))
+                .map(series -> new StepSeries(series.labels(), isNameDropped, series.values()))
+                .toList();
+    }
+
+    /// The steps of a subquery lie on multiples of its interval since 1970.
+    private Evaluator inner(Subquery subquery) {
+        var ends = subquery.shift().apply(steps);
+        long first = Math.floorDiv(ends.start() - subquery.range(), subquery.step()) + 1;
+        long count = Math.floorDiv(ends.end(), subquery.step()) - first + 1;
+        if (count > SUBQUERY_STEPS_MAX) {
+            throw PromValues.failed(
+                    "a subquery has too many steps; give it a longer one: steps_max="
+                            + SUBQUERY_STEPS_MAX);
+        }
+        memory.add(8 * count);
+        return new Evaluator(
+                store,
+                new Steps(first * subquery.step(), subquery.step(), (int) count),
+                lookback,
+                memory);
+    }
+
+    private List<StepSeries> overSubquery(Call call, Subquery subquery)
+            throws InterruptedException {
+        var function = RollupFunction.named(call.function()).orElseThrow();
+        var window =
+                new SampleWindow(
+                        rollup(
+                                function,
+                                subquery.shift(),
+                                subquery.range(),
+                                Edges.PLAIN,
+                                scalars(call.arguments())),
+                        memory);
+        var inner = inner(subquery);
+        long[] times = inner.steps.times();
+        var results = new ArrayList<StepSeries>();
+        for (var series : inner.vector(subquery.inner())) {
+            var result =
+                    memory.series(
+                            series.labels(),
+                            series.isNameDropped() || function.isNameDropped(),
+                            steps.count());
+            var progress =
+                    new SampleWindow.Progress((values, from, to) ->
+                            System.arraycopy(values, from, result.values(), from, to - from));
+            window.add(progress, times, series.values(), 0, times.length, false);
+            window.end(progress);
+            results.add(result);
+        }
+        return results;
+    }
+
+    private List<StepSeries> aggregate(Aggregation aggregation) throws InterruptedException {
+        var operand = aggregation.arguments().getLast();
+        var parameter = aggregation.arguments().getFirst();
+        var local = new Aggregations(aggregation.grouping(), steps.count(), memory);
+        return switch (aggregation.operator()) {
+            case "topk" -> local.first(scalar(parameter), -1, vector(operand));
+            case "bottomk" -> local.first(scalar(parameter), 1, vector(operand));
+            case "limitk" -> local.first(scalar(parameter), 0, vector(operand));
+            case "limit_ratio" -> Aggregations.share(scalar(parameter), vector(operand));
+            case "quantile" -> local.quantile(scalar(parameter), vector(operand));
+            case "count_values" -> local.countValues(((Text) parameter).value(), vector(operand));
+            default -> {
+                var accumulator = Accumulator.named(aggregation.operator()).orElseThrow();
+                var part = pushdown(operand);
+                yield part.isPresent()
+                        ? mergeGroups(part.get(), accumulator, aggregation.grouping())
+                        : local.accumulate(accumulator, vector(operand));
+            }
+        };
+    }
+
+    private List<StepSeries> mergeGroups(Pushdown part, Accumulator accumulator, Grouping grouping)
+            throws InterruptedException {
+        var states = new LinkedHashMap<Labels, double[]>();
+        read(part.selection(), new Fragment.Groups(part.rollup(), accumulator, grouping))
+                .forEach(group -> states.merge(group.labels(), group.values(), accumulator::merge));
+        return states.entrySet().stream()
+                .map(group ->
+                        new StepSeries(
+                                group.getKey(),
+                                part.rollup().function().isNameDropped(),
+                                accumulator.result(group.getValue())))
+                .toList();
+    }
+
+    private List<StepSeries> binary(Binary binary) throws InterruptedException {
+        var left = vector(binary.left());
+        var right = vector(binary.right());
+        boolean isLeftScalar = binary.left().type() == ValueType.SCALAR;
+        if (!isLeftScalar && binary.right().type() != ValueType.SCALAR) {
+            return new VectorMatch(binary, steps.count(), memory).apply(left, right);
+        }
+        double[] scalar = (isLeftScalar ? left : right).getFirst().values();
+        StepSeries.Mapping mapping =
+                (value, step) ->
+                        isLeftScalar
+                                ? VectorMatch.value(binary, scalar[step], value, value)
+                                : VectorMatch.value(binary, value, scalar[step], value);
+        return (isLeftScalar ? right : left)
+                .stream()
+                        .map(series -> series.map(!VectorMatch.isFilter(binary), mapping))
+                        .toList();
+    }
+
+    private List<StepSeries> call(Call call) throws InterruptedException {
+        var part = pushdown(call);
+        if (part.isPresent()) {
+            return select(part.get());
+        }
+        if (call.function().equals("absent_over_time")) {
+            return absent(
+                    call, vector(new Call("present_over_time", call.arguments(), call.type())));
+        }
+        var operand = operand(call);
+        if (operand.orElse(null) instanceof Subquery subquery) {
+            return overSubquery(call, subquery);
+        }
+        var series =
+                operand.isPresent()
+                        ? vector(operand.get())
+                        : generate(step -> steps.time(step) / 1e3);
+        var texts =
+                call.arguments().stream()
+                        .filter(Text.class::isInstance)
+                        .map(text -> ((Text) text).value())
+                        .toList();
+        return switch (call.function()) {
+            case "absent" -> absent(call, series);
+            case "sort" -> series.stream().sorted(Aggregations.byValue(1, 0)).toList();
+            case "sort_desc" -> series.stream().sorted(Aggregations.byValue(-1, 0)).toList();
+            case "sort_by_label" -> LabelFunctions.sort(series, texts);
+            case "sort_by_label_desc" -> LabelFunctions.sort(series, texts).reversed();
+            case "label_replace" -> LabelFunctions.replace(series, texts, memory);
+            case "label_join" -> LabelFunctions.join(series, texts, memory);
+            case "histogram_quantiles" ->
+                    quantiles(series, texts.getFirst(), scalars(call.arguments()));
+            case "info" -> {
+                var join = new InfoJoin(call);
+                yield join.apply(
+                        series,
+                        select(
+                                pushdown(
+                                        RollupFunction.SAMPLE_TIME,
+                                        join.selection(operand.orElseThrow()),
+                                        List.of())),
+                        memory);
+            }
+            default -> compute(call.function(), series, scalars(call.arguments()));
+        };
+    }
+
+    /// @param series the times of the steps if the call names none
+    private List<StepSeries> compute(
+            String function, List<StepSeries> series, List<double[]> scalars) {
+        double[] first = scalars.isEmpty() ? new double[0] : scalars.getFirst();
+        double[] last = scalars.isEmpty() ? first : scalars.getLast();
+        return switch (function) {
+            case "time" -> series;
+            case "vector" -> generate(step -> first[step]);
+            case "scalar" ->
+                    generate(step -> {
+                        var present =
+                                series.stream().filter(each -> each.has(step)).limit(2).toList();
+                        return present.size() == 1 ? present.getFirst().values()[step] : Double.NaN;
+                    });
+            case "min_of" -> generate(step -> Math.min(first[step], last[step]));
+            case "max_of" -> generate(step -> Math.max(first[step], last[step]));
+            case "timestamp" -> map(series, (_, step) -> steps.time(step) / 1e3);
+            case "clamp" ->
+                    map(
+                            series,
+                            (value, step) -> ValueFunctions.clamp(value, first[step], last[step]));
+            case "clamp_min" -> map(series, (value, step) -> Math.max(value, first[step]));
+            case "clamp_max" -> map(series, (value, step) -> Math.min(value, first[step]));
+            case "round" ->
+                    map(
+                            series,
+                            (value, step) ->
+                                    ValueFunctions.round(
+                                            value, scalars.isEmpty() ? 1 : first[step]));
+            case "histogram_quantile" ->
+                    Buckets.evaluate(
+                            series, memory, (buckets, step) -> buckets.quantile(first[step]));
+            case "histogram_fraction" ->
+                    Buckets.evaluate(
+                            series,
+                            memory,
+                            (buckets, step) -> buckets.fraction(first[step], last[step]));
+            // These ignore all but native histograms, which Terrane refuses to store.
+            case "histogram_avg",
+                    "histogram_count",
+                    "histogram_sum",
+                    "histogram_stddev",
+                    "histogram_stdvar" ->
+                    List.of();
+            default -> {
+                var operator =
+                        ValueFunctions.math(function)
+                                .or(() -> ValueFunctions.calendar(function))
+                                .orElseThrow();
+                yield map(series, (value, _) -> operator.applyAsDouble(value));
+            }
+        };
+    }
+
+    private List<StepSeries> absent(Call call, List<StepSeries> series) {
+        var present = VectorMatch.presence(series);
+        return List.of(
+                new StepSeries(
+                        LabelFunctions.ofAbsent(call.arguments().getFirst()),
+                        false,
+                        generate(step -> present.get(step) ? ABSENT : 1).getFirst().values()));
+    }
+
+    private List<StepSeries> quantiles(
+            List<StepSeries> buckets, String label, List<double[]> quantiles) {
+        LabelFunctions.checkName(label);
+        var results = new ArrayList<StepSeries>();
+        for (double[] ofSteps : quantiles) {
+            for (double quantile : Arrays.stream(ofSteps).distinct().toArray()) {
+                var text = PromValues.format(quantile).replaceFirst("^-?\\d+$", "$0.0");
+                Buckets.evaluate(
+                                buckets,
+                                memory,
+                                (each, step) ->
+                                        Double.compare(ofSteps[step], quantile) == 0
+                                                ? each.quantile(quantile)
+                                                : ABSENT)
+                        .forEach(series ->
+                                results.add(
+                                        new StepSeries(
+                                                series.labels().with(label, text),
+                                                true,
+                                                series.values())));
+            }
+        }
+        return StepSeries.merge(results.stream());
+    }
+}

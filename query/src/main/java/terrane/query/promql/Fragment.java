@@ -1,0 +1,88 @@
+package terrane.query.promql;
+
+import terrane.core.scan.TimeRange;
+import terrane.core.time.Durations;
+import terrane.query.promql.PromExpr.Grouping;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+
+/// The part of a query that a region computes. A series lies in one region, because tables are
+/// partitioned by tags.
+///
+/// @param source how tags become labels
+public record Fragment(Source source, List<LabelMatcher> matchers, Task task) {
+    public sealed interface Source {
+        /// A physical table, whose tags are the data id and the labels.
+        ///
+        /// @param metrics the names of the wanted logical tables, by their data ids
+        record Physical(SortedMap<String, String> metrics) implements Source {}
+
+        /// An ordinary table. A null is a missing sample there, not a stale marker.
+        ///
+        /// @param fixed what all series have
+        record Ordinary(List<String> tags, Labels fixed) implements Source {}
+    }
+
+    /// What to return of the series that match, as [RawSeries].
+    public sealed interface Task {
+        TimeRange times();
+
+        default boolean needsSamples() {
+            return !(this instanceof Listing);
+        }
+
+        /// For EXPLAIN.
+        default String describe() {
+            return switch (this) {
+                case Listing _ -> "labels";
+                case Samples _ -> "samples";
+                case Values(var rollup) ->
+                        rollup.function().label()
+                                + (rollup.range() == 0
+                                        ? ""
+                                        : "["
+                                                + Durations.format(
+                                                        Duration.ofMillis(rollup.range()))
+                                                + "]");
+                case Groups groups ->
+                        "%s %s (%s) of %s"
+                                .formatted(
+                                        groups.accumulator().name().toLowerCase(Locale.ROOT),
+                                        groups.grouping().isWithout() ? "without" : "by",
+                                        String.join(", ", groups.grouping().labels()),
+                                        new Values(groups.rollup()).describe());
+            };
+        }
+    }
+
+    /// Distinct labels, without a look at samples.
+    ///
+    /// @param only the one label that is wanted; empty for all
+    /// @param hasValues if not, each label has its name as its value
+    /// @param limit how many at most
+    public record Listing(TimeRange times, String only, boolean hasValues, int limit)
+            implements Task {}
+
+    /// The samples as they are, with stale markers.
+    public record Samples(TimeRange times) implements Task {}
+
+    /// One value for each step, without times.
+    public record Values(Rollup rollup) implements Task {
+        @Override
+        public TimeRange times() {
+            return rollup.times();
+        }
+    }
+
+    /// The state of each group in place of values.
+    public record Groups(Rollup rollup, Accumulator accumulator, Grouping grouping)
+            implements Task {
+        @Override
+        public TimeRange times() {
+            return rollup.times();
+        }
+    }
+}

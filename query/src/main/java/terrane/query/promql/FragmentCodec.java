@@ -1,0 +1,182 @@
+package terrane.query.promql;
+
+import terrane.core.bytes.ByteReader;
+import terrane.core.bytes.ByteWriter;
+import terrane.core.scan.TimeRange;
+import terrane.core.table.TableCodec;
+import terrane.query.promql.PromExpr.Edges;
+import terrane.query.promql.PromExpr.Grouping;
+
+import java.util.Arrays;
+import java.util.List;
+
+/// Encodes fragments and their results (`docs/formats/rpc.md`).
+public final class FragmentCodec {
+    private static final int FORM = 1;
+    private static final int PART_BYTES = 1 << 20;
+
+    /// A longer series is sent in pieces.
+    private static final int PIECE_SAMPLES = 1 << 16;
+
+    private FragmentCodec() {}
+
+    public static byte[] encode(Fragment fragment) {
+        var out = new ByteWriter().u8(FORM);
+        switch (fragment.source()) {
+            case Fragment.Source.Physical(var metrics) ->
+                    TableCodec.options(out.bool(true), metrics);
+            case Fragment.Source.Ordinary(var tags, var fixed) ->
+                    out.bool(false).list(tags, ByteWriter::string).string(fixed.toJson());
+        }
+        out.list(
+                fragment.matchers(),
+                (to, each) ->
+                        to.string(each.name())
+                                .bool(each.isRegex())
+                                .bool(each.isNegated())
+                                .string(each.value()));
+        switch (fragment.task()) {
+            case Fragment.Listing(var times, var only, boolean hasValues, int limit) ->
+                    out.u8(1)
+                            .signed(times.from())
+                            .signed(times.to())
+                            .string(only)
+                            .bool(hasValues)
+                            .varint(limit);
+            case Fragment.Samples(var times) -> out.u8(2).signed(times.from()).signed(times.to());
+            case Fragment.Values(var rollup) -> rollup(out.u8(3), rollup);
+            case Fragment.Groups(var rollup, var accumulator, var grouping) ->
+                    rollup(out.u8(4), rollup)
+                            .string(accumulator.name())
+                            .bool(grouping.isWithout())
+                            .list(grouping.labels(), ByteWriter::string);
+        }
+        return out.toBytes();
+    }
+
+    public static Fragment decode(byte[] bytes) {
+        var in = new ByteReader(bytes);
+        in.version(FORM, "fragment");
+        Fragment.Source source =
+                in.bool()
+                        ? new Fragment.Source.Physical(TableCodec.options(in))
+                        : new Fragment.Source.Ordinary(
+                                in.list(ByteReader::string), Labels.ofJson(in.string()));
+        var matchers =
+                in.list(each ->
+                        new LabelMatcher(each.string(), each.bool(), each.bool(), each.string()));
+        Fragment.Task task =
+                switch (in.u8()) {
+                    case 1 ->
+                            new Fragment.Listing(
+                                    new TimeRange(in.signed(), in.signed()),
+                                    in.string(),
+                                    in.bool(),
+                                    in.varint32());
+                    case 2 -> new Fragment.Samples(new TimeRange(in.signed(), in.signed()));
+                    case 3 -> new Fragment.Values(rollup(in));
+                    case 4 ->
+                            new Fragment.Groups(
+                                    rollup(in),
+                                    named(in, Accumulator.values()),
+                                    new Grouping(in.bool(), in.list(ByteReader::string)));
+                    default -> throw in.corrupt("unknown task");
+                };
+        in.end("fragment");
+        return new Fragment(source, matchers, task);
+    }
+
+    private static ByteWriter rollup(ByteWriter out, Rollup rollup) {
+        var ends = rollup.ends();
+        out.string(rollup.function().name())
+                .signed(ends.start())
+                .varint(ends.interval())
+                .varint(ends.count());
+        return out.varint(rollup.range())
+                .varint(rollup.lookback())
+                .string(rollup.edges().name())
+                .list(rollup.parameters(), FragmentCodec::doubles);
+    }
+
+    private static Rollup rollup(ByteReader in) {
+        return new Rollup(
+                named(in, RollupFunction.values()),
+                new Steps(in.signed(), in.varint(), in.varint32()),
+                in.varint(),
+                in.varint(),
+                named(in, Edges.values()),
+                in.list(FragmentCodec::doubles));
+    }
+
+    private static <T extends Enum<T>> T named(ByteReader in, T[] all) {
+        var name = in.string();
+        return Arrays.stream(all)
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> in.corrupt("unknown name " + name));
+    }
+
+    private static void doubles(ByteWriter out, double[] values) {
+        out.varint(values.length).doubles(values, values.length);
+    }
+
+    private static double[] doubles(ByteReader in) {
+        double[] values = new double[in.count(Double.BYTES)];
+        in.doubles(values.length, values, 0);
+        return values;
+    }
+
+    /// Sends a part of a result.
+    public interface PartSink {
+        void send(byte[] part) throws InterruptedException;
+    }
+
+    public static void send(List<RawSeries> result, PartSink parts) throws InterruptedException {
+        var out = new ByteWriter();
+        for (var series : result) {
+            int length = series.values().length;
+            for (int from = 0; from == 0 || from < length; from += PIECE_SAMPLES) {
+                if (out.size() >= PART_BYTES) {
+                    parts.send(out.toBytes());
+                    out = new ByteWriter();
+                }
+                piece(out, series, from, Math.min(length, from + PIECE_SAMPLES));
+            }
+        }
+        parts.send(out.toBytes());
+    }
+
+    private static void piece(ByteWriter out, RawSeries series, int from, int to) {
+        out.varint(from).varint(to - from);
+        if (from == 0) {
+            out.string(series.labels().toJson())
+                    .varint(series.times().length)
+                    .varint(series.values().length);
+        }
+        out.doubles(Arrays.copyOfRange(series.values(), from, to), to - from);
+        if (series.times().length > 0) {
+            out.longs(Arrays.copyOfRange(series.times(), from, to), to - from);
+        }
+    }
+
+    /// @param result has the parts before this one
+    public static void receive(byte[] part, List<RawSeries> result, QueryMemory memory) {
+        var in = new ByteReader(part);
+        while (in.remaining() > 0) {
+            int from = in.varint32();
+            int count = in.count(Double.BYTES);
+            if (from == 0) {
+                var labels = Labels.ofJson(in.string());
+                int times = in.varint32();
+                int values = in.varint32();
+                memory.add(labels.sizeBytes() + 8L * times + 8L * values);
+                result.add(new RawSeries(labels, new long[times], new double[values]));
+            }
+            var series = result.getLast();
+            in.doubles(count, series.values(), from);
+            if (series.times().length > 0) {
+                System.arraycopy(in.longs(count), 0, series.times(), from, count);
+            }
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package terrane.query.promql;
+
+import static terrane.core.scan.SampleSink.isAbsent;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.scan.SampleSink;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.DoubleStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/// Computes a [Fragment] from the samples of a region. For one thread at a time.
+public final class FragmentRun implements SampleSink {
+    /// About what a series takes here and in the scan, without samples and labels.
+    private static final int SERIES_BYTES = 256;
+
+    private final Fragment fragment;
+    private final QueryMemory memory;
+    private final Predicate<Labels> isWanted;
+    private final Map<Labels, RawSeries> results = new LinkedHashMap<>();
+    private final List<SampleWindow.Progress> rollups = new ArrayList<>();
+    private final List<Collected> collected = new ArrayList<>();
+    private final @Nullable SampleWindow window;
+    private final boolean keepsStaleMarkers;
+
+    private record Collected(
+            Labels labels, LongStream.Builder times, DoubleStream.Builder values) {}
+
+    public FragmentRun(Fragment fragment, QueryMemory memory) {
+        this.fragment = fragment;
+        this.memory = memory;
+        this.isWanted = LabelMatcher.compile(fragment.matchers());
+        var rollup =
+                switch (fragment.task()) {
+                    case Fragment.Values values -> values.rollup();
+                    case Fragment.Groups groups -> groups.rollup();
+                    case Fragment.Listing _, Fragment.Samples _ -> null;
+                };
+        this.window = rollup == null ? null : new SampleWindow(rollup, memory);
+        this.keepsStaleMarkers =
+                fragment.source() instanceof Fragment.Source.Physical
+                        && (rollup == null || rollup.needsStaleMarkers());
+    }
+
+    private Optional<Labels> labels(List<String> tags) {
+        return switch (fragment.source()) {
+            case Fragment.Source.Physical(var metrics) ->
+                    Optional.ofNullable(metrics.get(tags.getFirst()))
+                            .map(name -> Labels.ofJson(tags.getLast()).with(Labels.NAME, name));
+            case Fragment.Source.Ordinary(var names, var fixed) -> {
+                var all = fixed.toMap();
+                for (int i = 0; i < names.size(); i++) {
+                    all.putIfAbsent(names.get(i), tags.get(i));
+                }
+                yield Optional.of(Labels.of(all));
+            }
+        };
+    }
+
+    @Override
+    public int open(List<String> tags) {
+        QueryMemory.checkInterrupt();
+        var labels = labels(tags).filter(isWanted).orElse(null);
+        if (labels == null) {
+            return UNWANTED;
+        }
+        return switch (fragment.task()) {
+            case Fragment.Listing listing -> {
+                list(listing, labels);
+                yield UNWANTED;
+            }
+            case Fragment.Samples _ -> {
+                memory.add(2 * SERIES_BYTES + labels.sizeBytes());
+                collected.add(new Collected(labels, LongStream.builder(), DoubleStream.builder()));
+                yield collected.size() - 1;
+            }
+            case Fragment.Values(var rollup) -> {
+                double[] values =
+                        result(
+                                labels,
+                                () ->
+                                        memory.series(Labels.EMPTY, false, rollup.ends().count())
+                                                .values());
+                yield begin((computed, from, to) -> copyPresent(computed, values, from, to));
+            }
+            case Fragment.Groups(var rollup, var accumulator, var grouping) -> {
+                double[] state =
+                        result(
+                                labels.filter(grouping::isKept),
+                                () -> accumulator.newState(rollup.ends().count(), memory));
+                yield begin((computed, from, to) -> accumulator.add(state, computed, from, to));
+            }
+        };
+    }
+
+    /// Two series of an ordinary table have the same labels if a tag is null in one and empty in
+    /// the other.
+    private static void copyPresent(double[] source, double[] target, int from, int to) {
+        for (int step = from; step < to; step++) {
+            if (!isAbsent(source[step])) {
+                target[step] = source[step];
+            }
+        }
+    }
+
+    private int begin(SampleWindow.Output output) {
+        memory.add(SERIES_BYTES);
+        rollups.add(new SampleWindow.Progress(output));
+        return rollups.size() - 1;
+    }
+
+    private double[] result(Labels labels, Supplier<double[]> values) {
+        return results.computeIfAbsent(
+                        labels,
+                        _ -> {
+                            memory.add(labels.sizeBytes());
+                            return new RawSeries(labels, new long[0], values.get());
+                        })
+                .values();
+    }
+
+    private void list(Fragment.Listing listing, Labels labels) {
+        var shown = listing.only().isEmpty() ? labels : labels.filter(listing.only()::equals);
+        if (!listing.hasValues()) {
+            var names = shown.toMap();
+            names.replaceAll((name, _) -> name);
+            shown = Labels.of(names);
+        }
+        if (shown.size() > 0 && results.size() < listing.limit()) {
+            result(shown, () -> new double[0]);
+        }
+    }
+
+    @Override
+    public void add(int series, long[] times, double[] values, int from, int to) {
+        if (window != null) {
+            window.add(rollups.get(series), times, values, from, to, keepsStaleMarkers);
+            return;
+        }
+        QueryMemory.checkInterrupt();
+        memory.add(32L * (to - from));
+        var samples = collected.get(series);
+        for (int i = from; i < to; i++) {
+            if (keepsStaleMarkers || !isAbsent(values[i])) {
+                samples.times().add(times[i]);
+                samples.values().add(values[i]);
+            }
+        }
+    }
+
+    @Override
+    public void end() {
+        if (window != null) {
+            rollups.forEach(window::end);
+        }
+    }
+
+    /// Call this once, after the scan.
+    public List<RawSeries> result() {
+        var samples =
+                collected.stream()
+                        .map(each ->
+                                new RawSeries(
+                                        each.labels(),
+                                        each.times().build().toArray(),
+                                        each.values().build().toArray()))
+                        .filter(each -> each.times().length > 0);
+        return Stream.concat(results.values().stream(), samples).toList();
+    }
+}

@@ -1,0 +1,121 @@
+package terrane.query.promql;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.query.statement.IsoTimeParser;
+
+import java.math.BigDecimal;
+import java.util.Locale;
+import java.util.OptionalDouble;
+import java.util.regex.Pattern;
+
+/// Reads and writes numbers, times and durations as Prometheus does.
+public final class PromValues {
+    /// Times and durations beyond this are cut, so that their sums do not overflow.
+    public static final long MILLIS_MAX = 1L << 53;
+
+    private static final Pattern DURATION =
+            Pattern.compile(
+                    "(?:(\\d+)y)?(?:(\\d+)w)?(?:(\\d+)d)?(?:(\\d+)h)?(?:(\\d+)m)?(?:(\\d+)s)?(?:(\\d+)ms)?");
+    private static final long[] UNITS = {
+        31_536_000_000L, 604_800_000, 86_400_000, 3_600_000, 60_000, 1_000, 1
+    };
+    private static final Pattern DECIMAL =
+            Pattern.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?");
+
+    private PromValues() {}
+
+    public static OptionalDouble number(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "inf", "+inf", "infinity", "+infinity" ->
+                    OptionalDouble.of(Double.POSITIVE_INFINITY);
+            case "-inf", "-infinity" -> OptionalDouble.of(Double.NEGATIVE_INFINITY);
+            case "nan" -> OptionalDouble.of(Double.NaN);
+            default ->
+                    DECIMAL.matcher(text).matches()
+                            ? OptionalDouble.of(Double.parseDouble(text))
+                            : OptionalDouble.empty();
+        };
+    }
+
+    /// @param text a number, or a duration such as `1h30m`
+    static OptionalDouble seconds(String text) {
+        var parts = DURATION.matcher(text);
+        if (text.isEmpty() || !parts.matches()) {
+            return number(text);
+        }
+        double millis = 0;
+        for (int i = 0; i < UNITS.length; i++) {
+            millis +=
+                    parts.group(i + 1) == null
+                            ? 0
+                            : Double.parseDouble(parts.group(i + 1)) * UNITS[i];
+        }
+        return OptionalDouble.of(millis / 1_000);
+    }
+
+    static long millis(double seconds) {
+        return Math.clamp(Math.round(seconds * 1_000), -MILLIS_MAX, MILLIS_MAX);
+    }
+
+    /// @return milliseconds
+    public static long duration(String text) {
+        double seconds = seconds(text).orElse(Double.NaN);
+        if (!Double.isFinite(seconds) || seconds < 0) {
+            throw invalid(
+                    "cannot parse %s to a valid duration, such as 15 or 1m30s"
+                            .formatted(TerraneException.quoted(text)));
+        }
+        return millis(seconds);
+    }
+
+    /// @param text seconds since 1970, or as in RFC 3339
+    public static long time(String text) {
+        double seconds = number(text).orElse(Double.NaN);
+        if (Double.isFinite(seconds)) {
+            return millis(seconds);
+        }
+        if (text.matches("-?292\\d{6}-.*")) { // what Go's clients send for "no limit"
+            return text.startsWith("-") ? -MILLIS_MAX : MILLIS_MAX;
+        }
+        var time =
+                IsoTimeParser.parseInstant(text)
+                        .orElseThrow(() ->
+                                invalid(
+                                        "cannot parse %s to a valid timestamp, such as 1700000000 or 2023-11-14T22:13:20Z"
+                                                .formatted(TerraneException.quoted(text))));
+        return millis((double) time.getEpochSecond()) + time.getNano() / 1_000_000;
+    }
+
+    /// The shortest text of a value; with an exponent only if it is very small or large.
+    public static String format(double value) {
+        double size = Math.abs(value);
+        if (!Double.isFinite(value) || value == 0 || (size >= 1e-6 && size < 1e21)) {
+            return plain(value);
+        }
+        var parts = Double.toString(value).replace(".0E", "E").split("E", -1);
+        return String.format(Locale.ROOT, "%se%+03d", parts[0], Integer.parseInt(parts[1]));
+    }
+
+    /// Without an exponent.
+    public static String plain(double value) {
+        if (!Double.isFinite(value)) {
+            return Double.isNaN(value) ? "NaN" : value > 0 ? "+Inf" : "-Inf";
+        }
+        var text = Double.toString(value);
+        if (text.indexOf('E') > 0) {
+            return new BigDecimal(text).stripTrailingZeros().toPlainString();
+        }
+        return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
+    }
+
+    /// A mistake in what the client has sent.
+    public static TerraneException invalid(String text) {
+        return new TerraneException.Rejected(ErrorCode.INVALID_ARGUMENT, text, null);
+    }
+
+    /// A query that cannot be evaluated over these series.
+    static TerraneException failed(String text) {
+        return new TerraneException.Rejected(ErrorCode.QUERY_FAILED, text, null);
+    }
+}

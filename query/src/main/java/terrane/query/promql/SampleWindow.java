@@ -1,0 +1,362 @@
+package terrane.query.promql;
+
+import static terrane.core.scan.SampleSink.ABSENT;
+import static terrane.core.scan.SampleSink.isAbsent;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.query.promql.PromExpr.Edges;
+
+import java.util.Arrays;
+
+/// Computes a [Rollup] while the samples of series arrive in pieces. Between its pieces, a series
+/// keeps only the samples of windows that are not complete. For one thread.
+final class SampleWindow {
+    private final Rollup rollup;
+    private final QueryMemory memory;
+    private final double[] results;
+
+    /// The samples of the series that got some last.
+    private long[] times = new long[0];
+
+    private double[] values = new double[0];
+    private int count;
+    private @Nullable Progress current;
+
+    /// Whether a value is less than the one before it.
+    private boolean hasResets;
+
+    /// Gets the results of some steps.
+    interface Output {
+        void add(double[] results, int from, int to);
+    }
+
+    /// How far one series is computed.
+    static final class Progress {
+        private final Output output;
+        private long[] times = {};
+        private double[] values = {};
+        private int nextStep;
+
+        Progress(Output output) {
+            this.output = output;
+        }
+    }
+
+    SampleWindow(Rollup rollup, QueryMemory memory) {
+        this.rollup = rollup;
+        this.memory = memory;
+        memory.add(8L * rollup.ends().count());
+        this.results = new double[rollup.ends().count()];
+    }
+
+    /// @param keepsStaleMarkers whether an absent value ends the series, or is skipped
+    void add(
+            Progress series,
+            long[] moreTimes,
+            double[] moreValues,
+            int from,
+            int to,
+            boolean keepsStaleMarkers) {
+        select(series);
+        append(moreTimes, moreValues, from, to, keepsStaleMarkers);
+    }
+
+    /// Computes the remaining steps of a series.
+    void end(Progress series) {
+        select(series);
+        compute(series, Long.MAX_VALUE);
+        current = null;
+    }
+
+    private void select(Progress series) {
+        var before = current;
+        if (series.equals(before)) {
+            return;
+        }
+        if (before != null && count > 0) {
+            compute(before, times[count - 1]);
+        }
+        current = series;
+        count = 0;
+        hasResets = false;
+        append(series.times, series.values, 0, series.times.length, true);
+    }
+
+    private void append(
+            long[] moreTimes, double[] moreValues, int from, int to, boolean keepsStaleMarkers) {
+        if (count + to - from > times.length) {
+            int length = 2 * (count + to - from);
+            memory.add(16L * (length - times.length));
+            times = Arrays.copyOf(times, length);
+            values = Arrays.copyOf(values, length);
+        }
+        int rising = from;
+        for (double last = count == 0 ? Double.NEGATIVE_INFINITY : values[count - 1];
+                rising < to && moreValues[rising] >= last; ) {
+            last = moreValues[rising++];
+        }
+        System.arraycopy(moreTimes, from, times, count, rising - from);
+        System.arraycopy(moreValues, from, values, count, rising - from);
+        count += rising - from;
+        hasResets |= rising < to;
+        for (int i = rising; i < to; i++) {
+            times[count] = moreTimes[i];
+            values[count] = moreValues[i];
+            count += keepsStaleMarkers || !isAbsent(moreValues[i]) ? 1 : 0;
+        }
+    }
+
+    /// @param known all samples before this time have arrived
+    private void compute(Progress series, long known) {
+        QueryMemory.checkInterrupt();
+        var ends = rollup.ends();
+        long before = rollup.before();
+        long after = rollup.after();
+        boolean isConstant = ends.interval() == 0 && rollup.parameters().isEmpty();
+        int from = 0;
+        int to = 0;
+        int step = series.nextStep;
+        for (; step < results.length && from < count && ends.time(step) + after < known; step++) {
+            long end = ends.time(step);
+            from = behind(from, end - before);
+            to = behind(to, end + after);
+            results[step] =
+                    from >= to
+                            ? ABSENT
+                            : isConstant && step > 0 ? results[0] : value(from, to, end, step);
+        }
+        series.output.add(results, series.nextStep, step);
+        series.nextStep = step;
+        int kept = step == results.length ? count : behind(from, ends.time(step) - before);
+        if (count - kept != series.times.length) {
+            memory.add(16L * (count - kept - series.times.length));
+            series.times = new long[count - kept];
+            series.values = new double[count - kept];
+        }
+        System.arraycopy(times, kept, series.times, 0, count - kept);
+        System.arraycopy(values, kept, series.values, 0, count - kept);
+    }
+
+    /// The first sample from `from` on that is later than a time.
+    private int behind(int from, long time) {
+        int at = from;
+        while (at < count && times[at] <= time) {
+            at++;
+        }
+        return at;
+    }
+
+    private double value(int from, int to, long end, int step) {
+        if (to - from > 1_024) {
+            QueryMemory.checkInterrupt();
+        }
+        var function = rollup.function();
+        if (function == RollupFunction.RATE) {
+            return change(from, to, end, true, 1e3 / rollup.range());
+        }
+        return function == RollupFunction.SAMPLE
+                ? sample(from, to, end)
+                : rareValue(from, to, end, step);
+    }
+
+    /// Too large for the compiler to put it into the loop over the steps.
+    private double rareValue(int from, int to, long end, int step) {
+        var parameters = rollup.parameters();
+        return switch (rollup.function()) {
+            case SAMPLE, RATE -> value(from, to, end, step);
+            case SAMPLE_TIME ->
+                    isAbsent(sample(from, to, end)) ? ABSENT : Math.min(end, times[to - 1]) / 1e3;
+            case INCREASE -> change(from, to, end, true, 1);
+            case DELTA -> change(from, to, end, false, 1);
+            case IRATE -> lastChange(from, to, true);
+            case IDELTA -> lastChange(from, to, false);
+            case DERIV -> to - from < 2 ? ABSENT : regression(from, to, times[from]).slope();
+            case PREDICT_LINEAR ->
+                    to - from < 2
+                            ? ABSENT
+                            : regression(from, to, end).at(parameters.getFirst()[step]);
+            case DOUBLE_EXPONENTIAL_SMOOTHING ->
+                    smooth(from, to, parameters.getFirst()[step], parameters.getLast()[step]);
+            case CHANGES -> countChanges(from, to, end, false);
+            case RESETS -> countChanges(from, to, end, true);
+            case AVG_OVER_TIME -> Statistics.mean(values, from, to);
+            case SUM_OVER_TIME -> Statistics.sum(values, from, to, 1);
+            case COUNT_OVER_TIME -> to - from;
+            case MIN_OVER_TIME -> values[extreme(from, to, -1)];
+            case MAX_OVER_TIME -> values[extreme(from, to, 1)];
+            case FIRST_OVER_TIME -> values[from];
+            case LAST_OVER_TIME -> values[to - 1];
+            case PRESENT_OVER_TIME -> 1;
+            case STDDEV_OVER_TIME -> Math.sqrt(Statistics.variance(values, from, to));
+            case STDVAR_OVER_TIME -> Statistics.variance(values, from, to);
+            case QUANTILE_OVER_TIME ->
+                    Statistics.quantile(
+                            parameters.getFirst()[step], Arrays.copyOfRange(values, from, to));
+            case MAD_OVER_TIME -> Statistics.medianDeviation(Arrays.copyOfRange(values, from, to));
+            case TS_OF_FIRST_OVER_TIME -> times[from] / 1e3;
+            case TS_OF_LAST_OVER_TIME -> times[to - 1] / 1e3;
+            case TS_OF_MIN_OVER_TIME -> times[extreme(from, to, -1)] / 1e3;
+            case TS_OF_MAX_OVER_TIME -> times[extreme(from, to, 1)] / 1e3;
+        };
+    }
+
+    private double sample(int from, int to, long end) {
+        if (rollup.edges() != Edges.SMOOTHED) {
+            return values[to - 1];
+        }
+        return times[from] > end ? ABSENT : edge(from, to, end, false);
+    }
+
+    /// The change within a window, extended to its edges if the series seems to go on there.
+    private double change(int from, int to, long end, boolean isCounter, double factor) {
+        if (rollup.edges() != Edges.PLAIN) {
+            return changeBetweenEdges(from, to, end, isCounter, factor);
+        }
+        double sampled = (double) (times[to - 1] - times[from]);
+        if (sampled == 0) {
+            return ABSENT;
+        }
+        double change =
+                values[to - 1]
+                        - values[from]
+                        + (isCounter && hasResets
+                                ? resets(values[from], from, to, values[to - 1])
+                                : 0);
+        double gaps = to - from - 1;
+        double toStart = (double) (times[from] - (end - rollup.range()));
+        double toEnd = (double) (end - times[to - 1]);
+        if (toStart * gaps >= 1.1 * sampled) {
+            toStart = sampled / gaps / 2;
+        }
+        if (isCounter
+                && change > 0
+                && values[from] >= 0
+                && sampled * values[from] < toStart * change) {
+            toStart = sampled * values[from] / change; // it was never below zero
+        }
+        if (toEnd * gaps >= 1.1 * sampled) {
+            toEnd = sampled / gaps / 2;
+        }
+        return change * ((sampled + toStart + toEnd) / sampled * factor);
+    }
+
+    /// What a counter has lost by starting again.
+    private double resets(double first, int from, int to, double last) {
+        double lost = 0;
+        double previous = first;
+        for (int i = from; i < to; i++) {
+            if (values[i] < previous) {
+                lost += previous;
+            }
+            previous = values[i];
+        }
+        return last < previous ? lost + previous : lost;
+    }
+
+    private double changeBetweenEdges(
+            int from, int to, long end, boolean isCounter, double factor) {
+        long start = end - rollup.range();
+        if (times[to - 1] <= start || times[from] > end) {
+            return ABSENT;
+        }
+        double left = edge(from, to, start, isCounter);
+        double right = edge(from, to, end, isCounter);
+        return (right
+                        - left
+                        + (isCounter
+                                ? resets(left, behind(from, start), behind(from, end - 1), right)
+                                : 0))
+                * factor;
+    }
+
+    /// The value at a time: the last one, or if the selector is smoothed, one between that and the
+    /// next.
+    private double edge(int from, int to, long time, boolean isCounter) {
+        int next = behind(from, time);
+        int last = Math.max(from, next - 1);
+        if (rollup.edges() != Edges.SMOOTHED || next >= to || times[last] >= time) {
+            return values[last];
+        }
+        double base = isCounter && values[next] < values[last] ? 0 : values[last];
+        return base + (values[next] - base) * (time - times[last]) / (times[next] - times[last]);
+    }
+
+    private double lastChange(int from, int to, boolean isRate) {
+        if (to - from < 2 || times[to - 1] == times[to - 2]) {
+            return ABSENT;
+        }
+        double change = values[to - 1] - values[to - 2];
+        return isRate
+                ? (change < 0 ? values[to - 1] : change) / ((times[to - 1] - times[to - 2]) / 1e3)
+                : change;
+    }
+
+    private double countChanges(int from, int to, long end, boolean isResetsOnly) {
+        int first = behind(from, end - rollup.range());
+        int changes = 0;
+        for (int i = Math.max(from + 1, first); i < to; i++) {
+            boolean isSame =
+                    values[i] == values[i - 1]
+                            || (Double.isNaN(values[i]) && Double.isNaN(values[i - 1]));
+            changes += (isResetsOnly ? values[i] < values[i - 1] : !isSame) ? 1 : 0;
+        }
+        return first >= to ? ABSENT : changes;
+    }
+
+    /// The place of the last maximum; with sign -1 of the last minimum.
+    private int extreme(int from, int to, int sign) {
+        int best = from;
+        for (int i = from + 1; i < to; i++) {
+            if (sign * values[i] >= sign * values[best] || Double.isNaN(values[best])) {
+                best = i;
+            }
+        }
+        return best;
+    }
+
+    private record Line(double slope, double intercept) {
+        double at(double seconds) {
+            return intercept + slope * seconds;
+        }
+    }
+
+    /// Least squares. Values count from the first one, so that a constant series has no slope.
+    private Line regression(int from, int to, long origin) {
+        double sumX = 0;
+        double sumY = 0;
+        double sumXy = 0;
+        double sumXx = 0;
+        for (int i = from; i < to; i++) {
+            double x = (times[i] - times[from]) / 1e3;
+            double y = values[i] - values[from];
+            sumX += x;
+            sumY += y;
+            sumXy += x * y;
+            sumXx += x * x;
+        }
+        int n = to - from;
+        double slope = (sumXy - sumX * sumY / n) / (sumXx - sumX * sumX / n);
+        return new Line(
+                slope,
+                values[from] + (sumY - slope * sumX) / n + slope * (origin - times[from]) / 1e3);
+    }
+
+    private double smooth(int from, int to, double smoothing, double trendFactor) {
+        if (!(smoothing > 0 && smoothing < 1 && trendFactor > 0 && trendFactor < 1)) {
+            throw PromValues.failed(
+                    "invalid smoothing or trend factor; both must lie between 0 and 1");
+        }
+        if (to - from < 2) {
+            return ABSENT;
+        }
+        double level = values[from];
+        double trend = values[from + 1] - level;
+        for (int i = from + 1; i < to; i++) {
+            double next = smoothing * values[i] + (1 - smoothing) * (level + trend);
+            trend = trendFactor * (next - level) + (1 - trendFactor) * trend;
+            level = next;
+        }
+        return level;
+    }
+}
