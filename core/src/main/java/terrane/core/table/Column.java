@@ -48,6 +48,10 @@ public record Column(
                 Collections.emptySortedMap());
     }
 
+    public Column renamed(String to) {
+        return new Column(id, to, type, semantic, nullable, defaultValue, initialValue, attributes);
+    }
+
     /// What rows have that were written before there was the column. It never changes.
     ///
     /// @param version the first schema version with the column

@@ -19,6 +19,9 @@ public sealed interface TableAlteration {
     /// @param ifExists accepts that there is no such column
     record DropColumn(String column, boolean ifExists) implements TableAlteration {}
 
+    /// @param isRepeated accepts that the column has its new name already
+    record RenameColumn(String column, String to, boolean isRepeated) implements TableAlteration {}
+
     record ModifyType(String column, ColumnType type) implements TableAlteration {}
 
     /// @param value empty for none
@@ -37,6 +40,7 @@ public sealed interface TableAlteration {
         return switch (this) {
             case AddColumn(var column, var after, _) -> new AddColumn(column, after, true);
             case DropColumn(var column, _) -> new DropColumn(column, true);
+            case RenameColumn(var column, var to, _) -> new RenameColumn(column, to, true);
             case ModifyType _, SetDefault _, SetAttribute _, SetOption _ -> this;
         };
     }
@@ -56,6 +60,8 @@ public sealed interface TableAlteration {
                     out.u8(5).string(column).string(attribute).optional(value, ByteWriter::string);
             case SetOption(var option, var value) ->
                     out.u8(6).string(option).optional(value, ByteWriter::string);
+            case RenameColumn(var column, var to, boolean isRepeated) ->
+                    out.u8(7).string(column).string(to).bool(isRepeated);
         }
     }
 
@@ -72,6 +78,7 @@ public sealed interface TableAlteration {
             case 4 -> new SetDefault(in.string(), in.optional(ColumnDefault::decode));
             case 5 -> new SetAttribute(in.string(), in.string(), in.optional(ByteReader::string));
             case 6 -> new SetOption(in.string(), in.optional(ByteReader::string));
+            case 7 -> new RenameColumn(in.string(), in.string(), in.bool());
             default -> throw in.corrupt("unknown alteration " + tag);
         };
     }

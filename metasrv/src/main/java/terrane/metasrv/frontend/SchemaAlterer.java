@@ -12,6 +12,7 @@ import terrane.core.table.TableAlteration;
 import terrane.core.table.TableAlteration.AddColumn;
 import terrane.core.table.TableAlteration.DropColumn;
 import terrane.core.table.TableAlteration.ModifyType;
+import terrane.core.table.TableAlteration.RenameColumn;
 import terrane.core.table.TableAlteration.SetAttribute;
 import terrane.core.table.TableAlteration.SetDefault;
 import terrane.core.table.TableAlteration.SetOption;
@@ -68,6 +69,7 @@ final class SchemaAlterer {
                     columns.remove(field(name, "dropped"));
                 }
             }
+            case RenameColumn rename -> rename(rename);
             case ModifyType modify -> modify(modify);
             case SetDefault set -> setDefault(set);
             case SetAttribute(var name, var attribute, var value) -> {
@@ -142,6 +144,34 @@ final class SchemaAlterer {
                         defaultValue,
                         column.initialValue(),
                         attributes));
+    }
+
+    /// Files and log records know a column by its id, so only the schema changes.
+    private void rename(RenameColumn rename) {
+        var names = columns.stream().map(Column::name).toList();
+        if (rename.isRepeated()
+                && !names.contains(rename.column())
+                && names.contains(rename.to())) {
+            return;
+        }
+        var column = existing(rename.column());
+        if (table.partitions().columns().contains(column.name())) {
+            throw rejected(
+                    "column '%s' is in the partition rule, and keeps its name; a view can show it"
+                            + " under another",
+                    column.name());
+        }
+        if (names.contains(rename.to())) {
+            throw TerraneException.rejected(
+                    ErrorCode.COLUMN_EXISTS,
+                    "column '%s' exists; choose another name",
+                    rename.to());
+        }
+        int place = columns.indexOf(column);
+        columns.remove(place);
+        SchemaRules.checkColumnName(
+                new TableSchema(1, columns, table.schema().mergeMode()), rename.to());
+        columns.add(place, column.renamed(rename.to()));
     }
 
     private void modify(ModifyType modify) {

@@ -94,14 +94,19 @@ final class SchemaRules {
     /// @param schema without the column, which has no id yet
     /// @throws TerraneException.Rejected if the table cannot have the column
     static void checkNewColumn(TableSchema schema, Column column) {
-        checkName("column", column.name());
-        requireDistinctName(schema, column.name());
+        checkColumnName(schema, column.name());
         if (column.semantic() == Column.Semantic.TIMESTAMP) {
             throw rejected(
                     "a table has only one time index; add column '%s' without TIME INDEX",
                     column.name());
         }
         checkTag(column);
+    }
+
+    /// @param schema has the other columns
+    static void checkColumnName(TableSchema schema, String name) {
+        checkName("column", name);
+        requireDistinctName(schema, name);
     }
 
     private static void requireDistinctName(TableSchema schema, String name) {

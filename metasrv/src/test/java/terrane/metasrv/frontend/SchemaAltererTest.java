@@ -19,6 +19,7 @@ import terrane.core.table.TableAlteration;
 import terrane.core.table.TableAlteration.AddColumn;
 import terrane.core.table.TableAlteration.DropColumn;
 import terrane.core.table.TableAlteration.ModifyType;
+import terrane.core.table.TableAlteration.RenameColumn;
 import terrane.core.table.TableAlteration.SetDefault;
 import terrane.core.table.TableAlteration.SetOption;
 import terrane.core.table.TableName;
@@ -102,6 +103,19 @@ class SchemaAltererTest {
         var merged = table(MergeMode.LAST_NON_NULL);
         var added = SchemaAlterer.alter(merged, List.of(add("n", true, Optional.of(FIVE))));
         assertThat(added.orElseThrow().column("n").orElseThrow().initialValue()).isEmpty();
+    }
+
+    @Test
+    void renamedColumnKeepsItsIdAndPlace() {
+        var rename = new RenameColumn("host", "Host", false);
+        var schema = alter(rename);
+        assertThat(schema.columns().stream().map(each -> each.id() + each.name()))
+                .containsExactly("1Host", "2ts", "3load");
+        var renamed = new Table(TableId.FIRST, TableName.of("cpu"), schema, PartitionRule.SINGLE);
+        assertThat(SchemaAlterer.alter(renamed, List.of(rename.repeated()))).isEmpty();
+        assertRejected("has no column 'x'", new RenameColumn("x", "load", false));
+        assertRejected("'ts' exists", new RenameColumn("load", "ts", true));
+        assertRejected("in case alone", new RenameColumn("load", "TS", false));
     }
 
     @Test

@@ -25,6 +25,15 @@ final class AlterTableParser {
 
     static Statement parse(Cursor cursor) {
         var table = cursor.tableName();
+        if (cursor.accept("RENAME", "COLUMN")) {
+            // Alone in its statement: names that were swapped would be swapped back by a retry.
+            String column = cursor.name("a column name");
+            cursor.expect("TO");
+            var rename =
+                    new TableAlteration.RenameColumn(
+                            column, cursor.name("the column's new name"), false);
+            return new Statement.AlterTable(table, List.of(rename), new TreeMap<>());
+        }
         if (cursor.accept("RENAME")) {
             cursor.accept("TO");
             String name = cursor.name("the table's new name");
@@ -91,6 +100,8 @@ final class AlterTableParser {
             TableOptions.names(cursor)
                     .forEach(name ->
                             alterations.add(new TableAlteration.SetOption(name, Optional.empty())));
+        } else if (cursor.at("RENAME")) {
+            throw cursor.rejected(cursor.token(), "RENAME needs an ALTER TABLE of its own");
         } else {
             throw cursor.expected("ADD, DROP, MODIFY, RENAME, SET or UNSET");
         }

@@ -207,7 +207,7 @@ public final class RandomTable {
     private void alter() throws IOException, InterruptedException, UnknownOutcomeException {
         var fields = reference.columns(Role.FIELD);
         var field = fields.isEmpty() ? reference.time() : fields.get(random.nextInt(fields.size()));
-        int choice = random.nextInt(fields.isEmpty() ? 3 : 7);
+        int choice = random.nextInt(fields.isEmpty() ? 3 : 8);
         switch (choice) {
             case 0 -> {
                 if (random.nextInt(3) == 0) {
@@ -239,6 +239,11 @@ public final class RandomTable {
                                 .orElse("DROP DEFAULT");
                 alter("MODIFY COLUMN " + field.sqlName() + " " + change);
                 reference.replace(field, field.presetTo(preset));
+            }
+            case 5 -> {
+                var renamed = field.renamed(field.name() + "_" + field.id());
+                alter("RENAME COLUMN " + field.sqlName() + " TO " + renamed.sqlName());
+                reference.replace(field, renamed);
             }
             default -> {
                 var wider = field.type().wider(random);

@@ -53,6 +53,10 @@ final class ReferenceTable {
             return new ReferenceColumn(id, name, wider, role, isNullable, preset);
         }
 
+        ReferenceColumn renamed(String to) {
+            return new ReferenceColumn(id, to, type, role, isNullable, preset);
+        }
+
         ReferenceColumn presetTo(Optional<Object> value) {
             return new ReferenceColumn(id, name, type, role, isNullable, value);
         }
