@@ -21,7 +21,6 @@ import terrane.frontend.catalog.PooledRpcClient;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.grpc.GrpcServer;
 import terrane.frontend.http.ApiCall;
-import terrane.frontend.http.ApiEndpoint;
 import terrane.frontend.http.FrontendHttp;
 import terrane.frontend.http.HttpLogin;
 import terrane.frontend.http.LineEndpoint;
@@ -63,11 +62,10 @@ import terrane.wire.tls.NodeTls;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /// Creates and connects everything that a frontend needs.
 ///
@@ -153,18 +151,7 @@ public final class FrontendServer implements AutoCloseable {
         var tables = new AutoSchema(cache, changer);
         var lines = new LineEndpoint(parsers(randomness), tables, writer, keys, budget, clock);
         requestGate = new RequestGate(clock);
-        var metrics = new MetricWriter(sql, new StatementExecutor.Writes(writer, keys), clock);
-        var endpoints =
-                endpoints(
-                        sql,
-                        lines,
-                        Stream.of(
-                                        new PrometheusApi(sql, VERSION).endpoints(),
-                                        new RemoteStorageApi(sql, metrics).endpoints())
-                                .flatMap(List::stream)
-                                .toList(),
-                        metasrv,
-                        budget);
+        var endpoints = endpoints(sql, lines, metasrv, budget);
         var authenticator = new Authenticator(clock, randomness);
         try {
             http = listen(authenticator, endpoints, registry);
@@ -190,9 +177,10 @@ public final class FrontendServer implements AutoCloseable {
     private FrontendHttp.Endpoints endpoints(
             StatementExecutor sql,
             LineEndpoint lines,
-            List<ApiEndpoint> apis,
             MetasrvClient metasrv,
             MemoryLimiter budget) {
+        var apis = new ArrayList<>(new PrometheusApi(sql, VERSION).endpoints());
+        apis.addAll(new RemoteStorageApi(sql, new MetricWriter(sql, clock)).endpoints());
         return new FrontendHttp.Endpoints(
                 new SqlEndpoint(sql, budget, config.queryTimeout(), clock),
                 lines,

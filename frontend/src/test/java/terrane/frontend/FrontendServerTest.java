@@ -246,8 +246,15 @@ class FrontendServerTest {
 
     @Test
     void whatTheServerItselfRefusesIsSaidInWordsToo() throws Exception {
+        assertThat(
+                        raw(
+                                "GET /v1/prometheus/api/v1/series?match[]=up{a=\"[%5D\"}"
+                                        + " HTTP/1.1\r\n"
+                                        + "Host: localhost\r\n"
+                                        + "Connection: close\r\n\r\n"))
+                .startsWith("HTTP/1.1 200");
         var malformed = raw("GET /v1/sql?sql=%zz HTTP/1.1\r\nHost: localhost\r\n\r\n");
-        assertThat(malformed).startsWith("HTTP/1.1 400").contains("was not carried out");
+        assertThat(malformed).startsWith("HTTP/1.1 400").contains("is not url-encoded");
         var large =
                 raw(
                         "GET /health HTTP/1.1\r\nHost: localhost\r\nX: "

@@ -79,7 +79,8 @@ final class MetricDdl {
                 || column.defaultValue().isPresent()
                 || column.name().equals(Labels.NAME)) {
             throw invalid(
-                    "a logical table takes only labels: STRING PRIMARY KEY without a default; column '%s' is none"
+                    ("a logical table takes only labels: STRING PRIMARY KEY without a default;"
+                                    + " column '%s' is none")
                             .formatted(column.name()));
         }
         return column.name();

@@ -31,6 +31,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -169,6 +170,26 @@ public final class FrontendHttp implements AutoCloseable {
         return List.copyOf(registered);
     }
 
+    /// Unlike Helidon's check, this lets brackets and quotes pass: Prometheus' clients write
+    /// `match[]=up{job="a"}`.
+    private static void checkQuery(String query) {
+        for (int i = 0; i < query.length(); i++) {
+            char c = query.charAt(i);
+            boolean isEscape =
+                    c == '%'
+                            && i + 2 < query.length()
+                            && HexFormat.isHexDigit(query.charAt(i + 1))
+                            && HexFormat.isHexDigit(query.charAt(i + 2));
+            if (c <= ' ' || c > '~' || (c == '%' && !isEscape)) {
+                throw TerraneException.rejected(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "the query of the URL is not url-encoded; with curl use --data-urlencode:"
+                                + " position=%d",
+                        i);
+            }
+        }
+    }
+
     private void check(FilterChain chain, RoutingRequest request, RoutingResponse response) {
         if (!endpoints.gate().isReady()) {
             // The client opens its next connection to a frontend that does not shut down.
@@ -177,6 +198,7 @@ public final class FrontendHttp implements AutoCloseable {
         ConsoleFiles.hideBasicLogin(request, response);
         var prologue = request.prologue();
         try {
+            checkQuery(prologue.query().rawValue());
             browsers.check(
                     prologue.method().text(),
                     prologue.query().rawValue(),

@@ -29,8 +29,11 @@ import java.util.function.Supplier;
 ///
 /// The server must not use NIO sockets (`useNio`), which read no more than 8 KiB.
 final class LargeReadSelector implements ServerConnectionSelector {
+    /// [FrontendHttp] checks the query of a URL instead.
     private final ServerConnectionSelector http =
-            Http1ConnectionSelector.builder().config(Http1Config.create()).build();
+            Http1ConnectionSelector.builder()
+                    .config(Http1Config.builder().validatePrologue(false).build())
+                    .build();
 
     @Override
     public int bytesToIdentifyConnection() {

@@ -184,7 +184,8 @@ public final class MetricSamples {
         return isValid
                 ? Optional.empty()
                 : Optional.of(
-                        "a series needs __name__, at most %d labels, and names of 1 to %d characters: metric=%s"
+                        ("a series needs __name__, at most %d labels,"
+                                        + " and names of 1 to %d characters: metric=%s")
                                 .formatted(
                                         LABELS_MAX,
                                         NAME_CHARS_MAX,

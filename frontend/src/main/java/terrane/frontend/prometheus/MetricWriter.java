@@ -76,11 +76,11 @@ public final class MetricWriter {
     /// Until when a description need not be written again, by its labels and database.
     private final Map<Labels, Long> described = new ConcurrentHashMap<>();
 
-    public MetricWriter(StatementExecutor executor, StatementExecutor.Writes writes, Clock clock) {
+    public MetricWriter(StatementExecutor executor, Clock clock) {
         this.executor = executor;
         this.cache = executor.catalog().cache();
         this.ddl = executor.catalog().changer();
-        this.writes = writes;
+        this.writes = executor.writes();
         this.clock = clock;
     }
 
@@ -231,7 +231,8 @@ public final class MetricWriter {
         var table = ddl.existing(name);
         if (!table.isPhysical()) {
             throw PromValues.invalid(
-                    "table '%s' was not created with physical_metric_table; name another physical_table"
+                    ("table '%s' was not created with physical_metric_table;"
+                                    + " name another physical_table")
                             .formatted(name.table()));
         }
         return table;

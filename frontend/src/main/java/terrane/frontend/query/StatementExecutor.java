@@ -138,6 +138,10 @@ public final class StatementExecutor {
         return catalog;
     }
 
+    public Writes writes() {
+        return writes;
+    }
+
     public FlowScheduler flows() {
         return flows;
     }
@@ -294,10 +298,7 @@ public final class StatementExecutor {
             case Statement.Describe describe -> describe(describe.table(), session);
             case Statement.ShowCreateTable show ->
                     ShowStatements.createTable(catalog.changer().existing(show.table()));
-            case Statement.CreateSnapshot create -> {
-                checkHasRegions(create.table());
-                yield snapshots.create(create);
-            }
+            case Statement.CreateSnapshot create -> snapshot(create);
             case Statement.DropSnapshot drop -> snapshots.drop(drop);
             case Statement.ShowSnapshots show -> snapshots.show(show);
             case Statement.Use use -> {
@@ -365,6 +366,11 @@ public final class StatementExecutor {
                     name.table(),
                     storage.get().physical().name().table());
         }
+    }
+
+    private StatementResult snapshot(Statement.CreateSnapshot create) throws InterruptedException {
+        checkHasRegions(create.table());
+        return snapshots.create(create);
     }
 
     private StatementResult clone(Statement.CloneTable clone) throws InterruptedException {

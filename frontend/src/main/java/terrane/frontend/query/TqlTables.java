@@ -96,29 +96,9 @@ final class TqlTables implements TableLookup {
                         .flatMap(each -> catalog.named(each.matchers()).stream())
                         .findFirst();
         var timeName = source.map(table -> table.schema().timeIndex().name()).orElse("time");
-        var valueName =
-                query.alias().isEmpty()
-                        ? source.map(MetricCatalog::fields)
-                                .filter(fields -> fields.size() == 1)
-                                .map(fields -> fields.getFirst().name())
-                                .orElse("value")
-                        : query.alias();
-        var labels = new ArrayList<Column>();
+        var valueName = query.alias().isEmpty() ? valueName(source) : query.alias();
         var used = new TreeSet<String>(String.CASE_INSENSITIVE_ORDER);
-        for (var name : labels(expression).distinct().toList()) {
-            if (!used.add(name)) {
-                throw PromValues.invalid(
-                        "SQL cannot tell label '%s' from another that differs in case alone; use Prometheus' API"
-                                .formatted(name));
-            }
-            labels.add(
-                    new Column(
-                            VALUE_COLUMN + 1 + labels.size(),
-                            name,
-                            ColumnType.STRING,
-                            Column.Semantic.TAG,
-                            true));
-        }
+        var labels = labelColumns(expression, used);
         var time =
                 List.of(
                         new Column(
@@ -163,6 +143,34 @@ final class TqlTables implements TableLookup {
                                     Integer.toUnsignedLong(order.indexOf(column.name()))));
         }
         return columns.toList();
+    }
+
+    private static String valueName(Optional<Table> source) {
+        return source.map(MetricCatalog::fields)
+                .filter(fields -> fields.size() == 1)
+                .map(fields -> fields.getFirst().name())
+                .orElse("value");
+    }
+
+    /// @param used gets their names
+    private List<Column> labelColumns(PromExpr expression, Set<String> used) {
+        var labels = new ArrayList<Column>();
+        for (var name : labels(expression).distinct().toList()) {
+            if (!used.add(name)) {
+                throw PromValues.invalid(
+                        ("SQL cannot tell label '%s' from another that differs in case alone;"
+                                        + " use Prometheus' API")
+                                .formatted(name));
+            }
+            labels.add(
+                    new Column(
+                            VALUE_COLUMN + 1 + labels.size(),
+                            name,
+                            ColumnType.STRING,
+                            Column.Semantic.TAG,
+                            true));
+        }
+        return labels;
     }
 
     /// The part of an expression whose columns the result has. A filter changes none.

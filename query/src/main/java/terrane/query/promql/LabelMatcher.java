@@ -19,7 +19,8 @@ public record LabelMatcher(String name, boolean isRegex, boolean isNegated, Stri
     private static final int REGEX_DEPTH_MAX = 200;
     private static final java.util.regex.Pattern REGEX_PART =
             java.util.regex.Pattern.compile(
-                    "(?s)\\\\Q.*?(?:\\\\E|\\z)|\\\\.|\\[\\^?]?(?:\\[:\\^?[a-z]++:]|\\\\.|[^]])*+]?|\\{(?:\\d++,)?(\\d{1,4}),?}|.");
+                    "(?s)\\\\Q.*?(?:\\\\E|\\z)|\\\\.|\\[\\^?]?(?:\\[:\\^?[a-z]++:]|\\\\.|[^]])*+]?"
+                            + "|\\{(?:\\d++,)?(\\d{1,4}),?}|.");
 
     public static LabelMatcher equal(String name, String value) {
         return new LabelMatcher(name, false, false, value);

@@ -26,7 +26,8 @@ final class PromLexer {
     private static final Pattern SYMBOL = Pattern.compile("[=!][=~]|[<>]=?|[-+*/%^(){}\\[\\],=@:]");
     private static final Pattern ESCAPE =
             Pattern.compile(
-                    "\\\\([abfnrtv\\\\'\"]|[0-3][0-7]{2}|x\\p{XDigit}{2}|u\\p{XDigit}{4}|U00(0\\p{XDigit}|10)\\p{XDigit}{4})");
+                    "\\\\([abfnrtv\\\\'\"]|[0-3][0-7]{2}|x\\p{XDigit}{2}"
+                            + "|u\\p{XDigit}{4}|U00(0\\p{XDigit}|10)\\p{XDigit}{4})");
 
     private final String query;
     private Kind kind = Kind.END;

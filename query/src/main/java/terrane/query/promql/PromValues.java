@@ -16,7 +16,8 @@ public final class PromValues {
 
     private static final Pattern DURATION =
             Pattern.compile(
-                    "(?:(\\d+)y)?(?:(\\d+)w)?(?:(\\d+)d)?(?:(\\d+)h)?(?:(\\d+)m)?(?:(\\d+)s)?(?:(\\d+)ms)?");
+                    "(?:(\\d+)y)?(?:(\\d+)w)?(?:(\\d+)d)?(?:(\\d+)h)?"
+                            + "(?:(\\d+)m)?(?:(\\d+)s)?(?:(\\d+)ms)?");
     private static final long[] UNITS = {
         31_536_000_000L, 604_800_000, 86_400_000, 3_600_000, 60_000, 1_000, 1
     };
@@ -82,7 +83,8 @@ public final class PromValues {
                 IsoTimeParser.parseInstant(text)
                         .orElseThrow(() ->
                                 invalid(
-                                        "cannot parse %s to a valid timestamp, such as 1700000000 or 2023-11-14T22:13:20Z"
+                                        ("cannot parse %s to a valid timestamp, such as 1700000000"
+                                                        + " or 2023-11-14T22:13:20Z")
                                                 .formatted(TerraneException.quoted(text))));
         return millis((double) time.getEpochSecond()) + time.getNano() / 1_000_000;
     }

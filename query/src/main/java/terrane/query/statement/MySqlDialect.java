@@ -94,7 +94,7 @@ public final class MySqlDialect {
         previous = text.strip().toUpperCase(Locale.ROOT);
         isInQuery =
                 switch (previous) {
-                    case "SELECT", "VALUES", "WHERE", "LIKE" -> true;
+                    case "SELECT", "VALUES", "WHERE", "LIKE", "TQL" -> true;
                     case ";" -> false;
                     default -> isInQuery;
                 };

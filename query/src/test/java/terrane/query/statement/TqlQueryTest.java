@@ -41,10 +41,10 @@ class TqlQueryTest {
 
     @Test
     void dialectOfMySqlLeavesItAsItIs() {
-        var sql = "TQL EVAL (0, ?, 1) " + PROMQL + "; SELECT \"a\"";
+        var sql = "TQL EVAL (0, ?, \"1m\") " + PROMQL + "; SELECT \"a\"";
         assertThat(
                         MySqlDialect.translate(
                                 sql.getBytes(StandardCharsets.UTF_8), new SessionVariables(), 1))
-                .isEqualTo("TQL EVAL (0,  $1 , 1) " + PROMQL + "; SELECT 'a'");
+                .isEqualTo("TQL EVAL (0,  $1 , '1m') " + PROMQL + "; SELECT 'a'");
     }
 }

@@ -1,6 +1,5 @@
 package terrane.e2e;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
@@ -24,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// A real Prometheus scrapes itself and sends its samples, while their region moves and its leader
 /// is killed. Then Terrane has what Prometheus' own store has, and answers queries as it does. With
@@ -54,7 +54,7 @@ class PrometheusE2E {
             List.of(
                     "{__name__=~'go_memstats_.*_bytes'}",
                     "sum by (handler) (prometheus_http_requests_total) / ignoring (handler)"
-                        + " group_left sum(prometheus_http_requests_total)",
+                            + " group_left sum(prometheus_http_requests_total)",
                     "irate(go_memstats_mallocs_total[$range])",
                     "delta(go_memstats_heap_alloc_bytes[$range])",
                     "stddev_over_time(scrape_duration_seconds[$range] offset 1s)",
@@ -165,8 +165,15 @@ class PrometheusE2E {
     /// In Prometheus 2 a window includes its start. So no sample may lie there, at any whole second
     /// before the end.
     private static String range(List<Double> scrapes, double end) {
-        var taken = scrapes.stream().map(time -> Math.floorMod(Math.round((end - time) * 1_000), 1_000)).toList();
-        return IntStream.range(250, 1_000).filter(millis -> !taken.contains(millis)).mapToObj(millis -> "4s" + millis + "ms").findFirst().orElseThrow();
+        var taken =
+                scrapes.stream()
+                        .map(time -> Math.floorMod(Math.round((end - time) * 1_000), 1_000))
+                        .toList();
+        return IntStream.range(250, 1_000)
+                .filter(millis -> !taken.contains(millis))
+                .mapToObj(millis -> "4s" + millis + "ms")
+                .findFirst()
+                .orElseThrow();
     }
 
     private static void disturb(TestCluster cluster, Api ours) throws Exception {

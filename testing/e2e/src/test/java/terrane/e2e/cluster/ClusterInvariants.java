@@ -50,7 +50,7 @@ public final class ClusterInvariants {
         JSON.readTree(
                         cluster.sql(
                                 "SELECT DISTINCT table_name FROM information_schema.partitions"
-                                    + " WHERE table_schema = 'public'"))
+                                        + " WHERE table_schema = 'public'"))
                 .path("output")
                 .path(0)
                 .path("records")
