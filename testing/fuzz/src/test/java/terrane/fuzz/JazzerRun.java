@@ -31,6 +31,10 @@ final class JazzerRun {
     JazzerRun(Path folder) {
         this.folder = folder;
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        if (!Boolean.getBoolean("terrane.soak")) {
+            // A short search ends before the optimizing compiler pays off.
+            command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        }
         command.addAll(
                 List.of(
                         "-Xmx512m",
@@ -52,6 +56,7 @@ final class JazzerRun {
     static Result of(FuzzTarget target, Path folder, Path inputs, String limit) throws Exception {
         var run = new JazzerRun(folder);
         run.command.add("-D" + EntryPoint.PROPERTY + "=" + target);
+        run.command.add("-Dterrane.root=" + FuzzInputs.root());
         return run.search(EntryPoint.class, List.of(inputs.toString()), limit);
     }
 
