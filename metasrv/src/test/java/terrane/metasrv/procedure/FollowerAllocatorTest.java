@@ -7,6 +7,8 @@ import static terrane.metasrv.procedure.MetasrvFixture.FIRST;
 import static terrane.metasrv.procedure.MetasrvFixture.SECOND;
 import static terrane.metasrv.procedure.MetasrvFixture.THIRD;
 
+import static java.util.function.Predicate.not;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,9 +50,12 @@ class FollowerAllocatorTest {
         return new TableId(MetasrvFixture.REGION.table().value() + 1).region(0);
     }
 
-    private Node leader() {
+    /// Empty while a failover or a migration changes the leader.
+    private Optional<Node> leader() {
         var region = fixture.store.read(catalog -> catalog.region(followed())).orElseThrow();
-        return ((Led) region.leadership()).leader();
+        return region.leadership() instanceof Led led
+                ? Optional.of(led.leader())
+                : Optional.empty();
     }
 
     private Node follower() throws InterruptedException {
@@ -89,8 +94,8 @@ class FollowerAllocatorTest {
         var follower = follower();
         procedures.start();
         fixture.nodes.kill(FIRST);
-        await().until(() -> !leader().equals(FIRST) && fixture.isSettled());
-        assertThat(leader()).isEqualTo(follower);
+        await().until(() -> leader().filter(not(FIRST::equals)).isPresent() && fixture.isSettled());
+        assertThat(leader()).contains(follower);
         await().until(() -> !follower().equals(follower));
     }
 
@@ -120,7 +125,7 @@ class FollowerAllocatorTest {
         var id = fixture.migrationManager(procedures).submit(move).orElseThrow();
         assertThat(follower()).as("during the migration").isEqualTo(follower);
         procedures.migrations().run(id);
-        assertThat(leader()).isEqualTo(follower);
+        assertThat(leader()).contains(follower);
         assertThat(follower()).isNotEqualTo(follower);
     }
 

@@ -95,7 +95,7 @@ class MaintenanceManagerTest {
             assertThat(fixture.led().leader()).isEqualTo(FIRST);
 
             fixture.store.commit(new Change.StorageProven(next));
-            await().until(() -> fixture.isSettled() && fixture.led().leader().equals(next));
+            await().until(() -> fixture.isSettled(led -> led.leader().equals(next)));
         }
     }
 }

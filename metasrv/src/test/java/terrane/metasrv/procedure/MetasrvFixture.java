@@ -34,6 +34,7 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /// A metasrv leader with three fake datanodes, and table 1024 with one region, which datanode 1
 /// leads.
@@ -152,8 +153,14 @@ public final class MetasrvFixture {
     /// Whether the region has one leader, the same in the catalog and on the nodes. This must be
     /// true after every procedure.
     boolean isSettled() {
+        return isSettled(_ -> true);
+    }
+
+    /// Whether the region is settled with such a leader. It reads the catalog once, so a test may
+    /// ask while a procedure runs.
+    boolean isSettled(Predicate<Led> expected) {
         var region = store.read(catalog -> catalog.region(REGION)).orElseThrow();
-        if (!(region.leadership() instanceof Led led)) {
+        if (!(region.leadership() instanceof Led led) || !expected.test(led)) {
             return false;
         }
         return nodes.leader(REGION)

@@ -91,7 +91,7 @@ class ProcedureManagerTest {
     void regionOfALostNodeGetsAnotherLeader() {
         procedures.start();
         fixture.nodes.kill(FIRST);
-        await().until(() -> fixture.isSettled() && !fixture.led().leader().equals(FIRST));
+        await().until(() -> fixture.isSettled(led -> !led.leader().equals(FIRST)));
         assertThat(fixture.nodes.violations()).isEmpty();
     }
 
@@ -101,7 +101,7 @@ class ProcedureManagerTest {
         var epoch = fixture.epoch();
         fixture.ledger.markFinal(REGION, epoch);
         procedures.datanodeListener().gaveUp(FIRST, REGION, epoch, "append unknown");
-        await().until(() -> fixture.isSettled() && fixture.epoch().isAbove(epoch));
+        await().until(() -> fixture.isSettled(led -> led.epoch().isAbove(epoch)));
         assertThat(fixture.led().leader()).isEqualTo(FIRST);
     }
 
@@ -153,7 +153,7 @@ class ProcedureManagerTest {
         fixture.nodes.kill(FIRST);
         fixture.register(again, Optional.of(FIRST));
         procedures.datanodeListener().registered(again);
-        await().until(() -> fixture.isSettled() && !fixture.led().leader().equals(FIRST));
+        await().until(() -> fixture.isSettled(led -> !led.leader().equals(FIRST)));
     }
 
     @Test
@@ -166,7 +166,7 @@ class ProcedureManagerTest {
         assertThat(fixture.led().leader()).isEqualTo(FIRST);
         fixture.nodes.start(THIRD);
         procedures.start();
-        await().until(() -> fixture.isSettled() && fixture.led().leader().equals(THIRD));
+        await().until(() -> fixture.isSettled(led -> led.leader().equals(THIRD)));
     }
 
     @Test
