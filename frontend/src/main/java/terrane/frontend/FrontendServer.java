@@ -232,7 +232,7 @@ public final class FrontendServer implements AutoCloseable {
                 new PortContext(
                         login,
                         sql,
-                        new StatementDescriber(planner(), database, changer),
+                        new StatementDescriber(planner(clock), database, changer),
                         tables,
                         config.tls(),
                         budget,
@@ -259,13 +259,13 @@ public final class FrontendServer implements AutoCloseable {
         }
     }
 
-    private QueryPlanner planner() {
-        return new QueryPlanner(new SelectPlanner(database), cache, config.hasDirectScan());
+    private QueryPlanner planner(Clock clock) {
+        return new QueryPlanner(new SelectPlanner(database), cache, clock, config.hasDirectScan());
     }
 
     private SelectRunner selects(RpcClient rpcClient, MetasrvClient metasrv, Clock clock) {
         return new SelectRunner(
-                planner(),
+                planner(clock),
                 new SelectExecutor(database),
                 new SelectRunner.Sources(
                         cache,

@@ -1,6 +1,7 @@
 package terrane.frontend.query;
 
 import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.Float8Vector;
 import org.apache.arrow.vector.IntVector;
@@ -37,7 +38,6 @@ import java.util.Optional;
 /// arrays until they are written into Arrow's vectors: results have up to a million cells.
 final class AggregateRows {
     private static final long MICROS_PER_SECOND = 1_000_000;
-    private static final String BUCKET_TYPE = "TimestampMicrosecond";
 
     private final AggregateQuery query;
     private final long microsPerBucket;
@@ -279,7 +279,10 @@ final class AggregateRows {
                 if (output instanceof Output.Tag tag) {
                     vectors.add(codes(tag, i, dictionaries, allocator));
                 } else {
-                    var type = output instanceof Output.Value value ? value.type() : BUCKET_TYPE;
+                    var type =
+                            output instanceof Output.Bucket bucket
+                                    ? bucket.form().type()
+                                    : ((Output.Value) output).type();
                     var column = new ResultColumn(output.name(), type);
                     vectors.add(ResultVectors.empty(column, order.length, allocator));
                     fill(vectors.getLast(), output);
@@ -327,8 +330,17 @@ final class AggregateRows {
             if (output instanceof Output.Value value) {
                 fill(vector, row, value, group);
             } else {
-                ((TimeStampVector) vector).set(row, buckets[group] * microsPerBucket);
+                fill(vector, row, buckets[group] * microsPerBucket);
             }
+        }
+    }
+
+    private static void fill(FieldVector vector, int row, long micros) {
+        long seconds = micros / MICROS_PER_SECOND;
+        switch (vector) {
+            case BigIntVector whole -> whole.set(row, seconds);
+            case Float8Vector real -> real.set(row, (double) seconds);
+            default -> ((TimeStampVector) vector).set(row, micros);
         }
     }
 

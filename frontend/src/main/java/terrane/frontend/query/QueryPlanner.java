@@ -5,20 +5,20 @@ import terrane.core.TerraneException;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.RowRequest.Selection;
 import terrane.core.table.Table;
+import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.RegionPruner;
 import terrane.frontend.query.QueryPlan.Method;
 import terrane.query.select.SelectPlan;
 import terrane.query.select.SelectPlanner;
-import terrane.query.select.TableLookup;
 import terrane.query.statement.AggregateQueryParser;
 import terrane.query.statement.ParsedQuery;
+import terrane.query.statement.QueryScope;
 import terrane.query.statement.RowQueryParser;
 import terrane.query.statement.Statement.Select;
 import terrane.wire.message.RegionRequest.LedRegion;
 import terrane.wire.message.RegionRequest.Relation;
 
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,11 +46,14 @@ public final class QueryPlanner {
 
     private final SelectPlanner planner;
     private final CatalogCache cache;
+    private final Clock clock;
     private final boolean hasDirectScan;
 
     /// @param hasDirectScan whether the first two methods are possible, unless a session says
     ///   something else
-    public QueryPlanner(SelectPlanner planner, CatalogCache cache, boolean hasDirectScan) {
+    public QueryPlanner(
+            SelectPlanner planner, CatalogCache cache, Clock clock, boolean hasDirectScan) {
+        this.clock = clock;
         this.hasDirectScan = hasDirectScan;
         this.planner = planner;
         this.cache = cache;
@@ -63,11 +66,11 @@ public final class QueryPlanner {
             throws InterruptedException {
         if (!session.directScan().orElse(hasDirectScan)) {
             excludeDirectScan("direct_scan is off", excluded);
-        } else if (!session.timeZone().equals(ZoneOffset.UTC)) {
-            excludeDirectScan("times without an offset are not in UTC", excluded);
         }
         var tables = ReadableTables.of(cache, session.client());
-        var direct = aggregates(select, tables, excluded).or(() -> rows(select, tables, excluded));
+        var scope =
+                new QueryScope(select.schema(), session.timeZone(), clock.now(), tables::stored);
+        var direct = aggregates(select, scope, excluded).or(() -> rows(select, scope, excluded));
         if (direct.isPresent()) {
             return direct.get();
         }
@@ -130,11 +133,11 @@ public final class QueryPlanner {
     }
 
     private Optional<QueryPlan> aggregates(
-            Select select, TableLookup tables, Map<Method, String> excluded) {
+            Select select, QueryScope scope, Map<Method, String> excluded) {
         if (excluded.containsKey(Method.AGGREGATES)) {
             return Optional.empty();
         }
-        var parsed = AggregateQueryParser.parse(select.sql(), select.schema(), tables::stored);
+        var parsed = AggregateQueryParser.parse(select.sql(), scope);
         return found(parsed, Method.AGGREGATES, excluded)
                 .flatMap(query -> {
                     var leaders = leaders(query.table(), query.request().conditions());
@@ -154,11 +157,11 @@ public final class QueryPlanner {
     }
 
     private Optional<QueryPlan> rows(
-            Select select, TableLookup tables, Map<Method, String> excluded) {
+            Select select, QueryScope scope, Map<Method, String> excluded) {
         if (excluded.containsKey(Method.ROWS)) {
             return Optional.empty();
         }
-        var parsed = RowQueryParser.parse(select.sql(), select.schema(), tables::stored);
+        var parsed = RowQueryParser.parse(select.sql(), scope);
         return found(parsed, Method.ROWS, excluded)
                 .flatMap(query -> {
                     var leaders = leaders(query.table(), query.request().rows().predicates());

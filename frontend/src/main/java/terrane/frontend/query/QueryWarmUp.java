@@ -32,6 +32,7 @@ import terrane.query.select.SelectExecutor;
 import terrane.query.select.SelectPlanner;
 import terrane.query.select.TableLookup;
 import terrane.query.statement.AggregateQueryParser;
+import terrane.query.statement.QueryScope;
 import terrane.query.statement.RowQueryParser;
 
 import java.io.ByteArrayOutputStream;
@@ -107,7 +108,7 @@ public final class QueryWarmUp {
             passGroups(BY_MINUTE, oneHost, executor);
             passGroups(BY_HOST, allHosts, executor);
             for (var sql : ROWS) {
-                var _ = RowQueryParser.parse(sql, "public", TABLES::table);
+                var _ = RowQueryParser.parse(sql, QueryScope.of(TABLES::table));
                 var json = new Json();
                 executor.read(rows, root -> json.begin(root.getSchema()), json::add);
                 json.end();
@@ -120,7 +121,8 @@ public final class QueryWarmUp {
     }
 
     private static void passGroups(String sql, byte[] groups, SelectExecutor executor) {
-        var query = AggregateQueryParser.parse(sql, "public", TABLES::table).query().orElseThrow();
+        var query =
+                AggregateQueryParser.parse(sql, QueryScope.of(TABLES::table)).query().orElseThrow();
         var json = new Json();
         new AggregateRows(query, List.of(List.of(AggregateGroups.of(groups))))
                 .pass(executor.allocator(), json);

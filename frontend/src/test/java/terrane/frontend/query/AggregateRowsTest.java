@@ -24,6 +24,7 @@ import terrane.core.table.TableSchema;
 import terrane.query.result.CollectedRows;
 import terrane.query.statement.AggregateQuery;
 import terrane.query.statement.AggregateQueryParser;
+import terrane.query.statement.QueryScope;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -60,7 +61,7 @@ class AggregateRowsTest {
     }
 
     private static AggregateQuery query(String sql, Table table) {
-        return AggregateQueryParser.parse(sql, "public", _ -> Optional.of(table))
+        return AggregateQueryParser.parse(sql, QueryScope.of(_ -> Optional.of(table)))
                 .query()
                 .orElseThrow();
     }

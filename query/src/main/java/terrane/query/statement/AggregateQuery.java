@@ -18,10 +18,29 @@ public record AggregateQuery(
         boolean isGrouped,
         List<Order> orders,
         long limit) {
+    /// How a result shows the begin of a span of time.
+    public enum BucketForm {
+        TIMESTAMP("TimestampMicrosecond"),
+        /// Since 1970.
+        WHOLE_SECONDS("Int64"),
+        REAL_SECONDS("Float64");
+
+        private final String type;
+
+        BucketForm(String type) {
+            this.type = type;
+        }
+
+        /// As results name it.
+        public String type() {
+            return type;
+        }
+    }
+
     /// A column of the result.
     public sealed interface Output {
-        /// The begin of a span of time, as a timestamp in microseconds.
-        record Bucket(String name) implements Output {}
+        /// The begin of a span of time.
+        record Bucket(String name, BucketForm form) implements Output {}
 
         /// @param tag its place among the tags by which rows are grouped
         record Tag(String name, int tag) implements Output {}

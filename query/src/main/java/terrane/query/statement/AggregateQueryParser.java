@@ -10,7 +10,7 @@ import terrane.core.table.Column;
 import terrane.core.table.Column.Semantic;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
-import terrane.core.table.TableName;
+import terrane.query.statement.AggregateQuery.BucketForm;
 import terrane.query.statement.AggregateQuery.Order;
 import terrane.query.statement.AggregateQuery.Output;
 import terrane.query.statement.Token.Kind;
@@ -19,19 +19,22 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Recognizes [AggregateQuery]s. It knows only a small part of SQL and has no errors of its own:
 /// DuckDB runs every other query, with the same result.
 ///
 /// ```
-/// SELECT date_trunc('hour', ts) AS hour, host, avg(usage) AS usage FROM cpu
-/// WHERE host IN ('a', 'b') AND ts >= '2026-01-01' AND ts < '2026-01-02'
+/// SELECT date_bin('1h', ts) AS hour, host, avg(usage) AS usage FROM cpu
+/// WHERE host IN ('a', 'b') AND ts >= now() - INTERVAL '1 day'
 /// GROUP BY hour, host ORDER BY hour DESC, host LIMIT 10
 /// ```
 public final class AggregateQueryParser {
-    /// `time_bucket` counts from 2000-01-03.
+    /// `time_bucket` counts from 2000-01-03, datanodes from 1970.
     private static final long BUCKET_ORIGIN_SECONDS = 946_857_600;
+
+    /// Its nanoseconds fit into a `long` many times.
+    private static final long BUCKET_SECONDS_MAX = 100_000_000;
 
     /// For more groups, datanodes read everything at once.
     private static final long NEWEST_MAX = 100_000;
@@ -41,17 +44,12 @@ public final class AggregateQueryParser {
 
     private static final String OUTPUT = "it groups or sorts by something that it does not select";
 
-    /// Where tables are looked up.
-    @FunctionalInterface
-    public interface Tables {
-        Optional<Table> table(TableName name);
-    }
-
     /// An expression as it is written.
     ///
-    /// @param function in lower case; empty for a column
-    /// @param argument the interval of `date_trunc` or `time_bucket`, or the column by which
-    ///   `arg_min` or `arg_max` chooses a value; empty otherwise
+    /// @param function in lower case; empty for a column; for a span of time, the name of its
+    ///   [BucketForm]
+    /// @param argument the seconds of a span of time, or the column by which `arg_min` or `arg_max`
+    ///   chooses a value; empty otherwise
     /// @param column empty for `*`
     private record Expression(String function, String argument, String column) {
         boolean isAggregate() {
@@ -77,13 +75,18 @@ public final class AggregateQueryParser {
         }
 
         boolean isBucket() {
-            return function.equals("date_trunc") || function.equals("time_bucket");
+            return Stream.of(BucketForm.values()).anyMatch(form -> form.name().equals(function));
+        }
+
+        static Expression bucket(BucketForm form, long seconds, String column) {
+            return new Expression(form.name(), Long.toString(seconds), column);
         }
     }
 
     private record Item(Expression expression, String name) {}
 
     private final Cursor cursor;
+    private final QueryScope scope;
     private final List<Item> items = new ArrayList<>();
     private final List<Integer> tagIds = new ArrayList<>();
     private final List<Aggregate> aggregates = new ArrayList<>();
@@ -91,31 +94,31 @@ public final class AggregateQueryParser {
     private final Column time;
     private long bucketLength;
 
-    private AggregateQueryParser(Cursor cursor, Tables tables) {
+    private AggregateQueryParser(Cursor cursor, QueryScope scope) {
         this.cursor = cursor;
+        this.scope = scope;
         unless(cursor.accept("SELECT"), "it does not begin with SELECT");
         do {
             items.add(item());
         } while (cursor.acceptSymbol(","));
         unless(cursor.accept("FROM"), "it selects more than columns and simple aggregates");
-        this.table =
-                tables.table(cursor.tableName())
-                        .orElseThrow(
-                                () -> new OtherQueryException("it does not read one stored table"));
+        this.table = scope.table(cursor);
         this.time = table.schema().timeIndex();
     }
 
-    /// @param schema of tables without one
-    public static ParsedQuery<AggregateQuery> parse(String sql, String schema, Tables tables) {
+    public static ParsedQuery<AggregateQuery> parse(String sql, QueryScope scope) {
         return ParsedQuery.of(
-                () -> new AggregateQueryParser(new Cursor(sql, schema), tables).parse());
+                () -> new AggregateQueryParser(new Cursor(sql, scope.schema()), scope).parse());
     }
 
     private AggregateQuery parse() {
         checkNames();
-        var conditions = ConditionParser.parse(cursor, table.schema());
+        var conditions = ConditionParser.parse(cursor, table.schema(), scope);
         var outputs = items.stream().map(this::output).toList();
         unless(!aggregates.isEmpty(), "it has no aggregates");
+        unless(
+                conditions.times().from() >= 0 || !hasBucket(BucketForm.WHOLE_SECONDS),
+                "it divides times that may be before 1970 as integers");
         boolean isGrouped = cursor.accept("GROUP", "BY");
         groups(isGrouped);
         var orders = orders();
@@ -140,6 +143,10 @@ public final class AggregateQueryParser {
                         aggregates,
                         isNewestFirst(outputs, orders) && limit <= NEWEST_MAX ? limit : 0);
         return new AggregateQuery(table, request, outputs, isGrouped, orders, limit);
+    }
+
+    private boolean hasBucket(BucketForm form) {
+        return items.stream().anyMatch(item -> item.expression().function().equals(form.name()));
     }
 
     private static boolean isNewestFirst(List<Output> outputs, List<Order> orders) {
@@ -184,50 +191,73 @@ public final class AggregateQueryParser {
             return new Expression("", "", first);
         }
         var function = first.toLowerCase(Locale.ROOT);
-        var argument = "";
+        return switch (function) {
+            case "date_trunc", "date_bin", "time_bucket" -> timestampBucket(function);
+            case "floor" -> {
+                unless(cursor.accept("EXTRACT") && cursor.acceptSymbol("("), INTERVAL);
+                unless(cursor.accept("EPOCH", "FROM"), INTERVAL);
+                yield secondsBucket(BucketForm.REAL_SECONDS);
+            }
+            case "unix_timestamp" -> secondsBucket(BucketForm.WHOLE_SECONDS);
+            default -> aggregate(function);
+        };
+    }
+
+    private Expression timestampBucket(String function) {
+        long seconds;
         if (function.equals("date_trunc")) {
-            unless(cursor.token().kind() == Kind.STRING, INTERVAL);
-            argument = "1 " + cursor.advance().text();
-            unless(cursor.acceptSymbol(","), INTERVAL);
-        } else if (function.equals("time_bucket")) {
-            unless(cursor.accept("INTERVAL") && cursor.token().kind() == Kind.STRING, INTERVAL);
-            argument = cursor.advance().text();
-            unless(cursor.acceptSymbol(","), INTERVAL);
-        }
-        var column = function.equals("count") && cursor.acceptSymbol("*") ? "" : name();
-        if (argument.isEmpty() && cursor.acceptSymbol(",")) {
-            argument = name();
+            var unit = cursor.advance();
+            unless(unit.kind() == Kind.STRING, INTERVAL);
+            unless(unit.upper().matches("(SECOND|MINUTE|HOUR|DAY)S?"), INTERVAL);
+            seconds = IntervalParser.seconds("1 " + unit.text());
         } else {
-            argument = argument.toLowerCase(Locale.ROOT);
+            seconds = IntervalParser.seconds(cursor, function.equals("date_bin"));
         }
+        unless(function.equals("date_bin") || BUCKET_ORIGIN_SECONDS % seconds == 0, INTERVAL);
+        unless(cursor.acceptSymbol(","), INTERVAL);
+        var column = name();
+        unless(cursor.acceptSymbol(")"), INTERVAL);
+        return Expression.bucket(BucketForm.TIMESTAMP, seconds, column);
+    }
+
+    /// Reads from the column on what Grafana makes of `$__timeGroup`: for PostgreSQL
+    /// `floor(extract(epoch FROM ts) / 60) * 60`, for MySQL `unix_timestamp(ts) // 60 * 60`.
+    private Expression secondsBucket(BucketForm form) {
+        boolean isWhole = form == BucketForm.WHOLE_SECONDS;
+        var column = name();
+        unless(cursor.acceptSymbol(")") && cursor.token().isSymbol("/"), INTERVAL);
+        int end = cursor.advance().end();
+        unless(!isWhole || (cursor.token().begin() == end && cursor.acceptSymbol("/")), INTERVAL);
+        var seconds = cursor.advance();
+        unless(seconds.kind() == Kind.NUMBER && seconds.text().matches("[1-9]\\d{0,7}"), INTERVAL);
+        unless((isWhole || cursor.acceptSymbol(")")) && cursor.acceptSymbol("*"), INTERVAL);
+        var factor = cursor.advance();
+        unless(factor.kind() == Kind.NUMBER && factor.text().equals(seconds.text()), INTERVAL);
+        return Expression.bucket(form, Long.parseLong(seconds.text()), column);
+    }
+
+    private Expression aggregate(String function) {
+        var column = function.equals("count") && cursor.acceptSymbol("*") ? "" : name();
+        var argument = cursor.acceptSymbol(",") ? name() : "";
         unless(cursor.acceptSymbol(")"), "a function has an expression as its argument");
         var expression = new Expression(function, argument, column);
         unless(
-                expression.isAggregate() || expression.isBucket(),
+                expression.isAggregate(),
                 "it calls a function other than count, sum, avg, min, max, arg_min, arg_max,"
-                        + " date_trunc and time_bucket");
+                        + " date_bin, date_trunc and time_bucket");
         unless(
-                expression.isBucket() || expression.isPoint() != argument.isEmpty(),
+                expression.isPoint() != argument.isEmpty(),
                 "a function has an unusual number of arguments");
         return expression;
     }
 
-    /// Two columns of one name, or an alias that hides another column, would need SQL's rules for
-    /// names.
+    /// DuckDB would rename one of two columns with one name.
     private void checkNames() {
         var names = new HashSet<String>();
         for (var item : items) {
-            boolean isColumn =
-                    item.expression().function().isEmpty()
-                            && item.name().equals(item.expression().column());
             unless(
                     names.add(item.name().toLowerCase(Locale.ROOT)),
                     "two columns of the result have one name");
-            unless(
-                    isColumn
-                            || table.schema().columns().stream()
-                                    .noneMatch(c -> c.name().equalsIgnoreCase(item.name())),
-                    "an alias is also the name of a column");
         }
     }
 
@@ -246,8 +276,10 @@ public final class AggregateQueryParser {
                     column(expression.column()).equals(time) && bucketLength == 0,
                     "it has more than one span of time, or one of another column than the time"
                             + " index");
-            bucketLength = seconds(expression.argument()) * time.type().unitsPerSecond();
-            return new Output.Bucket(item.name());
+            long seconds = Long.parseLong(expression.argument());
+            unless(seconds <= BUCKET_SECONDS_MAX, INTERVAL);
+            bucketLength = seconds * time.type().unitsPerSecond();
+            return new Output.Bucket(item.name(), BucketForm.valueOf(expression.function()));
         }
         if (!expression.isAggregate()) {
             var tag = column(expression.column());
@@ -315,30 +347,12 @@ public final class AggregateQueryParser {
         };
     }
 
-    /// The length of an interval such as `5 minutes`, if DuckDB begins a span of this length in
-    /// 1970, as datanodes do.
-    private static long seconds(String interval) {
-        var parts = interval.split(" ", -1);
-        unless(parts.length == 2 && parts[0].matches("[1-9]\\d{0,5}"), INTERVAL);
-        long unit =
-                switch (parts[1]) {
-                    case "second", "seconds" -> 1;
-                    case "minute", "minutes" -> 60;
-                    case "hour", "hours" -> 3_600;
-                    case "day", "days" -> 86_400;
-                    default -> throw new OtherQueryException(INTERVAL);
-                };
-        long seconds = Long.parseLong(parts[0]) * unit;
-        unless(BUCKET_ORIGIN_SECONDS % seconds == 0, INTERVAL);
-        return seconds;
-    }
-
     /// Reads the keys of GROUP BY, which must be all outputs that are not aggregates.
     private void groups(boolean isGrouped) {
         var keys = new HashSet<Integer>();
         if (isGrouped) {
             do {
-                keys.add(reference());
+                keys.add(reference(false));
             } while (cursor.acceptSymbol(","));
         }
         for (int i = 0; i < items.size(); i++) {
@@ -352,7 +366,7 @@ public final class AggregateQueryParser {
         var orders = new ArrayList<Order>();
         if (cursor.accept("ORDER", "BY")) {
             do {
-                int output = reference();
+                int output = reference(true);
                 boolean isDescending = cursor.accept("DESC");
                 if (!isDescending) {
                     cursor.accept("ASC");
@@ -364,7 +378,9 @@ public final class AggregateQueryParser {
     }
 
     /// Reads the number of an output, its name, or its expression.
-    private int reference() {
+    ///
+    /// @param prefersAlias whether a name means the output if a column has that name too
+    private int reference(boolean prefersAlias) {
         if (cursor.token().kind() == Kind.NUMBER) {
             var number = cursor.advance().text();
             unless(number.matches("\\d{1,4}"), OUTPUT);
@@ -373,11 +389,22 @@ public final class AggregateQueryParser {
             return output;
         }
         var expression = expression();
+        boolean isColumn =
+                table.schema().columns().stream()
+                        .anyMatch(column -> column.name().equalsIgnoreCase(expression.column()));
         for (int i = 0; i < items.size(); i++) {
-            boolean isName =
-                    expression.function().isEmpty()
-                            && items.get(i).name().equals(expression.column());
-            if (isName || items.get(i).expression().equals(expression)) {
+            var item = items.get(i);
+            if (item.name().equalsIgnoreCase(expression.column()) && (prefersAlias || !isColumn)) {
+                unless(
+                        expression.function().isEmpty() || item.expression().function().isEmpty(),
+                        "it has an expression with a name that is both an alias and a column");
+                if (expression.function().isEmpty()) {
+                    return i;
+                }
+            }
+        }
+        for (int i = 0; i < items.size(); i++) {
+            if (items.get(i).expression().equals(expression)) {
                 return i;
             }
         }

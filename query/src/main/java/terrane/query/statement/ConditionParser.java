@@ -11,6 +11,7 @@ import terrane.core.table.TableSchema;
 import terrane.query.statement.Token.Kind;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,7 +19,7 @@ import java.util.List;
 /// and fields that means the same here and in DuckDB, and a range of time.
 ///
 /// ```
-/// WHERE host IN ('a', 'b') AND usage > 90 AND ts >= '2026-01-01' AND ts < '2026-01-02'
+/// WHERE host IN ('a', 'b') AND usage > 90 AND ts >= '2026-01-01' AND ts < now() - INTERVAL '1h'
 /// ```
 final class ConditionParser {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -34,6 +35,7 @@ final class ConditionParser {
 
     private final Cursor cursor;
     private final TableSchema schema;
+    private final QueryScope scope;
     private final Column time;
     private final List<Predicate> conditions = new ArrayList<>();
     private TimeRange times = TimeRange.ALL;
@@ -41,20 +43,34 @@ final class ConditionParser {
     /// @param times empty if no row can meet the conditions
     record Conditions(TimeRange times, List<Predicate> predicates) {}
 
-    private ConditionParser(Cursor cursor, TableSchema schema) {
+    private ConditionParser(Cursor cursor, TableSchema schema, QueryScope scope) {
         this.cursor = cursor;
+        this.scope = scope;
         this.schema = schema;
         this.time = schema.timeIndex();
     }
 
-    static Conditions parse(Cursor cursor, TableSchema schema) {
-        var parser = new ConditionParser(cursor, schema);
+    static Conditions parse(Cursor cursor, TableSchema schema, QueryScope scope) {
+        var parser = new ConditionParser(cursor, schema, scope);
         if (cursor.accept("WHERE")) {
-            do {
-                parser.condition();
-            } while (cursor.accept("AND"));
+            parser.conjunction();
         }
         return new Conditions(parser.times, List.copyOf(parser.conditions));
+    }
+
+    /// Only AND joins the conditions, so brackets change nothing.
+    private void conjunction() {
+        int open = 0;
+        do {
+            while (cursor.acceptSymbol("(")) {
+                open++;
+            }
+            condition();
+            while (open > 0 && cursor.acceptSymbol(")")) {
+                open--;
+            }
+        } while (cursor.accept("AND"));
+        unless(open == 0, OTHER);
     }
 
     private void condition() {
@@ -71,6 +87,14 @@ final class ConditionParser {
             timeCondition();
         } else if (cursor.accept("IN")) {
             conditions.add(new Predicate.In(id, cursor.list(() -> constant(column))));
+        } else if (cursor.accept("NOT", "IN")) {
+            for (var value : cursor.list(() -> constant(column))) {
+                conditions.add(new Predicate.Compare(id, Operator.NOT_EQ, value));
+            }
+        } else if (cursor.accept("BETWEEN")) {
+            conditions.add(new Predicate.Compare(id, Operator.GT_EQ, constant(column)));
+            unless(cursor.accept("AND"), OTHER);
+            conditions.add(new Predicate.Compare(id, Operator.LT_EQ, constant(column)));
         } else {
             var operator = operator(cursor.advance());
             var value = constant(column);
@@ -155,11 +179,35 @@ final class ConditionParser {
             unless(value / unitsPerSecond < SECONDS_MAX, OTHER);
             return (isNegative ? -value : value) * (NANOS_PER_SECOND / unitsPerSecond);
         }
+        var instant = cursor.following().isSymbol("(") ? call() : literal();
+        unless(Math.abs(instant.getEpochSecond()) < SECONDS_MAX, OTHER);
+        return nanos(instant);
+    }
+
+    /// Reads `now() - INTERVAL '1 hour'`, or `from_unixtime(…)` as Grafana writes it for MySQL.
+    private Instant call() {
+        if (cursor.accept("FROM_UNIXTIME")) {
+            var seconds = cursor.list(cursor::advance);
+            unless(seconds.size() == 1 && seconds.getFirst().kind() == Kind.NUMBER, OTHER);
+            unless(seconds.getFirst().text().matches("\\d{1,10}"), OTHER);
+            return Instant.ofEpochSecond(Long.parseLong(seconds.getFirst().text()));
+        }
+        unless(cursor.accept("NOW") && cursor.acceptSymbol("(") && cursor.acceptSymbol(")"), OTHER);
+        var now = scope.now().truncatedTo(ChronoUnit.MICROS);
+        if (cursor.acceptSymbol("-")) {
+            return now.minusSeconds(IntervalParser.seconds(cursor, false));
+        }
+        return cursor.acceptSymbol("+")
+                ? now.plusSeconds(IntervalParser.seconds(cursor, false))
+                : now;
+    }
+
+    private Instant literal() {
         cursor.accept("TIMESTAMP");
-        unless(cursor.token().kind() == Kind.STRING, OTHER);
-        return IsoTimeParser.parseInstant(cursor.advance().text())
-                .filter(instant -> Math.abs(instant.getEpochSecond()) < SECONDS_MAX)
-                .map(ConditionParser::nanos)
+        var text = cursor.advance();
+        unless(text.kind() == Kind.STRING, OTHER);
+        unless(!cursor.acceptSymbol("::") || cursor.accept("TIMESTAMP"), OTHER);
+        return IsoTimeParser.parseInstant(text.text(), scope.zone())
                 .orElseThrow(() -> new OtherQueryException(OTHER));
     }
 

@@ -9,7 +9,6 @@ import terrane.core.table.Column;
 import terrane.core.table.Column.Semantic;
 import terrane.core.table.ColumnType.Physical;
 import terrane.core.table.Table;
-import terrane.query.statement.AggregateQueryParser.Tables;
 import terrane.query.statement.Token.Kind;
 
 import java.util.ArrayList;
@@ -46,16 +45,16 @@ public final class RowQueryParser {
             "its DISTINCT ON does not ask for the last row of each value of some tags";
 
     private final Cursor cursor;
-    private final Tables tables;
+    private final QueryScope scope;
 
-    private RowQueryParser(Cursor cursor, Tables tables) {
+    private RowQueryParser(Cursor cursor, QueryScope scope) {
         this.cursor = cursor;
-        this.tables = tables;
+        this.scope = scope;
     }
 
-    /// @param schema of tables without one
-    public static ParsedQuery<RowQuery> parse(String sql, String schema, Tables tables) {
-        return ParsedQuery.of(() -> new RowQueryParser(new Cursor(sql, schema), tables).query());
+    public static ParsedQuery<RowQuery> parse(String sql, QueryScope scope) {
+        return ParsedQuery.of(
+                () -> new RowQueryParser(new Cursor(sql, scope.schema()), scope).query());
     }
 
     private RowQuery query() {
@@ -70,10 +69,7 @@ public final class RowQueryParser {
             } while (cursor.acceptSymbol(","));
         }
         unless(cursor.accept("FROM"), "it selects more than columns");
-        var table =
-                tables.table(cursor.tableName())
-                        .orElseThrow(
-                                () -> new OtherQueryException("it does not read one stored table"));
+        var table = scope.table(cursor);
         var columns = isAll ? table.schema().columns() : columns(table, selected);
         return query(table, columns, columns(table, distinct));
     }
@@ -99,7 +95,7 @@ public final class RowQueryParser {
 
     /// Reads everything behind the table.
     private RowQuery query(Table table, List<Column> columns, List<Column> distinct) {
-        var conditions = ConditionParser.parse(cursor, table.schema());
+        var conditions = ConditionParser.parse(cursor, table.schema(), scope);
         var selection = selection(table, distinct);
         long limit = cursor.accept("LIMIT") ? number() : ScanRequest.NO_LIMIT;
         long offset = cursor.accept("OFFSET") ? number() : 0;

@@ -53,7 +53,7 @@ class AggregateQueryParserTest {
     }
 
     private static Optional<AggregateRequest> request(String sql) {
-        return AggregateQueryParser.parse(sql, "public", _ -> Optional.of(TABLE))
+        return AggregateQueryParser.parse(sql, QueryScope.of(_ -> Optional.of(TABLE)))
                 .query()
                 .map(AggregateQuery::request);
     }

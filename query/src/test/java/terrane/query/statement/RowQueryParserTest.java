@@ -45,8 +45,8 @@ class RowQueryParserTest {
                         made.options());
         return RowQueryParser.parse(
                         sql,
-                        "public",
-                        name -> name.equals(made.name()) ? Optional.of(table) : Optional.empty())
+                        QueryScope.of(
+                                name -> Optional.of(table).filter(_ -> name.equals(made.name()))))
                 .query();
     }
 
@@ -125,7 +125,7 @@ class RowQueryParserTest {
                 "SELECT * FROM cpu WHERE price > 1",
                 "SELECT * FROM cpu WHERE host = lower('A')",
                 "SELECT * FROM cpu WHERE host = 'a' COLLATE nocase",
-                "SELECT * FROM cpu WHERE ts > now()",
+                "SELECT * FROM cpu WHERE ts > now() - INTERVAL '1 month'",
                 "SELECT * FROM cpu WHERE ts <> '2026-01-01'",
                 "SELECT * FROM cpu ORDER BY host",
                 "SELECT * FROM cpu ORDER BY ts, host",

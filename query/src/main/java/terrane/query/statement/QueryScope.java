@@ -1,0 +1,30 @@
+package terrane.query.statement;
+
+import terrane.core.table.Table;
+import terrane.core.table.TableName;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// What gives the names and times of a query their meaning.
+///
+/// @param schema of tables without one
+/// @param zone of times without an offset
+/// @param now the value of `now()`
+/// @param tables finds stored tables
+public record QueryScope(
+        String schema, ZoneId zone, Instant now, Function<TableName, Optional<Table>> tables) {
+    /// In the schema `public` and in UTC, at the begin of 1970.
+    public static QueryScope of(Function<TableName, Optional<Table>> tables) {
+        return new QueryScope("public", ZoneOffset.UTC, Instant.EPOCH, tables);
+    }
+
+    /// Reads the name of a table.
+    Table table(Cursor cursor) {
+        return tables.apply(cursor.tableName())
+                .orElseThrow(() -> new OtherQueryException("it does not read one stored table"));
+    }
+}
