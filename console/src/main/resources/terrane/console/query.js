@@ -21,27 +21,34 @@ export async function run(sql, signal) {
   return result.records ? {columns: result.records.schema.column_schemas, rows: result.records.rows ?? []} : {affected: result.affectedrows};
 }
 
+// What the editor holds: SQL, or PromQL over the last so many seconds.
+const LANGUAGES = [[0, "SQL"], [900, "PromQL, last 15 minutes"], [3600, "PromQL, last hour"], [86400, "PromQL, last day"], [604800, "PromQL, last week"]];
+const STEPS = 120;
+const tql = (promql, seconds) => `TQL EVAL (now() - INTERVAL '${seconds} seconds', now(), '${Math.ceil(seconds / STEPS)}s') ${promql.trim()}`;
+
 // The text is kept while the page is open, and a shared address has its own.
 const remembered = parameters => parameters.get("sql") ?? sessionStorage.getItem("sql") ?? "";
 
 export function Query({cluster, parameters}) {
   const host = useRef(), editor = useRef(), running = useRef(null), [tables, setTables] = useState({}), [answer, setAnswer] = useState(null), [busy, setBusy] = useState(0), [absent, setAbsent] = useState(false);
-  const start = useRef();
+  const start = useRef(), [range, setRange] = useState(Number(parameters.get("promql") ?? (parameters.get("sql") ? 0 : sessionStorage.getItem("promql"))) || 0);
   start.current = async () => {
     if (running.current || !editor.current) return;
-    const statement = editor.current.statement(), mark = `console ${crypto.getRandomValues(new Uint32Array(2)).join("-")}`;
+    const statement = range ? {from: 0, text: editor.current.text()} : editor.current.statement(), mark = `console ${crypto.getRandomValues(new Uint32Array(2)).join("-")}`;
     if (!statement.text.trim()) return;
     running.current = {mark};
     const began = performance.now();
     setBusy(Date.now());
     sessionStorage.setItem("sql", editor.current.text());
-    history.replaceState(null, "", `#query?sql=${encodeURIComponent(editor.current.text())}`);
+    sessionStorage.setItem("promql", range);
+    history.replaceState(null, "", `#query?sql=${encodeURIComponent(editor.current.text())}${range ? `&promql=${range}` : ""}`);
     // The comment finds the query in the list of running ones, to cancel it.
-    const result = await run(`${statement.text}\n/* ${mark} */`).catch(reason => ({error: `no reply: ${reason.message}`}));
+    const sql = range ? tql(statement.text, range) : statement.text;
+    const result = await run(range ? `${sql}\n# ${mark}` : `${sql}\n/* ${mark} */`).catch(reason => ({error: `no reply: ${reason.message}`}));
     running.current = null;
     setBusy(0);
-    const error = editor.current?.showError(statement.from, result.error);
-    setAnswer({...result, error, sql: statement.text, ms: performance.now() - began});
+    const error = range ? result.error : editor.current?.showError(statement.from, result.error);
+    setAnswer({...result, error, sql, ms: performance.now() - began});
     if (/^\s*(create|drop|alter)/i.test(statement.text)) readTables();
   };
   const readTables = async () => {
@@ -78,7 +85,7 @@ export function Query({cluster, parameters}) {
   };
   const example = table => {
     const time = tables[table].find(one => one.role === "TIMESTAMP")?.column;
-    editor.current.setText(`SELECT * FROM ${table}${time ? `\nORDER BY ${time} DESC` : ""}\nLIMIT 100`);
+    editor.current.setText(range ? table : `SELECT * FROM ${table}${time ? `\nORDER BY ${time} DESC` : ""}\nLIMIT 100`);
   };
   return html`${absent ? html`<p class="note bad">This is a metasrv, and queries run on frontends: ${cluster.frontends.filter(node => node.alive).map(node => html`<a key=${node.id} href=${`${location.protocol}//${node.http}/#query`}>${node.http}</a> `)}</p>` : null}
     <details class="schema" open=${innerWidth > 900}><summary>Tables</summary>${Object.entries(tables).map(([table, columns]) => html`<div key=${table}><button class="plain" title=${`Show the newest rows of ${table}`} onClick=${() => example(table)}><b>${table}</b></button>
@@ -87,6 +94,7 @@ export function Query({cluster, parameters}) {
     <div class="work">
       <div class="editor" ref=${host}></div>
       <div class="run">${busy ? html`<button class="main" onClick=${cancel}>Cancel</button><${Elapsed} since=${busy}/>` : html`<button class="main" onClick=${() => start.current()}>Run</button><span class="soft"><kbd>Ctrl</kbd> <kbd>Enter</kbd></span>`}
+        <select aria-label="Language" value=${range} onChange=${event => setRange(Number(event.target.value))}>${LANGUAGES.map(([seconds, name]) => html`<option key=${seconds} value=${seconds}>${name}</option>`)}</select>
         ${!busy && answer && !answer.error ? html`<span role="status">${answer.rows ? `${count(answer.rows.length, "row")}${answer.rows.length === ROWS_MAX ? " shown, there may be more" : ""}` : `${count(answer.affected, "row")} affected`} <span class="soft">in ${duration(answer.ms)}</span></span>` : null}
         ${!busy && answer?.rows?.length ? html`<button class="end" onClick=${() => download(answer.sql)}>CSV</button>` : null}</div>
       ${answer?.error ? html`<p class="failure" role="alert">${answer.error}</p>` : answer?.rows ? html`<${Rows} answer=${answer}/>` : html`<p class="empty">${answer ? "Done." : "Choose a table, or write a statement. With several, the one at the cursor runs."}</p>`}

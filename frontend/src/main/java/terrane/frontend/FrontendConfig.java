@@ -42,7 +42,14 @@ public record FrontendConfig(
         Duration queryTimeout,
         Duration slowQuery,
         boolean hasDirectScan,
+        Monitoring monitoring,
         Duration drain) {
+    /// @param metricsInterval how often the frontend stores the metrics of all nodes in the
+    ///   cluster; empty for never
+    public record Monitoring(Optional<Duration> metricsInterval) {
+        public static final Monitoring NONE = new Monitoring(Optional.empty());
+    }
+
     /// What a frontend speaks besides HTTP.
     public enum Protocol {
         GRPC,
@@ -71,6 +78,7 @@ public record FrontendConfig(
                 Duration.ofSeconds(60),
                 Duration.ofSeconds(30),
                 true,
+                Monitoring.NONE,
                 // A waiting write ends by its own deadline.
                 WriteLimits.DEFAULT.deadline().plusSeconds(1));
     }

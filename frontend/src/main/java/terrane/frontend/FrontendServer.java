@@ -31,6 +31,7 @@ import terrane.frontend.lineprotocol.LineParserPool;
 import terrane.frontend.mysql.MySqlConnection;
 import terrane.frontend.postgres.PostgresConnection;
 import terrane.frontend.prometheus.MetricWriter;
+import terrane.frontend.prometheus.MetricsRecorder;
 import terrane.frontend.prometheus.PrometheusApi;
 import terrane.frontend.prometheus.RemoteStorageApi;
 import terrane.frontend.query.AuditLog;
@@ -64,6 +65,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -94,7 +96,7 @@ public final class FrontendServer implements AutoCloseable {
             new EnumMap<>(FrontendConfig.Protocol.class);
     private final FrontendHeartbeat frontendHeartbeat;
     private final ConnectionWarmer connectionWarmer;
-    private final Thread flows;
+    private final List<Thread> schedulers = new ArrayList<>();
 
     /// Starts it.
     ///
@@ -151,7 +153,8 @@ public final class FrontendServer implements AutoCloseable {
         var tables = new AutoSchema(cache, changer);
         var lines = new LineEndpoint(parsers(randomness), tables, writer, keys, budget, clock);
         requestGate = new RequestGate(clock);
-        var endpoints = endpoints(sql, lines, metasrv, budget);
+        var metrics = new MetricWriter(sql, clock);
+        var endpoints = endpoints(sql, lines, metrics, budget);
         var authenticator = new Authenticator(clock, randomness);
         try {
             http = listen(authenticator, endpoints, registry);
@@ -165,8 +168,20 @@ public final class FrontendServer implements AutoCloseable {
                         listen(kind, port, authenticator, sql, changer, tables, budget));
         frontendHeartbeat = new FrontendHeartbeat(metasrv, clock, self, address());
         connectionWarmer = new ConnectionWarmer(metasrv, rpcClient, clock);
-        flows = Threads.virtual("flow-scheduler", sql.flows()::run);
+        startSchedulers(sql, metrics);
         LOG.log(Level.INFO, () -> "frontend listens: http=" + address());
+    }
+
+    private void startSchedulers(StatementExecutor sql, MetricWriter metrics) {
+        schedulers.add(Threads.virtual("flow-scheduler", sql.flows()::run));
+        var recorder =
+                new MetricsRecorder(
+                        sql.catalog(), metrics, config.tls().map(NodeTls::client), clock);
+        config.monitoring()
+                .metricsInterval()
+                .ifPresent(interval ->
+                        schedulers.add(
+                                Threads.virtual("metrics-recorder", () -> recorder.run(interval))));
     }
 
     private LineParserPool parsers(Randomness randomness) {
@@ -175,12 +190,10 @@ public final class FrontendServer implements AutoCloseable {
     }
 
     private FrontendHttp.Endpoints endpoints(
-            StatementExecutor sql,
-            LineEndpoint lines,
-            MetasrvClient metasrv,
-            MemoryLimiter budget) {
+            StatementExecutor sql, LineEndpoint lines, MetricWriter metrics, MemoryLimiter budget) {
+        var metasrv = sql.catalog().metasrv();
         var apis = new ArrayList<>(new PrometheusApi(sql, VERSION).endpoints());
-        apis.addAll(new RemoteStorageApi(sql, new MetricWriter(sql, clock)).endpoints());
+        apis.addAll(new RemoteStorageApi(sql, metrics).endpoints());
         return new FrontendHttp.Endpoints(
                 new SqlEndpoint(sql, budget, config.queryTimeout(), clock),
                 lines,
@@ -335,14 +348,16 @@ public final class FrontendServer implements AutoCloseable {
     /// Refuses new requests, waits for those that are being answered, and ends.
     @Override
     public void close() {
-        flows.interrupt();
+        schedulers.forEach(Thread::interrupt);
         listeners.values().forEach(ClientPort::stop);
         try {
             boolean isDrained = requestGate.drain(config.drain());
             for (var listener : listeners.values()) {
                 isDrained &= listener.awaitEnd(config.drain());
             }
-            isDrained &= flows.join(CONNECT_TIMEOUT);
+            for (var scheduler : schedulers) {
+                isDrained &= scheduler.join(CONNECT_TIMEOUT);
+            }
             if (!isDrained) {
                 LOG.log(
                         Level.WARNING,

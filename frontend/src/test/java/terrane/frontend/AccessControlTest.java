@@ -387,6 +387,7 @@ class AccessControlTest {
                         plain.queryTimeout(),
                         plain.slowQuery(),
                         plain.hasDirectScan(),
+                        FrontendConfig.Monitoring.NONE,
                         plain.drain());
         try (var secure =
                         new FrontendServer(config, cluster, () -> {}, clock, Randomness.system());

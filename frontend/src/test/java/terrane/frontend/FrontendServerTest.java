@@ -85,6 +85,7 @@ class FrontendServerTest {
                         defaults.queryTimeout(),
                         Duration.ofMillis(200),
                         defaults.hasDirectScan(),
+                        FrontendConfig.Monitoring.NONE,
                         defaults.drain());
         server =
                 new FrontendServer(

@@ -64,6 +64,7 @@ class PostgresServerTest {
                         defaults.queryTimeout(),
                         defaults.slowQuery(),
                         defaults.hasDirectScan(),
+                        FrontendConfig.Monitoring.NONE,
                         defaults.drain());
         var started =
                 new FrontendServer(

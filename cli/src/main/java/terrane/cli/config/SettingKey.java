@@ -184,6 +184,11 @@ public enum SettingKey {
             "true",
             "false: DuckDB runs every query, also those for which datanodes can read files and"
                     + " memory without it; a client may ask for the other with SET direct_scan"),
+    FRONTEND_METRICS_INTERVAL(
+            "frontend.metrics.interval",
+            "none",
+            "how often the frontend stores the metrics of all nodes in the database"
+                    + " terrane_metrics, for example 1m; none: never"),
     FRONTEND_WRITE_TIMEOUT(
             "frontend.write.timeout",
             "30s",

@@ -92,8 +92,16 @@ public record FrontendRole(FrontendServer server, Duration drain) implements Ser
                 settings.duration(SettingKey.FRONTEND_QUERY_TIMEOUT),
                 settings.duration(SettingKey.FRONTEND_SLOW_QUERY),
                 settings.flag(SettingKey.FRONTEND_DIRECT_SCAN),
+                monitoring(settings),
                 // Longer than a write can take.
                 deadline.plusSeconds(1));
+    }
+
+    private static FrontendConfig.Monitoring monitoring(Settings settings) {
+        return new FrontendConfig.Monitoring(
+                Optional.of(SettingKey.FRONTEND_METRICS_INTERVAL)
+                        .filter(key -> !settings.text(key).equals("none"))
+                        .map(settings::duration));
     }
 
     private static Map<FrontendConfig.Protocol, PortConfig> ports(Settings settings) {

@@ -157,7 +157,12 @@ public final class AggregateQueryParser {
 
     private Item item() {
         var expression = expression();
-        if (cursor.accept("AS")) {
+        boolean isAlias =
+                (cursor.following().isSymbol(",") || cursor.following().is("FROM"))
+                        && !cursor.at("ISNULL")
+                        && !cursor.at("NOTNULL")
+                        && !cursor.token().isSymbol(",");
+        if (cursor.accept("AS") || isAlias) {
             return new Item(expression, name());
         }
         return new Item(expression, defaultName(expression));

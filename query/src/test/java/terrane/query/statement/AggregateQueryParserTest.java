@@ -132,6 +132,11 @@ class AggregateQueryParserTest {
     @ValueSource(
             strings = {
                 "SELECT sum(ts) FROM cpu",
+                "SELECT max(usage) ISNULL FROM cpu",
+                "SELECT max(usage) AS usage FROM cpu ORDER BY min(usage)",
+                "SELECT date_bin('1h', ts) AS ts, count(*) FROM cpu GROUP BY ts",
+                "SELECT unix_timestamp(ts) // 60 * 60 AS t, count(*) FROM cpu GROUP BY t",
+                "SELECT count(*) FROM cpu WHERE (host = 'a' AND usage > 1) OR usage < 0",
                 "SELECT max(note) FROM cpu",
                 "SELECT max(usage, 3) FROM cpu",
                 "SELECT max(usage, ts) FROM cpu",

@@ -171,6 +171,16 @@ class ConsoleE2E {
         assertThat(page.locator(".plot canvas")).isVisible();
         browser.finish(page, "query");
 
+        var promql = browser.open(cluster.frontendHttp(), "query");
+        promql.getByLabel("Language").selectOption("3600");
+        write(promql, "label_replace(vector(time() % 600), 'line', 'saw', '', '')");
+        assertThat(
+                        promql.getByRole(AriaRole.STATUS)
+                                .filter(new Locator.FilterOptions().setHasText("121 rows")))
+                .isVisible();
+        assertThat(promql.locator(".plot canvas")).isVisible();
+        browser.finish(promql, "query-promql");
+
         var second = browser.open(cluster.frontendHttp(), "query");
         write(second, "SELECT *\nFROM shown\nWHERE nothing = 1");
         assertThat(second.getByRole(AriaRole.ALERT)).containsText("nothing");

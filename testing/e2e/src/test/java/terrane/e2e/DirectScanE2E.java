@@ -52,7 +52,7 @@ class DirectScanE2E {
             List.of(
                     "SELECT unix_timestamp(ts) // 600 * 600 AS \"time\", host AS metric, max(used)"
                         + " FROM spans WHERE ts >= FROM_UNIXTIME(0) GROUP BY 1, 2 ORDER BY 1, 2",
-                    "SELECT host, sum(used) AS used FROM spans WHERE used > 50 GROUP BY host"
+                    "SELECT host, sum(used) used FROM spans WHERE used > 50 GROUP BY host"
                             + " ORDER BY used DESC, host",
                     "SELECT date_bin('1d', ts) AS ts, min(used) AS host FROM spans"
                             + " GROUP BY date_bin('1d', ts) ORDER BY host, ts");
