@@ -108,11 +108,7 @@ final class FlushScheduler implements AutoCloseable {
     private void run() {
         try {
             while (!isClosed) {
-                discardForeign();
-                boolean isDone = true;
-                for (var replica : writeBuffers.findDue()) {
-                    isDone &= flushQuietly(replica);
-                }
+                boolean isDone = flushDue();
                 clock.sleep(isDone ? PAUSE : CHECK_INTERVAL);
                 if (isDone) {
                     var _ = writeBuffers.awaitShortage(clock, CHECK_INTERVAL);
@@ -120,6 +116,23 @@ final class FlushScheduler implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Does not throw: without this thread, the datanode would soon refuse all writes.
+    ///
+    /// @return whether the rows of all regions that were due are in files now
+    private boolean flushDue() throws InterruptedException {
+        try {
+            discardForeign();
+            boolean isDone = true;
+            for (var replica : writeBuffers.findDue()) {
+                isDone &= flushQuietly(replica);
+            }
+            return isDone;
+        } catch (RuntimeException e) {
+            LOG.log(Level.ERROR, "cannot find the regions to flush; this is tried again", e);
+            return false;
         }
     }
 
@@ -138,9 +151,7 @@ final class FlushScheduler implements AutoCloseable {
                     replica.region(),
                     e.getMessage());
         } catch (RuntimeException e) {
-            // A replica may be closed at any moment of a flush; the other regions are flushed all
-            // the
-            // same.
+            // A replica may be closed at any moment of a flush. The others are still flushed.
             LOG.log(Level.WARNING, "a flush failed unexpectedly: region=" + replica.region(), e);
         }
         return false;

@@ -10,7 +10,6 @@ import terrane.wire.message.Instruction;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -213,11 +212,13 @@ final class FollowerManager implements AutoCloseable {
     /// Closes the largest followers while all together take too much memory. Only their leaders can
     /// flush their rows. A follower that is opened again later starts behind the last flush.
     private void closeLargest() {
-        var followers = new ArrayList<>(regionMap.managedFollowers());
-        followers.sort(Comparator.comparingLong(FollowerManager::bytes));
+        var followers =
+                new ArrayList<>(
+                        WriteBufferManager.largestFirst(
+                                regionMap.managedFollowers(), FollowerManager::bytes));
         long bytes = followers.stream().mapToLong(FollowerManager::bytes).sum();
         while (bytes > limits.bytesMax() && !followers.isEmpty()) {
-            var largest = followers.removeLast();
+            var largest = followers.removeFirst();
             bytes -= bytes(largest);
             LOG.log(
                     Level.WARNING,

@@ -6,9 +6,10 @@ import terrane.core.time.Clock;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.function.ToLongFunction;
 
 /// Limits the memory that unflushed rows take on this datanode. It chooses the regions to flush,
 /// and refuses writes while the memory is full.
@@ -59,10 +60,7 @@ final class WriteBufferManager {
 
     /// The regions that this datanode leads and must flush now, the largest first.
     List<RegionReplica> findDue() {
-        var leading = new ArrayList<>(regionMap.leading());
-        leading.sort(
-                Comparator.comparingLong((RegionReplica replica) -> replica.data().memoryBytes())
-                        .reversed());
+        var leading = largestFirst(regionMap.leading(), replica -> replica.data().memoryBytes());
         long inMemory = regionMap.memoryBytes();
         var due = new ArrayList<RegionReplica>();
         for (var replica : leading) {
@@ -76,6 +74,17 @@ final class WriteBufferManager {
             }
         }
         return due;
+    }
+
+    /// Reads each size once. Writes change the sizes all the time, and a sort throws an exception
+    /// if its keys change while it runs.
+    static <T> List<T> largestFirst(Collection<T> all, ToLongFunction<T> bytes) {
+        record Sized<T>(T item, long bytes) {}
+        return all.stream()
+                .map(item -> new Sized<>(item, bytes.applyAsLong(item)))
+                .sorted((a, b) -> Long.compare(b.bytes(), a.bytes()))
+                .map(Sized::item)
+                .toList();
     }
 
     boolean isDue(RegionReplica replica) {

@@ -8,6 +8,8 @@ import terrane.core.time.Clock;
 import terrane.core.time.SystemClock;
 
 import java.time.Duration;
+import java.util.Random;
+import java.util.stream.IntStream;
 
 class WriteBufferManagerTest {
     private final Clock clock = new SystemClock();
@@ -19,6 +21,17 @@ class WriteBufferManagerTest {
         regionMap.countWritten(1_001); // and flushed since: there is no region with rows
         writeBuffers.checkMemory();
         assertThat(regionMap.memoryEstimateBytes()).isZero();
+    }
+
+    /// The exception of the sort ended the thread that flushes.
+    @Test
+    void regionsAreSortedWhileWritesChangeTheirSizes() {
+        var regions = IntStream.range(0, 5_000).boxed().toList();
+        var random = new Random(1);
+        assertThat(WriteBufferManager.largestFirst(regions, _ -> random.nextInt(100)))
+                .hasSameSizeAs(regions);
+        assertThat(WriteBufferManager.largestFirst(regions, region -> region))
+                .isEqualTo(regions.reversed());
     }
 
     @Test
