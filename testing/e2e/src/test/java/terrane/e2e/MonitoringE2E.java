@@ -27,8 +27,9 @@ class MonitoringE2E {
     void clusterWatchesItself() throws Exception {
         var plan =
                 ClusterPlan.usual("monitoring", new StorageChoice.LocalFolder())
-                        .with("frontend-0", "frontend.metrics.interval=2s");
+                        .with("frontend", "frontend.metrics.interval=2s");
         try (var cluster = TestCluster.start(plan)) {
+            cluster.sql("CREATE TABLE watched (ts TIMESTAMP TIME INDEX)");
             awaitValue(cluster, "sum(up{job='terrane'})", "7");
             awaitValue(cluster, "count(rate(terrane_frontend_rows_written_total[1m]) > 0)", "1");
             var expressions = JsonMapper.shared().readTree(DASHBOARD).findValuesAsString("expr");
