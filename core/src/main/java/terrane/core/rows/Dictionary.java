@@ -114,8 +114,12 @@ public final class Dictionary {
             hash ^= hash >>> 32;
         }
         long rest = 0;
-        for (; at < end; at++) {
-            rest = (rest << 8) | (value[at] & 0xFF);
+        if (at + 8 <= value.length) {
+            rest = (long) LONG.get(value, at) & ((1L << 8 * (end - at)) - 1);
+        } else {
+            for (int i = end - 1; i >= at; i--) {
+                rest = (rest << 8) | (value[i] & 0xFF);
+            }
         }
         hash = (hash ^ rest) * MULTIPLIER;
         return (int) (hash ^ (hash >>> 32));

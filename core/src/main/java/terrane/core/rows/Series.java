@@ -19,7 +19,9 @@ record Series(int count, int[] ofRow, int[] firstRow) {
         int[] ofRow = new int[rows];
         int count = Math.min(rows, 1);
         for (var tag : tags) {
-            count = split(ofRow, count, tag);
+            if (!isSameInGroups(ofRow, count, tag)) {
+                count = split(ofRow, count, tag);
+            }
         }
         int[] firstRow = new int[count];
         for (int row = 0, known = 0; row < rows; row++) {
@@ -28,6 +30,24 @@ record Series(int count, int[] ofRow, int[] firstRow) {
             }
         }
         return new Series(count, ofRow, firstRow);
+    }
+
+    /// Most tags follow from those before them, as a region does from a host. That is much faster
+    /// to check than to split.
+    private static boolean isSameInGroups(int[] ofRow, int count, ColumnValues tag) {
+        if (!(tag instanceof Bytes bytes) || tag.validity().isPresent()) {
+            return false;
+        }
+        int[] codes = bytes.codes();
+        int[] ofGroup = new int[count];
+        for (int row = 0, known = 0; row < ofRow.length; row++) {
+            if (ofRow[row] == known) {
+                ofGroup[known++] = codes[row];
+            } else if (ofGroup[ofRow[row]] != codes[row]) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static int split(int[] ofRow, int count, ColumnValues tag) {
