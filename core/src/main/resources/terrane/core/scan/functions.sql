@@ -38,6 +38,8 @@ CREATE MACRO substring_index(text, part, count) AS CASE WHEN count = 0 OR part =
   ELSE array_to_string(string_split(text, part)[count:], part) END;
 CREATE MACRO find_in_set(text, texts) AS
   coalesce(list_position(string_split(texts, ','), text), 0)::BIGINT;
+CREATE MACRO __string_to_array(text, part) AS CASE WHEN part = '' AND text <> '' THEN [text]
+  WHEN part IS NULL THEN string_split(text, '') ELSE string_split(text, part) END;
 CREATE MACRO btrim(text) AS trim(text), (text, characters) AS trim(text, characters);
 CREATE MACRO regexp_like(text, pattern) AS regexp_matches(text, pattern),
   (text, pattern, flags) AS regexp_matches(text, pattern, flags);
@@ -100,6 +102,16 @@ CREATE MACRO json_get_bool(j, path) AS CASE json_type(j, __json_path(path))
 CREATE MACRO json_get_object(j, path) AS
   CASE WHEN json_type(j, __json_path(path)) = 'OBJECT' THEN json_extract(j, __json_path(path)) END;
 CREATE MACRO json_path_exists(j, path) AS json_exists(j, __json_path(path));
+-- A condition such as $.a[0] > 1: a path to one value, and a constant.
+CREATE MACRO __json_order(a, b) AS CASE WHEN TRY_CAST(a::VARCHAR AS DOUBLE) IS NOT NULL
+  THEN sign(a::VARCHAR::DOUBLE - TRY_CAST(b::VARCHAR AS DOUBLE))
+  WHEN json_type(a) = json_type(b) THEN (a::VARCHAR > b::VARCHAR)::INT - (a::VARCHAR < b::VARCHAR)::INT END;
+CREATE MACRO __json_match(j, parts) AS CASE WHEN parts.path = ''
+  THEN error('json_path_match takes a path to one value and a constant, such as $.a[0] > 1')
+  ELSE contains(CASE parts.op WHEN '!=' THEN '<>' ELSE parts.op END,
+    ['<', '=', '>'][2 + __json_order(json_extract(j, parts.path), json(parts.value))::INT]) END;
+CREATE MACRO json_path_match(j, condition) AS __json_match(j, regexp_extract(condition,
+  '^\s*(\$[\w.\[\]"]*)\s*(==|!=|<>|<=|>=|<|>)\s*(.+)$', ['path', 'op', 'value']));
 CREATE MACRO json_object_keys(j) AS CASE WHEN json_type(j) = 'OBJECT' THEN json_keys(j) END;
 CREATE MACRO json_is_null(j) AS json_type(j) = 'NULL';
 CREATE MACRO json_is_bool(j) AS json_type(j) = 'BOOLEAN';
@@ -139,3 +151,41 @@ CREATE MACRO vec_norm(v) AS
 CREATE MACRO __vec_sum(vs) AS list_reduce(vs, lambda v, w: vec_add(v, w));
 CREATE MACRO __vec_product(vs) AS list_reduce(vs, lambda v, w: vec_mul(v, w));
 CREATE MACRO __vec_avg(vs) AS vec_scalar_mul(1.0 / len(vs), __vec_sum(vs));
+
+-- Statistics. FunctionRewriter computes the aggregates that these take as arguments.
+CREATE MACRO __anomaly_score(x, distance, spread, n, least_n) AS CASE
+  WHEN x IS NULL OR n < least_n THEN NULL WHEN distance <= 0 THEN 0
+  WHEN spread = 0 THEN 'infinity'::DOUBLE ELSE distance / spread END::DOUBLE;
+CREATE MACRO __anomaly_score_zscore(x, n, mean, deviation) AS
+  __anomaly_score(x, abs(x - mean), deviation, n, 2);
+-- With this factor the median deviation of a normal distribution is its standard deviation.
+CREATE MACRO __anomaly_score_mad(x, n, middle, deviation) AS
+  __anomaly_score(x, abs(x - middle), 1.4826::DOUBLE * deviation, n, 3);
+CREATE MACRO __anomaly_score_iqr(x, n, low, high, k) AS __anomaly_score(
+  x, greatest(low - k * (high - low) - x, x - high - k * (high - low)), high - low, n, 3);
+-- Finds the point whose weight covers the rank, and interpolates towards its neighbours, as a
+-- t-digest does. Points are [value, weight]; the search keeps [index, weight before it, found].
+CREATE MACRO __weighted_at(ps, i, share) AS clamp(ps[i][1] + (share - 0.5)
+  * (ps[least(i + 1, len(ps))][1] - ps[greatest(i - 1, 1)][1])
+  / CASE WHEN i = 1 OR i = len(ps) THEN 1 ELSE 2 END,
+  ps[greatest(i - 1, 1)][1], ps[least(i + 1, len(ps))][1]);
+CREATE MACRO __weighted_rank(ps, wanted) AS list_transform([list_reduce(ps,
+  lambda s, p: CASE WHEN s[3] = 1 OR wanted < s[2] + p[2] THEN [s[1], s[2], 1]
+  ELSE [s[1] + 1, s[2] + p[2], 0] END, [1, 0, 0]::DOUBLE[])], lambda hit:
+  __weighted_at(ps, hit[1]::BIGINT, (wanted - hit[2]) / ps[hit[1]::BIGINT][2]))[1];
+CREATE MACRO __weighted_quantile(points, q) AS list_transform(
+  [list_sort(list_filter(points, lambda p: p[1] IS NOT NULL AND p[2] > 0))], lambda sorted:
+  CASE WHEN q < 0 OR q > 1 THEN error('a percentile is a number from 0 to 1')
+  WHEN q = 0 THEN sorted[1][1] WHEN q = 1 THEN sorted[-1][1] WHEN len(sorted) > 0
+  THEN __weighted_rank(sorted, q * list_sum(list_transform(sorted, lambda w: w[2]))) END)[1];
+
+-- Types
+CREATE MACRO arrow_typeof(x) AS CASE typeof(x)
+  WHEN 'BOOLEAN' THEN 'Boolean' WHEN 'VARCHAR' THEN 'Utf8' WHEN 'BLOB' THEN 'Binary'
+  WHEN 'TINYINT' THEN 'Int8' WHEN 'SMALLINT' THEN 'Int16' WHEN 'INTEGER' THEN 'Int32'
+  WHEN 'BIGINT' THEN 'Int64' WHEN 'UTINYINT' THEN 'UInt8' WHEN 'USMALLINT' THEN 'UInt16'
+  WHEN 'UINTEGER' THEN 'UInt32' WHEN 'UBIGINT' THEN 'UInt64' WHEN 'FLOAT' THEN 'Float32'
+  WHEN 'DOUBLE' THEN 'Float64' WHEN 'DATE' THEN 'Date32' WHEN 'TIMESTAMP_S' THEN 'Timestamp(s)'
+  WHEN 'TIMESTAMP_MS' THEN 'Timestamp(ms)' WHEN 'TIMESTAMP' THEN 'Timestamp(µs)'
+  WHEN 'TIMESTAMP_NS' THEN 'Timestamp(ns)' WHEN 'INTERVAL' THEN 'Interval(MonthDayNano)'
+  ELSE regexp_replace(typeof(x), '^DECIMAL\((\d+),(\d+)\)$', 'Decimal128(\1, \2)') END;

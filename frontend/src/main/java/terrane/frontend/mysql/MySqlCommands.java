@@ -70,6 +70,7 @@ final class MySqlCommands implements AutoCloseable {
                         ? TableName.SCHEMA
                         : context.executor().database(greeted.database());
         session = new Session(greeted.client(), schema, context.timeout());
+        session.setConnectionId(id);
     }
 
     /// @return false if the client leaves
@@ -107,6 +108,7 @@ final class MySqlCommands implements AutoCloseable {
             case RESET_CONNECTION -> {
                 close();
                 session = new Session(session.client(), session.schema(), context.timeout());
+                session.setConnectionId(id);
                 isInTransaction = false;
                 ok();
             }

@@ -221,6 +221,7 @@ public final class PostgresConnection implements ConnectionListener.Handler {
                 new PostgresLogin(context.login()).client(user, host, name, output, this::proof);
         var database = parameters.getOrDefault("database", user);
         var session = new Session(client, schema(database, user), context.timeout());
+        session.setConnectionId(process);
         var commands = new SessionCommands(session, context.version(), user);
         commands.start(parameters);
         var open =

@@ -101,6 +101,10 @@ public final class Session {
         return variables;
     }
 
+    public void setConnectionId(int id) {
+        variables.set(SessionVariables.CONNECTION_ID, Optional.of(Integer.toString(id)));
+    }
+
     public void use(String newSchema) {
         schema = newSchema;
     }

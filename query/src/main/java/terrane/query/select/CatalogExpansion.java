@@ -181,6 +181,10 @@ final class CatalogExpansion {
         if (name.equals("timezone") && count == 0) {
             return changed(call, SqlNodes.text(scope.variables().mySql("time_zone").orElseThrow()));
         }
+        if (count == 0 && (name.equals("connection_id") || name.equals("pg_backend_pid"))) {
+            var id = scope.variables().postgreSql(SessionVariables.CONNECTION_ID);
+            return changed(call, value(id.orElse("0")));
+        }
         if (name.equals("current_setting") && count > 0) {
             return setting(call);
         }

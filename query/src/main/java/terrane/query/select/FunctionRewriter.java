@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -34,6 +35,7 @@ final class FunctionRewriter {
                     Map.entry("approx_percentile_cont", "quantile_cont"),
                     Map.entry("covar", "covar_samp"),
                     Map.entry("std", "stddev_pop"),
+                    Map.entry("current_time", "get_current_time"),
                     Map.entry("var", "var_samp"),
                     Map.entry("var_sample", "var_samp"),
                     Map.entry("var_population", "var_pop"));
@@ -60,6 +62,11 @@ final class FunctionRewriter {
     private static final Pattern ARROW_TIME =
             Pattern.compile(
                     "timestamp\\((s|ms|us|µs|ns|second|millisecond|microsecond|nano.*)\\b.*");
+
+    private static final Pattern ISO_INTERVAL =
+            Pattern.compile(
+                    "(?i)(-?)P(?:(\\d+)Y)?(?:(\\d+)M)?(?:(\\d+)W)?(?:(\\d+)D)?"
+                            + "(?:T(?:(\\d+)H)?(?:(\\d+)M)?(?:([\\d.]+)S)?)?");
 
     private static final Pattern INTEGER =
             Pattern.compile("U?(TINYINT|SMALLINT|INTEGER|BIGINT|HUGEINT|INT[0-9]*|LONG|SHORT)");
@@ -166,7 +173,7 @@ final class FunctionRewriter {
         object.properties().forEach(field -> visit(field.getValue(), from));
         switch (object.path("class").asString("")) {
             case "FUNCTION" -> function(object, from);
-            case "WINDOW" -> rename(object);
+            case "WINDOW" -> window(object);
             case "CAST" -> cast(object, from);
             default -> {}
         }
@@ -277,6 +284,63 @@ final class FunctionRewriter {
                 || node.valueStream().anyMatch(FunctionRewriter::hasCall);
     }
 
+    /// An anomaly score compares the value of a row with statistics of its window.
+    private void window(ObjectNode window) {
+        String name = window.path("function_name").asString("").toLowerCase(Locale.ROOT);
+        var arguments = arguments(window);
+        var parts = new ArrayList<JsonNode>();
+        switch (name + "/" + arguments.size()) {
+            case "anomaly_score_zscore/1" ->
+                    parts.addAll(List.of(over(window, "avg"), over(window, "stddev_pop")));
+            case "anomaly_score_mad/1" ->
+                    parts.addAll(List.of(over(window, "median"), over(window, "mad")));
+            case "anomaly_score_iqr/2" -> {
+                for (var share : List.of("0.25", "0.75")) {
+                    var quartile = SqlNodes.cast(SqlNodes.text(share), "DOUBLE");
+                    parts.add(over(window, "quantile_cont", quartile));
+                }
+                parts.add(arguments.get(1));
+            }
+            default -> {
+                rename(window);
+                return;
+            }
+        }
+        parts.addAll(0, List.of(real(arguments.getFirst()), over(window, "count")));
+        replace(window, SqlNodes.call("__" + name, parts.toArray(JsonNode[]::new)));
+    }
+
+    /// Another aggregate of the first argument, over the same window.
+    private static JsonNode over(ObjectNode window, String function, JsonNode... more) {
+        var copy = window.deepCopy();
+        copy.remove("alias");
+        SqlNodes.rename(copy, function);
+        var list = copy.putArray("arguments");
+        list.addObject().set("expression", real(arguments(window).getFirst()));
+        Stream.of(more).forEach(argument -> list.addObject().set("expression", argument));
+        return copy;
+    }
+
+    private static JsonNode real(JsonNode number) {
+        return SqlNodes.cast(number.deepCopy(), "DOUBLE");
+    }
+
+    private static List<JsonNode> arguments(JsonNode call) {
+        return call.path("arguments").valueStream().map(each -> each.path("expression")).toList();
+    }
+
+    /// Keeps FILTER. The result is an integer if the values are.
+    private void weightedPercentile(ObjectNode node, List<JsonNode> arguments, JsonNode from) {
+        var points = node.deepCopy();
+        points.remove("alias");
+        SqlNodes.rename(points, "list");
+        var point = SqlNodes.call("list_value", real(arguments.get(0)), real(arguments.get(1)));
+        points.putArray("arguments").addObject().set("expression", point);
+        var result = SqlNodes.call("__weighted_quantile", points, real(arguments.get(2)));
+        boolean isWhole = isInteger(arguments.get(0), from);
+        replace(node, isWhole ? SqlNodes.cast(SqlNodes.call("trunc", result), "BIGINT") : result);
+    }
+
     private void rename(ObjectNode call) {
         String name = RENAMED.get(SelectNames.function(call));
         boolean isVariable = call.path("arguments").size() == 1 && "matches_term".equals(name);
@@ -294,9 +358,10 @@ final class FunctionRewriter {
 
     private void function(ObjectNode node, JsonNode from) {
         String name = SelectNames.function(node);
-        var arguments =
-                node.path("arguments").valueStream().map(each -> each.path("expression")).toList();
+        var arguments = arguments(node);
         switch (name + "/" + arguments.size()) {
+            case "approx_percentile_cont_with_weight/3" ->
+                    weightedPercentile(node, arguments, from);
             case "first_value/1", "last_value/1" -> edge(node, name.equals("first_value"), from);
             case "date_add/2", "date_sub/2" -> addTime(node, arguments, from);
             case "date_format/2" -> formatTime(node, arguments, from);
@@ -326,6 +391,11 @@ final class FunctionRewriter {
                     replace(
                             node,
                             SqlNodes.call(function, arguments.get(0), arguments.get(1), escape));
+                }
+            }
+            case "string_to_array/2" -> {
+                if (SqlNodes.text(arguments.get(1)).orElse("").isEmpty()) {
+                    replace(node, SqlNodes.call("__" + name, arguments.toArray(JsonNode[]::new)));
                 }
             }
             case "matches/2" -> {
@@ -504,6 +574,22 @@ final class FunctionRewriter {
         return type;
     }
 
+    /// Writes `P1DT12H` as `1 days 12 hours`.
+    private static Optional<String> isoInterval(String text) {
+        var match = ISO_INTERVAL.matcher(text);
+        if (!match.matches()) {
+            return Optional.empty();
+        }
+        var units = List.of("years", "months", "weeks", "days", "hours", "minutes", "seconds");
+        var parts = new StringJoiner(" ");
+        for (int i = 0; i < units.size(); i++) {
+            if (match.group(i + 2) != null) {
+                parts.add(match.group(1) + match.group(i + 2) + " " + units.get(i));
+            }
+        }
+        return Optional.of(parts.toString()).filter(written -> !written.isEmpty());
+    }
+
     /// Integers are times in the unit of the type, and the other way round.
     private void cast(ObjectNode cast, JsonNode from) {
         String written = cast.path("type_expr").path("type_name").asString("");
@@ -517,7 +603,14 @@ final class FunctionRewriter {
         }
         var child = cast.path("child");
         String target = type.toUpperCase(Locale.ROOT);
-        if (target.startsWith("TIMESTAMP") && isInteger(child, from)) {
+        if (SelectNames.function(child).equals("json_get")) {
+            changes++; // a value of another type is null
+            cast.put("try_cast", true);
+        } else if (target.equals("INTERVAL")) {
+            SqlNodes.text(child)
+                    .flatMap(FunctionRewriter::isoInterval)
+                    .ifPresent(text -> replace((ObjectNode) child, SqlNodes.text(text)));
+        } else if (target.startsWith("TIMESTAMP") && isInteger(child, from)) {
             String function =
                     switch (target) {
                         case "TIMESTAMP_S" -> "to_timestamp_seconds";

@@ -184,8 +184,8 @@ final class InformationSchemaRows {
                                         table.name().table(),
                                         "p" + number,
                                         number + 1L,
-                                        rule.regions().isEmpty() ? null : "RANGE",
-                                        rule.regions().isEmpty() ? null : columns,
+                                        columns.isEmpty() ? null : "RANGE",
+                                        columns.isEmpty() ? null : columns,
                                         rule.regions().isEmpty()
                                                 ? null
                                                 : CreateTablePrinter.print(

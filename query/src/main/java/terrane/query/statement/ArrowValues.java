@@ -151,8 +151,9 @@ public final class ArrowValues {
     private static ColumnValues texts(
             VarCharVector texts, Column column, BitSet nulls, int[] offsets) {
         int[] codes = new int[offsets.length - 1];
-        byte[] bytes = new byte[offsets[codes.length] - offsets[0]];
-        texts.getDataBuffer().getBytes(offsets[0], bytes);
+        int size = offsets[codes.length] - offsets[0];
+        byte[] bytes = new byte[size + Long.BYTES]; // the dictionary reads whole words if it can
+        texts.getDataBuffer().getBytes(offsets[0], bytes, 0, size);
         var dictionary = new Dictionary();
         for (int row = 0; row < codes.length; row++) {
             if (!nulls.get(row)) {

@@ -29,7 +29,18 @@ final class ColumnAttributes {
                 "granularity",
                 "10240"),
         SKIPPING("false_positive_rate", "0.01", "granularity", "10240", "type", "BLOOM"),
-        INVERTED;
+        INVERTED,
+        VECTOR(
+                "connectivity",
+                "16",
+                "engine",
+                "usearch",
+                "expansion_add",
+                "128",
+                "expansion_search",
+                "64",
+                "metric",
+                "l2sq");
 
         @SuppressWarnings("ImmutableEnumChecker") // nothing writes to it
         private final String[] defaults;
@@ -65,6 +76,9 @@ final class ColumnAttributes {
             if (cursor.accept(index.name(), "INDEX")) {
                 if (index == Index.FULLTEXT && type != ColumnType.STRING) {
                     throw cursor.rejected(where, "a FULLTEXT INDEX needs a column of type STRING");
+                }
+                if (index == Index.VECTOR && type != ColumnType.JSON) {
+                    throw cursor.rejected(where, "a VECTOR INDEX needs a column of type VECTOR");
                 }
                 attributes.put(index.key(), options(cursor, index));
                 return true;
@@ -112,7 +126,10 @@ final class ColumnAttributes {
                     case "backend" -> "bloom|tantivy";
                     case "case_sensitive" -> "true|false";
                     case "type" -> "(?i)bloom";
-                    case "granularity" -> "0*[1-9][0-9]{0,9}";
+                    case "engine" -> "usearch";
+                    case "metric" -> "l2sq|cosine|dot";
+                    case "granularity", "connectivity", "expansion_add", "expansion_search" ->
+                            "0*[1-9][0-9]{0,9}";
                     default -> "0*\\.0*[1-9][0-9]*|0*1(\\.0*)?"; // above 0, up to 1
                 };
         if (!value.text().matches(allowed)) {
@@ -124,7 +141,11 @@ final class ColumnAttributes {
                                     name,
                                     value.quoteForMessage(),
                                     switch (name) {
-                                        case "granularity" -> "a positive integer";
+                                        case "granularity",
+                                                "connectivity",
+                                                "expansion_add",
+                                                "expansion_search" ->
+                                                "a positive integer";
                                         case "false_positive_rate" -> "a number above 0, at most 1";
                                         default -> allowed.replace("(?i)", "").replace("|", " or ");
                                     }));

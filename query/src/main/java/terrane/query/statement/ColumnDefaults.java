@@ -22,6 +22,7 @@ import java.time.temporal.ChronoField;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /// Parses, prints and evaluates the default values of columns.
 public final class ColumnDefaults {
@@ -55,8 +56,35 @@ public final class ColumnDefaults {
                         .orElseThrow(() ->
                                 TerraneException.rejected(
                                         ErrorCode.COLUMN_NOT_FOUND, "no column '%s'", name));
+        var wanted = of(InsertRows.inUtc(value, column.type(), zone), column.type());
         return new TableAlteration.SetDefault(
-                name, of(InsertRows.inUtc(value, column.type(), zone), column.type()));
+                name,
+                column.attributes().containsKey(Column.VECTOR)
+                        ? wanted.flatMap(json -> ofVector(json, column.attributes()))
+                        : wanted);
+    }
+
+    /// Checks the length of a default that was read as JSON, and rounds it as other vectors are.
+    static Optional<ColumnDefault> ofVector(
+            ColumnDefault json, SortedMap<String, String> attributes) {
+        var column =
+                new Column(
+                        1,
+                        "default",
+                        ColumnType.JSON,
+                        Column.Semantic.FIELD,
+                        true,
+                        Optional.empty(),
+                        Optional.empty(),
+                        attributes);
+        var text =
+                json instanceof ColumnDefault.Constant(var literal)
+                        ? text(literal, ColumnType.JSON)
+                        : "";
+        var vector =
+                (TypedValue.Bytes)
+                        TypeCoercion.toValueOf(new SqlValue.Text(text), column, Instant.EPOCH);
+        return constant(ColumnDefault.text(vector.value(), ColumnType.JSON));
     }
 
     private static Optional<ColumnDefault> of(SqlValue value, ColumnType type) {

@@ -57,7 +57,7 @@ record ColumnDefinition(
         }
         rejectUnsupported(cursor);
         if (attributes.containsKey(Column.VECTOR) && defaultValue.isPresent()) {
-            throw cursor.unsupported(where, "a VECTOR has no DEFAULT; leave it out");
+            defaultValue = ColumnDefaults.ofVector(defaultValue.get(), attributes);
         }
         boolean primaryKey = flags.contains(Attribute.PRIMARY_KEY);
         return new ColumnDefinition(

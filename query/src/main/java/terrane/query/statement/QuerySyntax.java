@@ -24,7 +24,7 @@ public final class QuerySyntax {
     public static final String ALIGN = "__align";
 
     private static final Pattern EXTENSION =
-            Pattern.compile("\\b(?i:align|isnull|insert|approx_percentile_cont)\\b");
+            Pattern.compile("\\b(?i:align|isnull|insert|approx_percentile_cont(_with_weight)?)\\b");
 
     private final String sql;
     private final List<Token> tokens = new ArrayList<>();
@@ -69,10 +69,26 @@ public final class QuerySyntax {
                     isCall && token(end(index + 1) + 1).is("WITHIN")
                             ? replace(index, index, "percentile_cont")
                             : index;
+            case "APPROX_PERCENTILE_CONT_WITH_WEIGHT" -> isCall ? weighted(index) : index;
             case "RANGE" -> isRange(index) ? range(index) : index;
             case "ALIGN" -> isCall || token(index + 1).kind() == Kind.STRING ? align(index) : index;
             default -> index;
         };
+    }
+
+    /// Writes `f(weight, 0.9) WITHIN GROUP (ORDER BY x)` as `f(x, weight, 0.9)`.
+    private int weighted(int index) {
+        int close = end(index + 1);
+        if (!token(close + 1).is("WITHIN") || !token(close + 5).is("BY")) {
+            return index;
+        }
+        int last = end(close + 3);
+        int valueEnd = token(last - 1).is("ASC") ? last - 2 : last - 1;
+        if (valueEnd < close + 6 || close < index + 3) {
+            return index;
+        }
+        var arguments = text(close + 6, valueEnd) + ", " + text(index + 2, close - 1);
+        return replace(index + 1, last, "(" + arguments + ")");
     }
 
     private Token token(int index) {

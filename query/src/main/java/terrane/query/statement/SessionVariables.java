@@ -15,6 +15,9 @@ public final class SessionVariables {
     /// The name of the session's user. Clients cannot set it.
     public static final String USER = "terrane.user";
 
+    /// The number by which MySQL's `KILL` and PostgreSQL's cancel request name the connection.
+    public static final String CONNECTION_ID = "terrane.connection_id";
+
     /// Whether the user may write to every table. Clients cannot set it.
     public static final String CAN_WRITE = "terrane.can_write";
 

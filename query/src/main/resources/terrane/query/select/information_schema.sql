@@ -98,6 +98,11 @@ CREATE VIEW information_schema.engines AS
 SELECT 'mito' AS engine, 'DEFAULT' AS support, 'Storage engine for time-series data' AS comment,
   'NO' AS transactions, 'NO' AS xa, 'NO' AS savepoints;
 
+CREATE VIEW information_schema.build_info AS
+SELECT CAST(NULL AS VARCHAR) AS git_branch, CAST(NULL AS VARCHAR) AS git_commit,
+  CAST(NULL AS VARCHAR) AS git_commit_short, CAST(NULL AS VARCHAR) AS git_clean,
+  '0.1.0' AS pkg_version;
+
 CREATE VIEW information_schema.character_sets AS
 SELECT 'utf8' AS character_set_name, 'utf8_bin' AS default_collate_name,
   'UTF-8 Unicode' AS description, CAST(4 AS BIGINT) AS maxlen;
@@ -140,6 +145,10 @@ WHERE false;
 
 CREATE VIEW information_schema.column_statistics AS
 SELECT '' AS schema_name, '' AS table_name, '' AS column_name, '' AS histogram WHERE false;
+
+CREATE VIEW information_schema.column_privileges AS
+SELECT '' AS grantee, '' AS table_catalog, '' AS table_schema, '' AS table_name, '' AS column_name,
+  '' AS privilege_type, '' AS is_grantable WHERE false;
 
 CREATE VIEW information_schema.session_status AS
 SELECT '' AS variable_name, '' AS variable_value WHERE false;

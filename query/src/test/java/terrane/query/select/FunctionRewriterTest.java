@@ -60,6 +60,20 @@ class FunctionRewriterTest {
             select json_get_int('{"a": {"b": true}}', 'a["b"]')|[[1]]
             select vec_to_string(vec_add('[1, 2]', '[0.5, 1]')), vec_dim('[1]')|[[[1.5,3], 1]]
             select vec_to_string(vec_sum(v)) from (values ('[1]'), ('[2]')) t(v)|[[[3]]]
+            select approx_percentile_cont_with_weight(w, 0.5) within group (order by v) from\
+             (values (10, 2), (20, 3), (null, 9), (30, 1)) t(v, w)|[[18.333333333333332]]
+            select approx_percentile_cont_with_weight(n, 1, 1) from m|[[5]]
+            select approx_percentile_cont_with_weight(n, 0, 0.5) from m|[[null]]
+            select round(anomaly_score_zscore(n) over (), 2) from m order by n limit 1|[[0.98]]
+            select round(anomaly_score_mad(n) over (order by n), 2) from m order by n\
+            |[[null], [null], [2.02], [null]]
+            select anomaly_score_iqr(n, 0.25) over () from m order by n|[[0.0], [0.0], [0.5], [null]]
+            select (interval 'P1DT2H')::varchar, '-PT1.5S'::interval::varchar\
+            |[[1 day 02:00:00, -00:00:01.5]]
+            select json_get('["a", 2]', '[0]')::int, json_get('["a", 2]', '[1]')::int|[[null, 2]]
+            select json_path_match('{"a": [10]}', '$.a[0] >= 9'),\
+             json_path_match('{"a": "x"}', '$.a != "x"')|[[true, false]]
+            select arrow_typeof(n), len(string_to_array('ab', '')) from m limit 1|[[Int64, 1]]
             select count(*), max(number) from numbers|[[100, 99]]
             select number from numbers limit 2|[[0], [1]]
             select count(*) from (select number from numbers limit 2000) x|[[2000]]

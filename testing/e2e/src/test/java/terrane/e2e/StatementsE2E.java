@@ -147,6 +147,10 @@ class StatementsE2E {
                                 .formatted(format, format));
         assertThat(rows(use + "SELECT COLUMNS(*)::VARCHAR FROM t ORDER BY ALL")).isEqualTo(before);
         assertRefused(use + "INSERT INTO t (e, ts) VALUES ('[1]', 1)", "Vector(2)");
+        assertRefused(use + "ALTER TABLE t ADD COLUMN f VECTOR(2) DEFAULT '[1]'", "Vector(2)");
+        cluster.sql(use + "ALTER TABLE t ADD COLUMN f VECTOR(2) DEFAULT '[1, 2]' VECTOR INDEX");
+        assertThat(rows(use + "SELECT DISTINCT vec_to_string(f) FROM t").toString())
+                .contains("[1,2]");
     }
 
     @Test
