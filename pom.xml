@@ -46,11 +46,13 @@
     <duckdb.version>2.0.0.1</duckdb.version>
     <!-- As the driver calls it; other machines than this one in the profiles below. -->
     <duckdb.library>libduckdb_java.so_linux_amd64</duckdb.library>
+    <elasticsearch.version>9.5.6</elasticsearch.version>
     <errorprone.version>2.52.0</errorprone.version>
     <flight-jdbc.version>18.3.0</flight-jdbc.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <greptime-ingester.version>0.11.0</greptime-ingester.version>
     <grpc.version>1.85.1</grpc.version>
+    <gson.version>2.14.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <hadoop.version>3.4.2</hadoop.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -66,10 +68,15 @@
     <junit.version>6.1.3</junit.version>
     <kafka.version>4.4.0</kafka.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
+    <loki4j.version>2.1.0</loki4j.version>
+    <loki-protobuf.version>0.0.2_pb4.33.0</loki-protobuf.version>
     <micrometer.version>1.17.2</micrometer.version>
     <mysql.version>9.7.0</mysql.version>
     <netty.version>4.2.20.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <!-- The one that S3Proxy brings. -->
+    <opentelemetry.version>1.65.0</opentelemetry.version>
+    <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <parquet.version>1.18.2</parquet.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.64.0</playwright.version>
@@ -80,6 +87,7 @@
     <!-- The ones that Kafka brings. -->
     <lz4.version>1.11.2</lz4.version>
     <re2j.version>1.8</re2j.version>
+    <snakeyaml.version>2.5</snakeyaml.version>
     <snappy.version>1.1.10.7</snappy.version>
     <zstd.version>1.5.7-17</zstd.version>
 
@@ -531,6 +539,79 @@
         <groupId>io.greptime</groupId>
         <artifactId>ingester-all</artifactId>
         <version>${greptime-ingester.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java-util</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
+      <!-- gRPC and protobuf-java-util ask for different ones. -->
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry.proto</groupId>
+        <artifactId>opentelemetry-proto</artifactId>
+        <version>${opentelemetry-proto.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-exporter-otlp</artifactId>
+        <version>${opentelemetry.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-sdk</artifactId>
+        <version>${opentelemetry.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-api</artifactId>
+        <version>${opentelemetry.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.loki4j</groupId>
+        <artifactId>loki-logback-appender</artifactId>
+        <version>${loki4j.version}</version>
+        <!-- Tests use its client alone: Logback would take over the logs of the cluster. -->
+        <exclusions>
+          <exclusion>
+            <groupId>ch.qos.logback</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.github.loki4j</groupId>
+        <artifactId>loki-protobuf</artifactId>
+        <version>${loki-protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>co.elastic.clients</groupId>
+        <artifactId>elasticsearch-java</artifactId>
+        <version>${elasticsearch.version}</version>
+        <!-- The cluster of the tests runs with these jars, and keeps its own versions. -->
+        <exclusions>
+          <exclusion>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.opentelemetry.semconv</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.mysql</groupId>

@@ -18,6 +18,10 @@ spec:
       port: 4002
     - name: postgres
       port: 4003
+    - name: otlp-grpc
+      port: 4317
+    - name: otlp-http
+      port: 4318
     - name: http
       port: 4000
       targetPort: http
@@ -42,6 +46,6 @@ spec:
       fieldPath: status.podIP
 - name: TERRANE_FRONTEND_HTTP_ADVERTISED
   value: $(POD_IP):4000` }}
-    {{- $pod := dict "http" 4000 "ports" (dict "grpc" 4001 "mysql" 4002 "postgres" 4003) "env" (trim $env) "volume" "emptyDir: {}" }}
+    {{- $pod := dict "http" 4000 "ports" (dict "grpc" 4001 "mysql" 4002 "postgres" 4003 "otlp-grpc" 4317 "otlp-http" 4318) "env" (trim $env) "volume" "emptyDir: {}" }}
     {{- include "terrane.pod" (merge $pod $role) | nindent 4 }}
 {{- include "terrane.disruptions" $role }}

@@ -20,6 +20,8 @@ data:
     frontend.grpc.bind = 0.0.0.0:4001
     frontend.mysql.bind = 0.0.0.0:4002
     frontend.postgres.bind = 0.0.0.0:4003
+    frontend.otlp.grpc.bind = 0.0.0.0:4317
+    frontend.otlp.http.bind = 0.0.0.0:4318
     frontend.folder = /var/lib/terrane/frontend
     http.hosts = {{ .Release.Name }}-frontend.{{ .Release.Namespace }}
     {{- range $key, $value := .Values.settings }}

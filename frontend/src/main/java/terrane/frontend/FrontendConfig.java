@@ -9,6 +9,7 @@ import terrane.frontend.write.WriteLimits;
 import terrane.query.select.SelectDatabase;
 import terrane.wire.tls.NodeTls;
 
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,15 +47,18 @@ public record FrontendConfig(
         Duration drain) {
     /// @param metricsInterval how often the frontend stores the metrics of all nodes in the
     ///   cluster; empty for never
-    public record Monitoring(Optional<Duration> metricsInterval) {
-        public static final Monitoring NONE = new Monitoring(Optional.empty());
+    public record Monitoring(Optional<Duration> metricsInterval, List<URI> alertmanagers) {
+        public static final Monitoring NONE = new Monitoring(Optional.empty(), List.of());
     }
 
     /// What a frontend speaks besides HTTP.
     public enum Protocol {
         GRPC,
         MYSQL,
-        POSTGRES
+        POSTGRES,
+        /// The same as GRPC, where the exporters of OpenTelemetry look for it.
+        OTLP_GRPC,
+        OTLP_HTTP
     }
 
     public FrontendConfig {

@@ -21,6 +21,7 @@ import terrane.frontend.catalog.PooledRpcClient;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.grpc.GrpcServer;
 import terrane.frontend.http.ApiCall;
+import terrane.frontend.http.ApiEndpoint;
 import terrane.frontend.http.FrontendHttp;
 import terrane.frontend.http.HttpLogin;
 import terrane.frontend.http.LineEndpoint;
@@ -29,11 +30,8 @@ import terrane.frontend.http.RequestGate;
 import terrane.frontend.http.SqlEndpoint;
 import terrane.frontend.lineprotocol.LineParserPool;
 import terrane.frontend.mysql.MySqlConnection;
+import terrane.frontend.otlp.OtlpWriter;
 import terrane.frontend.postgres.PostgresConnection;
-import terrane.frontend.prometheus.MetricWriter;
-import terrane.frontend.prometheus.MetricsRecorder;
-import terrane.frontend.prometheus.PrometheusApi;
-import terrane.frontend.prometheus.RemoteStorageApi;
 import terrane.frontend.query.AuditLog;
 import terrane.frontend.query.ClusterInformationSchema;
 import terrane.frontend.query.ProcessManager;
@@ -153,35 +151,24 @@ public final class FrontendServer implements AutoCloseable {
         var tables = new AutoSchema(cache, changer);
         var lines = new LineEndpoint(parsers(randomness), tables, writer, keys, budget, clock);
         requestGate = new RequestGate(clock);
-        var metrics = new MetricWriter(sql, clock);
-        var endpoints = endpoints(sql, lines, metrics, budget);
+        var monitoring = new MonitoringServices(sql, tables, clock);
+        var endpoints = endpoints(sql, lines, monitoring.endpoints(), budget);
         var authenticator = new Authenticator(clock, randomness);
+        var ports =
+                new PortOpener(authenticator, endpoints, registry, sql, tables, monitoring.otlp());
         try {
-            http = listen(authenticator, endpoints, registry);
+            http = ports.http(config.bind(), config.protection());
         } catch (RuntimeException e) {
             // For example when the port is in use: stop the threads that were started.
             end();
             throw e;
         }
-        config.ports()
-                .forEach((kind, port) ->
-                        listen(kind, port, authenticator, sql, changer, tables, budget));
+        config.ports().forEach((protocol, port) -> listen(ports, protocol, port));
         frontendHeartbeat = new FrontendHeartbeat(metasrv, clock, self, address());
         connectionWarmer = new ConnectionWarmer(metasrv, rpcClient, clock);
-        startSchedulers(sql, metrics);
-        LOG.log(Level.INFO, () -> "frontend listens: http=" + address());
-    }
-
-    private void startSchedulers(StatementExecutor sql, MetricWriter metrics) {
         schedulers.add(Threads.virtual("flow-scheduler", sql.flows()::run));
-        var recorder =
-                new MetricsRecorder(
-                        sql.catalog(), metrics, config.tls().map(NodeTls::client), clock);
-        config.monitoring()
-                .metricsInterval()
-                .ifPresent(interval ->
-                        schedulers.add(
-                                Threads.virtual("metrics-recorder", () -> recorder.run(interval))));
+        schedulers.addAll(monitoring.start(config, randomness));
+        LOG.log(Level.INFO, () -> "frontend listens: http=" + address());
     }
 
     private LineParserPool parsers(Randomness randomness) {
@@ -190,10 +177,11 @@ public final class FrontendServer implements AutoCloseable {
     }
 
     private FrontendHttp.Endpoints endpoints(
-            StatementExecutor sql, LineEndpoint lines, MetricWriter metrics, MemoryLimiter budget) {
+            StatementExecutor sql,
+            LineEndpoint lines,
+            List<ApiEndpoint> apis,
+            MemoryLimiter budget) {
         var metasrv = sql.catalog().metasrv();
-        var apis = new ArrayList<>(new PrometheusApi(sql, VERSION).endpoints());
-        apis.addAll(new RemoteStorageApi(sql, metrics).endpoints());
         return new FrontendHttp.Endpoints(
                 new SqlEndpoint(sql, budget, config.queryTimeout(), clock),
                 lines,
@@ -213,57 +201,76 @@ public final class FrontendServer implements AutoCloseable {
         return budget;
     }
 
-    private FrontendHttp listen(
-            Authenticator authenticator,
-            FrontendHttp.Endpoints endpoints,
-            PrometheusMeterRegistry registry) {
-        return new FrontendHttp(
-                config.bind(),
-                config.tls(),
-                config.browsers(),
-                new HttpLogin(authenticator, this::awaitStart, this::access, audit),
-                endpoints,
-                registry,
-                VERSION);
+    /// Opens the ports, each with its own protection.
+    private final class PortOpener {
+        private final Authenticator authenticator;
+        private final FrontendHttp.Endpoints endpoints;
+        private final PrometheusMeterRegistry registry;
+        private final StatementExecutor sql;
+        private final AutoSchema tables;
+        private final OtlpWriter otlp;
+
+        PortOpener(
+                Authenticator authenticator,
+                FrontendHttp.Endpoints endpoints,
+                PrometheusMeterRegistry registry,
+                StatementExecutor sql,
+                AutoSchema tables,
+                OtlpWriter otlp) {
+            this.authenticator = authenticator;
+            this.endpoints = endpoints;
+            this.registry = registry;
+            this.sql = sql;
+            this.tables = tables;
+            this.otlp = otlp;
+        }
+
+        FrontendHttp http(Address bind, Protection protection) {
+            var login =
+                    new HttpLogin(
+                            authenticator,
+                            FrontendServer.this::awaitStart,
+                            () -> protection.effective(cache.access()),
+                            audit);
+            return new FrontendHttp(
+                    bind, config.tls(), config.browsers(), login, endpoints, registry, VERSION);
+        }
+
+        ClientPort open(FrontendConfig.Protocol protocol, PortConfig port) {
+            var login =
+                    new PortLogin(
+                            authenticator,
+                            FrontendServer.this::awaitStart,
+                            () -> port.protection().effective(cache.access()),
+                            audit);
+            var context =
+                    new PortContext(
+                            login,
+                            sql,
+                            new StatementDescriber(
+                                    planner(clock), database, sql.catalog().changer()),
+                            tables,
+                            config.tls(),
+                            endpoints.limits().budget(),
+                            config.queryTimeout(),
+                            VERSION,
+                            clock);
+            return switch (protocol) {
+                case GRPC -> new GrpcServer("grpc", port.bind(), context, otlp);
+                case OTLP_GRPC -> new GrpcServer("otlp.grpc", port.bind(), context, otlp);
+                case OTLP_HTTP -> http(port.bind(), port.protection());
+                case MYSQL ->
+                        new ConnectionListener("mysql", port.bind(), context, MySqlConnection::new);
+                case POSTGRES ->
+                        new ConnectionListener(
+                                "postgres", port.bind(), context, PostgresConnection::new);
+            };
+        }
     }
 
-    private void listen(
-            FrontendConfig.Protocol protocol,
-            PortConfig port,
-            Authenticator authenticator,
-            StatementExecutor sql,
-            DdlClient changer,
-            AutoSchema tables,
-            MemoryLimiter budget) {
-        var login =
-                new PortLogin(
-                        authenticator,
-                        this::awaitStart,
-                        () -> port.protection().effective(cache.access()),
-                        audit);
-        var context =
-                new PortContext(
-                        login,
-                        sql,
-                        new StatementDescriber(planner(clock), database, changer),
-                        tables,
-                        config.tls(),
-                        budget,
-                        config.queryTimeout(),
-                        VERSION,
-                        clock);
+    private void listen(PortOpener ports, FrontendConfig.Protocol protocol, PortConfig port) {
         try {
-            listeners.put(
-                    protocol,
-                    switch (protocol) {
-                        case GRPC -> new GrpcServer(port.bind(), context);
-                        case MYSQL ->
-                                new ConnectionListener(
-                                        "mysql", port.bind(), context, MySqlConnection::new);
-                        case POSTGRES ->
-                                new ConnectionListener(
-                                        "postgres", port.bind(), context, PostgresConnection::new);
-                    });
+            listeners.put(protocol, ports.open(protocol, port));
         } catch (RuntimeException e) {
             listeners.values().forEach(ClientPort::close);
             http.close();

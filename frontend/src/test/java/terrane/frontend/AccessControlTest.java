@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import terrane.core.Address;
 import terrane.core.Randomness;
@@ -245,12 +247,45 @@ class AccessControlTest {
                     .isEqualTo(expected);
             if (expected == 401) {
                 assertThat(reply.headers().firstValue("WWW-Authenticate")).isPresent();
-                assertThat(reply.body()).contains("TRN-070");
+                assertThat(reply.body()).contains(route.method().equals("HEAD") ? "" : "TRN-070");
                 var wrong =
                         HttpRequest.newBuilder().method(route.method(), BodyPublishers.noBody());
                 assertThat(send("Bearer wrong", path, wrong).statusCode()).isEqualTo(401);
             }
         }
+    }
+
+    /// The user may write to one table, and nothing more.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    POST | /v1/ingest?table=other | {}
+                    POST | /v1/loki/api/v1/push | {"streams": [{"values": [["1", "a"]]}]}
+                    POST | /v1/elasticsearch/other/_bulk | {"index": {}};{}
+                    POST | /v1/logs | {"resourceLogs": [{"scopeLogs": [{"logRecords": [{}]}]}]}
+                    GET | /v1/jaeger/api/services | {}
+                    GET | /v1/jaeger/api/traces/1 | {}
+                    POST | /v1/pipelines/p | version: 2
+                    GET | /v1/pipelines/p | {}
+                    GET | /v1/pipelines | {}
+                    POST | /v1/pipelines/_dryrun?pipeline_name=p | {}
+                    PUT | /v1/prometheus/rules/r | groups: []
+                    GET | /v1/prometheus/rules/r | {}
+                    DELETE | /v1/prometheus/rules/r | {}
+                    GET | /v1/prometheus/api/v1/rules | {}
+                    GET | /v1/prometheus/api/v1/alerts | {}
+                    """)
+    void logsTracesAndRulesNeedPrivileges(String method, String path, String body)
+            throws Exception {
+        admin("CREATE USER agent PASSWORD 'agent'; GRANT WRITE ON cpu TO agent");
+        var request =
+                HttpRequest.newBuilder()
+                        .header("Content-Type", "application/json")
+                        .method(method, BodyPublishers.ofString(body.replace(';', '\n')));
+        var reply = send(basic("agent", "agent"), path, request);
+        assertThat(reply.statusCode()).as(reply.body()).isEqualTo(403);
     }
 
     @Test

@@ -164,6 +164,18 @@ public enum SettingKey {
             "frontend.postgres.bind",
             "127.0.0.1:4003",
             "where a frontend listens for PostgreSQL's clients; none: nowhere"),
+    FRONTEND_OTLP_GRPC_BIND(
+            "frontend.otlp.grpc.bind",
+            "127.0.0.1:4317",
+            "a second port for gRPC, where OpenTelemetry's exporters look for it; none: nowhere"),
+    FRONTEND_OTLP_HTTP_BIND(
+            "frontend.otlp.http.bind",
+            "127.0.0.1:4318",
+            "a second port for HTTP, where OpenTelemetry's exporters look for it; none: nowhere"),
+    FRONTEND_ALERTMANAGERS(
+            "frontend.alertmanagers",
+            "",
+            "where alerts are sent, with commas between, for example http://alertmanager:9093"),
     FRONTEND_FOLDER("frontend.folder", "terrane-frontend", "for what queries spill; may be lost"),
     FRONTEND_DUCKDB(
             "frontend.duckdb.memory",

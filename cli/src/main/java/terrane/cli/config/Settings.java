@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The values of all settings, from defaults, files, the environment and flags.
 public final class Settings {
@@ -236,15 +237,25 @@ public final class Settings {
 
     /// Returns the URL of an HTTP service; empty if the setting is empty.
     public Optional<URI> url(SettingKey setting) {
-        var text = text(setting);
-        if (text.isEmpty()) {
-            return Optional.empty();
-        }
+        return Optional.of(text(setting))
+                .filter(text -> !text.isEmpty())
+                .map(text -> url(setting, text));
+    }
+
+    /// With commas between them.
+    public List<URI> urls(SettingKey setting) {
+        return Stream.of(text(setting).split(",", -1))
+                .filter(text -> !text.isBlank())
+                .map(text -> url(setting, text.strip()))
+                .toList();
+    }
+
+    private URI url(SettingKey setting, String text) {
         try {
             var url = new URI(text);
             var scheme = url.getScheme();
             if (url.getHost() != null && ("http".equals(scheme) || "https".equals(scheme))) {
-                return Optional.of(url);
+                return url;
             }
         } catch (URISyntaxException e) {
             // Refused below, with an example.

@@ -90,6 +90,11 @@ public record ClusterShape(int metasrvs, int datanodes, int portOffset) {
         return new Address(HOST, port(4003, 0));
     }
 
+    /// @param usual 4317 for gRPC, 4318 for HTTP
+    Address frontendOtlp(int usual) {
+        return new Address(HOST, port(usual, 0));
+    }
+
     Address broker() {
         return new Address(HOST, port(9192, 0));
     }

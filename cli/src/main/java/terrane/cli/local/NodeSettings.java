@@ -43,6 +43,8 @@ final class NodeSettings {
                     SettingKey.FRONTEND_GRPC_BIND,
                     SettingKey.FRONTEND_MYSQL_BIND,
                     SettingKey.FRONTEND_POSTGRES_BIND,
+                    SettingKey.FRONTEND_OTLP_GRPC_BIND,
+                    SettingKey.FRONTEND_OTLP_HTTP_BIND,
                     SettingKey.FRONTEND_FOLDER,
                     SettingKey.TLS_CERTIFICATE,
                     SettingKey.TLS_KEY,
@@ -104,6 +106,8 @@ final class NodeSettings {
         given.put(SettingKey.FRONTEND_GRPC_BIND, shape.frontendGrpc().toString());
         given.put(SettingKey.FRONTEND_MYSQL_BIND, shape.frontendMySql().toString());
         given.put(SettingKey.FRONTEND_POSTGRES_BIND, shape.frontendPostgres().toString());
+        given.put(SettingKey.FRONTEND_OTLP_GRPC_BIND, shape.frontendOtlp(4317).toString());
+        given.put(SettingKey.FRONTEND_OTLP_HTTP_BIND, shape.frontendOtlp(4318).toString());
         if (common.text(SettingKey.FRONTEND_COPY_FOLDER).isEmpty()) {
             given.put(SettingKey.FRONTEND_COPY_FOLDER, folder("copy"));
         }

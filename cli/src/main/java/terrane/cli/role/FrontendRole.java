@@ -14,6 +14,10 @@ import terrane.frontend.write.WriteLimits;
 import terrane.metasrv.raft.CatalogStore.Member;
 import terrane.query.select.SelectDatabase;
 
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
@@ -23,6 +27,8 @@ import java.util.Optional;
 ///
 /// @param drain how long it still answers after it has been told to end
 public record FrontendRole(FrontendServer server, Duration drain) implements ServerRole {
+    private static final System.Logger LOG = System.getLogger(FrontendRole.class.getName());
+
     /// How long to wait for the first list of tables from the metasrv.
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(1);
 
@@ -101,7 +107,8 @@ public record FrontendRole(FrontendServer server, Duration drain) implements Ser
         return new FrontendConfig.Monitoring(
                 Optional.of(SettingKey.FRONTEND_METRICS_INTERVAL)
                         .filter(key -> !settings.text(key).equals("none"))
-                        .map(settings::duration));
+                        .map(settings::duration),
+                settings.urls(SettingKey.FRONTEND_ALERTMANAGERS));
     }
 
     private static Map<FrontendConfig.Protocol, PortConfig> ports(Settings settings) {
@@ -112,13 +119,33 @@ public record FrontendRole(FrontendServer server, Duration drain) implements Ser
                         case GRPC -> SettingKey.FRONTEND_GRPC_BIND;
                         case MYSQL -> SettingKey.FRONTEND_MYSQL_BIND;
                         case POSTGRES -> SettingKey.FRONTEND_POSTGRES_BIND;
+                        case OTLP_GRPC -> SettingKey.FRONTEND_OTLP_GRPC_BIND;
+                        case OTLP_HTTP -> SettingKey.FRONTEND_OTLP_HTTP_BIND;
                     };
-            if (!settings.text(key).equals("none")) {
+            if (!settings.text(key).equals("none")
+                    && !isLeftToCollector(protocol, settings.address(key))) {
                 var bind = settings.address(key);
                 ports.put(protocol, new PortConfig(bind, settings.protection(bind)));
             }
         }
         return ports;
+    }
+
+    /// A developer's machine often has a collector of OpenTelemetry at these ports already. That
+    /// must not keep Terrane from starting, because its other ports take OTLP too.
+    private static boolean isLeftToCollector(FrontendConfig.Protocol protocol, Address bind) {
+        if (!protocol.name().startsWith("OTLP") || !bind.isLoopback()) {
+            return false;
+        }
+        try (var _ = new ServerSocket(bind.port(), 1, InetAddress.getByName(bind.host()))) {
+            return false;
+        } catch (IOException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "a port of OTLP is in use; send to the port of HTTP or gRPC: address={0}",
+                    bind);
+            return true;
+        }
     }
 
     @Override

@@ -138,6 +138,23 @@ public sealed interface CatalogObject {
         }
     }
 
+    /// A file that a client has uploaded: a pipeline, or rules. Only frontends read it.
+    ///
+    /// @param owner with whose privileges rules run; empty if there were no users at the upload
+    record Document(ObjectKey key, String text, Optional<String> owner, Instant updated)
+            implements CatalogObject {}
+
+    /// The right of one frontend to evaluate a group of rules. Another frontend may take it when it
+    /// has not changed for a while.
+    ///
+    /// @param holder one run of a frontend
+    record GroupLease(TableName name, UUID holder, long renewals) implements CatalogObject {
+        @Override
+        public ObjectKey key() {
+            return new ObjectKey(ObjectKey.Kind.LEASE, name);
+        }
+    }
+
     /// Creates, replaces or drops an object, unless another client has changed it.
     record Replacement(
             ObjectKey key, Optional<CatalogObject> expected, Optional<CatalogObject> wanted) {

@@ -43,6 +43,11 @@ public final class CatalogObjectCodec {
                     out.i32(table.physical().value())
                             .string(table.dataId())
                             .list(table.labels(), ByteWriter::string);
+            case CatalogObject.Document document -> {
+                out.string(document.text()).optional(document.owner(), ByteWriter::string);
+                CoreTypeCodec.instant(out, document.updated());
+            }
+            case CatalogObject.GroupLease lease -> out.uuid(lease.holder()).i64(lease.renewals());
             case Flow flow -> {
                 options(query(out, flow.query()), flow.options());
                 out.list(flow.sources(), TableCodec::name)
@@ -65,6 +70,13 @@ public final class CatalogObjectCodec {
                             new TableId(in.i32()),
                             in.string(),
                             in.list(ByteReader::string));
+            case PIPELINE, RULES ->
+                    new CatalogObject.Document(
+                            key,
+                            in.string(),
+                            in.optional(ByteReader::string),
+                            CoreTypeCodec.instant(in));
+            case LEASE -> new CatalogObject.GroupLease(key.name(), in.uuid(), in.i64());
             case FLOW ->
                     new Flow(
                             key.name(),
@@ -85,6 +97,9 @@ public final class CatalogObjectCodec {
                     case VIEW -> 2;
                     case FLOW -> 3;
                     case TABLE -> 4;
+                    case PIPELINE -> 5;
+                    case RULES -> 6;
+                    case LEASE -> 7;
                 };
         TableCodec.name(out.u8(tag), key.name());
     }
@@ -96,6 +111,9 @@ public final class CatalogObjectCodec {
                     case 2 -> Kind.VIEW;
                     case 3 -> Kind.FLOW;
                     case 4 -> Kind.TABLE;
+                    case 5 -> Kind.PIPELINE;
+                    case 6 -> Kind.RULES;
+                    case 7 -> Kind.LEASE;
                     default -> throw in.corrupt("unknown kind of object");
                 };
         return new ObjectKey(kind, TableCodec.name(in));

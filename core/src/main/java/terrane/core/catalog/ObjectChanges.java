@@ -45,7 +45,8 @@ final class ObjectChanges {
         if (isTooLarge(catalog, open)) {
             return new ChangeResult.Refused(
                     ErrorCode.TOO_LARGE,
-                    "logical tables, views and flows take too much room; drop some: bytes_max="
+                    "logical tables, views, flows, pipelines and rules take too much room; drop"
+                        + " some: bytes_max="
                             + SIZE_BYTES_MAX);
         }
         for (var change : open) {
@@ -104,7 +105,7 @@ final class ObjectChanges {
         return switch (key.kind()) {
             case DATABASE -> Optional.empty();
             case VIEW, TABLE -> nameObstacle(catalog, key.name());
-            case FLOW -> missingDatabase(catalog, key.name());
+            case FLOW, PIPELINE, RULES, LEASE -> missingDatabase(catalog, key.name());
         };
     }
 

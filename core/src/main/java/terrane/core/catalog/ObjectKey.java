@@ -16,7 +16,11 @@ public record ObjectKey(Kind kind, TableName name) implements Comparable<ObjectK
         VIEW,
         FLOW,
         /// A logical one.
-        TABLE
+        TABLE,
+        PIPELINE,
+        /// A rule file of Prometheus.
+        RULES,
+        LEASE
     }
 
     public static ObjectKey database(String name) {
@@ -52,10 +56,15 @@ public record ObjectKey(Kind kind, TableName name) implements Comparable<ObjectK
                 switch (kind) {
                     case DATABASE -> ErrorCode.DATABASE_NOT_FOUND;
                     case VIEW, TABLE -> ErrorCode.TABLE_NOT_FOUND;
-                    case FLOW -> ErrorCode.INVALID_ARGUMENT;
+                    case FLOW, PIPELINE, RULES, LEASE -> ErrorCode.INVALID_ARGUMENT;
                 };
-        return TerraneException.rejected(
-                code, "%s does not exist; see SHOW %sS, or CREATE %s", this, kind, kind);
+        var advice =
+                switch (kind) {
+                    case DATABASE, VIEW, TABLE, FLOW ->
+                            "see SHOW %sS, or CREATE %s".formatted(kind, kind);
+                    case PIPELINE, RULES, LEASE -> "check the name and the database, or upload it";
+                };
+        return TerraneException.rejected(code, "%s does not exist; %s", this, advice);
     }
 
     @Override
@@ -65,6 +74,7 @@ public record ObjectKey(Kind kind, TableName name) implements Comparable<ObjectK
 
     @Override
     public String toString() {
-        return "%s '%s'".formatted(kind.name().toLowerCase(Locale.ROOT), shortName());
+        var word = kind == Kind.RULES ? "rule file" : kind.name().toLowerCase(Locale.ROOT);
+        return "%s '%s'".formatted(word, shortName());
     }
 }

@@ -109,7 +109,8 @@ CREATE MACRO __json_order(a, b) AS CASE WHEN TRY_CAST(a::VARCHAR AS DOUBLE) IS N
 CREATE MACRO __json_match(j, parts) AS CASE WHEN parts.path = ''
   THEN error('json_path_match takes a path to one value and a constant, such as $.a[0] > 1')
   ELSE contains(CASE parts.op WHEN '!=' THEN '<>' ELSE parts.op END,
-    ['<', '=', '>'][2 + __json_order(json_extract(j, parts.path), json(parts.value))::INT]) END;
+    ['<', '=', '>'][2 + __json_order(json_extract(j, parts.path), TRY_CAST(parts.value AS JSON))::INT])
+  END;
 CREATE MACRO json_path_match(j, condition) AS __json_match(j, regexp_extract(condition,
   '^\s*(\$[\w.\[\]"]*)\s*(==|!=|<>|<=|>=|<|>)\s*(.+)$', ['path', 'op', 'value']));
 CREATE MACRO json_object_keys(j) AS CASE WHEN json_type(j) = 'OBJECT' THEN json_keys(j) END;

@@ -224,6 +224,11 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
         return locked(CatalogView::objects);
     }
 
+    /// Does not look at the others, of which there may be many thousands.
+    public List<CatalogObject> objects(ObjectKey.Kind kind) {
+        return locked(known -> known.objects(kind));
+    }
+
     /// Who may do what.
     ///
     /// @throws TerraneException.Unavailable if no metasrv has said that yet

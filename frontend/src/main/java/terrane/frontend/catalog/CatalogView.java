@@ -72,6 +72,13 @@ final class CatalogView {
         return List.copyOf(objects.values());
     }
 
+    List<CatalogObject> objects(ObjectKey.Kind kind) {
+        var first = new ObjectKey(kind, new TableName("", "", ""));
+        return objects.tailMap(first).values().stream()
+                .takeWhile(object -> object.key().kind() == kind)
+                .toList();
+    }
+
     List<Table> tables() {
         return List.copyOf(names.values());
     }

@@ -259,7 +259,8 @@ public final class DdlClient {
         return replace(List.of(replacement));
     }
 
-    private boolean replace(List<CatalogObject.Replacement> all) throws InterruptedException {
+    /// Makes all changes or none.
+    public boolean replace(List<CatalogObject.Replacement> all) throws InterruptedException {
         boolean isDone = metasrv.call(new FrontendRequest.ReplaceObjects(all), atMost).isDone();
         cache.refresh(atMost);
         return isDone;

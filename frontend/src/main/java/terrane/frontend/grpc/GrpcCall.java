@@ -20,12 +20,8 @@ import terrane.frontend.tcp.PortContext;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// The headers of a call and where it comes from, which make its session.
 record GrpcCall(Metadata headers, InetSocketAddress peer) {
@@ -49,22 +45,6 @@ record GrpcCall(Metadata headers, InetSocketAddress peer) {
 
     Optional<String> header(String name) {
         return Optional.ofNullable(headers.get(key(name))).filter(text -> !text.isEmpty());
-    }
-
-    /// The options for new tables, from `x-greptime-hints: ttl=7d,append_mode=true` or
-    /// `x-greptime-hint-ttl: 7d`.
-    Map<String, String> hints() {
-        var hints = new TreeMap<String, String>();
-        for (var name : List.of("ttl", "append_mode", "merge_mode", "auto_create_table")) {
-            Arrays.stream(header("x-greptime-hints").orElse("").split(",", -1))
-                    .map(String::strip)
-                    .filter(hint -> hint.startsWith(name + "="))
-                    .map(hint -> hint.substring(name.length() + 1))
-                    .findFirst()
-                    .or(() -> header("x-greptime-hint-" + name))
-                    .ifPresent(value -> hints.put(name, value));
-        }
-        return hints;
     }
 
     Session session(PortContext context) throws IOException, InterruptedException {

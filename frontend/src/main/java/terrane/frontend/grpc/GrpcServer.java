@@ -15,6 +15,7 @@ import org.apache.arrow.memory.RootAllocator;
 import terrane.core.Address;
 import terrane.core.HeapLimit;
 import terrane.core.time.Clock;
+import terrane.frontend.otlp.OtlpWriter;
 import terrane.frontend.tcp.ClientPort;
 import terrane.frontend.tcp.PortContext;
 import terrane.wire.tls.NodeTls;
@@ -39,9 +40,10 @@ public final class GrpcServer implements ClientPort {
 
     /// Starts to listen at once.
     ///
+    /// @param protocol as the setting of the port has it
     /// @throws terrane.core.TerraneException.Rejected if the port is in use
     @SuppressWarnings("deprecation") // Flight demands a handler of its former way to log in
-    public GrpcServer(Address bind, PortContext context) {
+    public GrpcServer(String protocol, Address bind, PortContext context, OtlpWriter otlp) {
         clock = context.clock();
         var allocator = new RootAllocator(HeapLimit.of(512L << 20, 4));
         var flight = new FlightSqlService(context, allocator);
@@ -58,11 +60,14 @@ public final class GrpcServer implements ClientPort {
                                                 allocator, flight, ServerAuthHandler.NO_OP, calls),
                                         new GrpcCall.FlightLogin(context)))
                         .intercept(new GrpcCall.Interceptor());
+        for (var signal : OtlpWriter.Signal.values()) {
+            builder.addService(new OtlpService(context, otlp).definition(signal));
+        }
         context.tls().ifPresent(tls -> builder.sslContext(http2(tls)));
         try {
             server = builder.build().start();
         } catch (IOException e) {
-            throw ClientPort.cannotListen("grpc", bind, e);
+            throw ClientPort.cannotListen(protocol, bind, e);
         }
     }
 

@@ -9,6 +9,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 
 import terrane.core.ErrorCode;
+import terrane.core.MemoryLimiter;
 import terrane.core.Secret;
 import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
@@ -54,8 +55,7 @@ final class IngesterService {
         this.context = context;
     }
 
-    private static MethodDescriptor<byte[], byte[]> method(
-            String name, MethodDescriptor.MethodType type) {
+    static MethodDescriptor<byte[], byte[]> method(String name, MethodDescriptor.MethodType type) {
         return MethodDescriptor.newBuilder(new Unparsed(), new Unparsed())
                 .setFullMethodName(name)
                 .setType(type)
@@ -84,6 +84,12 @@ final class IngesterService {
         return service.build();
     }
 
+    /// Reserves memory for what a message is decoded to.
+    static MemoryLimiter.Reservation reserve(PortContext context, int bytes)
+            throws InterruptedException {
+        return context.budget().reserve(EXPANSION * bytes, context.clock(), MEMORY_TIMEOUT);
+    }
+
     private long handle(ProtoMessage request) throws IOException, InterruptedException {
         var session = session(request.message(HEADER));
         boolean isDelete = request.all(ROW_INSERTS).isEmpty();
@@ -93,9 +99,7 @@ final class IngesterService {
                     "this service inserts and deletes rows; send statements by Flight SQL or HTTP");
         }
         var bound = new ArrayList<TableRows>();
-        try (var _ =
-                context.budget()
-                        .reserve(EXPANSION * request.length(), context.clock(), MEMORY_TIMEOUT)) {
+        try (var _ = reserve(context, request.length())) {
             var tables = new ArrayList<IngesterRows>();
             for (var part : request.message(isDelete ? ROW_DELETES : ROW_INSERTS).all(1)) {
                 tables.add(new IngesterRows(part));
@@ -134,7 +138,7 @@ final class IngesterService {
     private Table table(IngesterRows rows, Session session, boolean isDelete)
             throws InterruptedException {
         var name = TableName.of(session.schema(), rows.table());
-        var hints = GrpcCall.current().hints();
+        var hints = TableOptions.hints(GrpcCall.current()::header);
         if ("false".equals(hints.remove("auto_create_table")) || isDelete) {
             return context.tables().existing(name);
         }

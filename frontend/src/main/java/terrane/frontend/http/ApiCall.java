@@ -55,6 +55,7 @@ public final class ApiCall {
     private final ServerRequest request;
     private final ServerResponse response;
     private final Limits limits;
+    private final long beganNanos;
     private final Map<String, List<String>> form = new HashMap<>();
     private MemoryLimiter.@Nullable Reservation held;
     private boolean isSending;
@@ -64,6 +65,7 @@ public final class ApiCall {
         this.request = request;
         this.response = response;
         this.limits = limits;
+        this.beganNanos = limits.clock().nanos();
     }
 
     void answer(ApiEndpoint endpoint) throws InterruptedException {
@@ -100,6 +102,10 @@ public final class ApiCall {
         return limits.clock().now();
     }
 
+    public long elapsedMillis() {
+        return (limits.clock().nanos() - beganNanos) / 1_000_000;
+    }
+
     public Session session() {
         var database =
                 parameter("db").or(() -> header("x-greptime-db-name")).orElse(TableName.SCHEMA);
@@ -110,8 +116,12 @@ public final class ApiCall {
                 client, database.replaceFirst("^greptime-", ""), timeout.orElse(limits.timeout()));
     }
 
-    private Optional<String> header(String name) {
+    public Optional<String> header(String name) {
         return request.headers().value(HeaderNames.create(name)).filter(text -> !text.isEmpty());
+    }
+
+    public String method() {
+        return request.prologue().method().text();
     }
 
     public String contentType() {
@@ -192,6 +202,23 @@ public final class ApiCall {
         }
         reserve(bytes.length);
         return bytes;
+    }
+
+    /// The body as text; of a form with a file, as `curl -F` sends it, the first part.
+    public String file() throws InterruptedException {
+        var text = new String(body(false), StandardCharsets.UTF_8);
+        if (!contentType().startsWith("multipart/form-data")) {
+            return text;
+        }
+        var boundary = text.lines().findFirst().orElse("");
+        int begin = text.indexOf("\r\n\r\n");
+        int end = text.indexOf("\r\n" + boundary, begin + 4);
+        if (begin < 0 || end < 0) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the form has no file; with curl use -F file=@FILE");
+        }
+        return text.substring(begin + 4, end);
     }
 
     private byte[] unpack(byte[] packed) throws IOException, InterruptedException {

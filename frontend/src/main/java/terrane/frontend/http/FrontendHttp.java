@@ -22,6 +22,7 @@ import terrane.core.TerraneException;
 import terrane.core.access.Audience;
 import terrane.core.http.BrowserRequestCheck;
 import terrane.frontend.query.Session;
+import terrane.frontend.tcp.ClientPort;
 import terrane.wire.tls.NodeTls;
 
 import tools.jackson.databind.ObjectMapper;
@@ -38,13 +39,15 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /// The HTTP server of a frontend.
-public final class FrontendHttp implements AutoCloseable {
+public final class FrontendHttp implements ClientPort {
     private static final Logger LOG = System.getLogger(FrontendHttp.class.getName());
     private static final String JSON = "application/json; charset=utf-8";
     private static final String PATHS =
             "GET or POST /v1/sql; POST /v1/influxdb/write, /v1/influxdb/api/v2/write, /write,"
-                    + " /api/v2/write; GET /ping, /health, /ready, /metrics; the console at /; the"
-                    + " metasrv's admin API at /admin/; Prometheus' APIs under /v1/prometheus/";
+                + " /api/v2/write; GET /ping, /health, /ready, /metrics; the console at /; the"
+                + " metasrv's admin API at /admin/; Prometheus' APIs under /v1/prometheus/; POST"
+                + " /v1/otlp/v1/metrics, logs and traces; /v1/jaeger/api/; POST /v1/ingest,"
+                + " /v1/pipelines/NAME, /v1/loki/api/v1/push, /v1/elasticsearch/_bulk";
 
     /// Further requests wait in the network. Each request has a body of up to 64 MiB, which the
     /// memory limit covers, and a few tens of KiB of buffers, 100 MiB in all.
@@ -324,9 +327,18 @@ public final class FrontendHttp implements AutoCloseable {
                 .send(metrics.scrape());
     }
 
-    /// The real port, where 0 was asked for.
+    @Override
     public int port() {
         return server.port();
+    }
+
+    /// The [RequestGate] refuses the requests of all HTTP ports, and waits for them.
+    @Override
+    public void stop() {}
+
+    @Override
+    public boolean awaitEnd(Duration atMost) {
+        return true;
     }
 
     @Override

@@ -1,8 +1,6 @@
 package terrane.frontend.prometheus;
 
 import terrane.core.TerraneException;
-import terrane.core.access.Access;
-import terrane.core.access.Login;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
 import terrane.core.table.MetricTables;
@@ -125,7 +123,7 @@ public final class MetricsRecorder {
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
                     .forEach(line -> add(line, target, millis, samples));
-            var self = new Session.Client(new Login(Optional.empty(), true), "", () -> Access.OPEN);
+            var self = Session.Client.ofTask(DATABASE, Optional.empty(), catalog.cache()::access);
             return writer.write(
                     samples, new Session(self, DATABASE, TIMEOUT), MetricTables.DEFAULT_NAME);
         } finally {

@@ -57,8 +57,7 @@ public record PrometheusApi(StatementExecutor executor, String version) {
                 endpoint("/labels", this::labels),
                 endpoint("/label/{name}/values", this::values),
                 endpoint("/metadata", this::metadata),
-                // Grafana asks for these two. Terrane stores no exemplars and evaluates no rules.
-                endpoint("/rules", call -> success(call, Map.of("groups", List.of()))),
+                // Grafana asks for it. Terrane stores no exemplars.
                 endpoint("/query_exemplars", call -> success(call, List.of())),
                 endpoint(
                         "/status/buildinfo",
@@ -74,7 +73,7 @@ public record PrometheusApi(StatementExecutor executor, String version) {
                                                 version))));
     }
 
-    static ApiEndpoint endpoint(String path, ApiEndpoint.Handler handler) {
+    public static ApiEndpoint endpoint(String path, ApiEndpoint.Handler handler) {
         return new ApiEndpoint(
                 "GET POST",
                 PREFIX + path,
@@ -85,7 +84,7 @@ public record PrometheusApi(StatementExecutor executor, String version) {
                 PrometheusApi::fail);
     }
 
-    static void fail(ApiCall call, TerraneException e) {
+    public static void fail(ApiCall call, TerraneException e) {
         var error = HttpError.of(e);
         int status =
                 switch (e.code()) {
@@ -108,7 +107,7 @@ public record PrometheusApi(StatementExecutor executor, String version) {
 
     private record Failure(String status, String errorType, String error) {}
 
-    static void success(ApiCall call, Object data) {
+    public static void success(ApiCall call, Object data) {
         success(call, List.of(), json -> json.writePOJO(data));
     }
 

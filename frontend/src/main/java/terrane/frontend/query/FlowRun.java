@@ -1,8 +1,6 @@
 package terrane.frontend.query;
 
 import terrane.core.WalOffset;
-import terrane.core.access.Access;
-import terrane.core.access.Login;
 import terrane.core.catalog.CatalogObject.Flow;
 import terrane.core.catalog.CatalogObject.SourceOffset;
 import terrane.core.scan.TimeRange;
@@ -58,11 +56,7 @@ final class FlowRun {
         this.uses = uses;
         this.flow = flow;
         var cache = uses.catalog().cache();
-        var client =
-                new Session.Client(
-                        new Login(flow.owner(), true),
-                        flow.key().toString(),
-                        () -> flow.owner().isPresent() ? cache.access() : Access.OPEN);
+        var client = Session.Client.ofTask(flow.key().toString(), flow.owner(), cache::access);
         session = new Session(client, flow.query().schema(), TIMEOUT);
         var query =
                 uses.selects().selectPlanner().flow(flow.query(), ReadableTables.of(cache, client));

@@ -77,7 +77,7 @@ public final class FlowScheduler {
     }
 
     private void startDue(Executor tasks) throws InterruptedException {
-        var flows = cache.objects(Flow.class).toList();
+        var flows = cache.objects(ObjectKey.Kind.FLOW).stream().map(Flow.class::cast).toList();
         var keys = flows.stream().map(Flow::key).collect(Collectors.toSet());
         seen.keySet().retainAll(keys);
         unfinished.keySet().retainAll(keys);

@@ -88,6 +88,25 @@ final class ObjectExecutor {
         return new StatementResult.AffectedRows(0);
     }
 
+    /// @param text empty to delete the document
+    void changeDocument(ObjectKey key, Optional<String> text, Session session)
+            throws InterruptedException {
+        session.client().check(Privilege.DEFINE, new AccessScope.OneDatabase(key.name().schema()));
+        if (!key.shortName().matches("[\\w.-]{1,128}")) {
+            throw invalid(
+                    "the name of %s must have 1 to 128 letters, digits, '_', '.' or '-'"
+                            .formatted(key));
+        }
+        if (text.isEmpty() && ddl.find(key).isEmpty()) {
+            throw key.notFound();
+        }
+        Optional<CatalogObject> wanted =
+                text.map(yaml ->
+                        new CatalogObject.Document(
+                                key, yaml, session.client().user(), clock.now()));
+        ddl.change(key, _ -> wanted);
+    }
+
     /// @return whether the statement has nothing to do
     private static boolean isKept(ObjectKey key, boolean exists, IfExists ifExists) {
         if (exists && ifExists == IfExists.FAIL) {

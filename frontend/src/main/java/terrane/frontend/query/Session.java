@@ -39,6 +39,14 @@ public final class Session {
     /// @param connection protocol and address, for example `http[127.0.0.1:51312]`
     /// @param access as it holds at the moment of a call, which may end the rights of a session
     public record Client(Login login, String connection, Supplier<Access> access) {
+        /// A task of the frontend that runs without a client.
+        ///
+        /// @param owner whose privileges it has; empty for all privileges
+        public static Client ofTask(String name, Optional<String> owner, Supplier<Access> access) {
+            return new Client(
+                    new Login(owner, true), name, owner.isPresent() ? access : () -> Access.OPEN);
+        }
+
         /// The user whose privileges the client has.
         Optional<String> user() {
             return login.user();

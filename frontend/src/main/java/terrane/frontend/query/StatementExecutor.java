@@ -16,6 +16,7 @@ import terrane.frontend.write.Inserter;
 import terrane.frontend.write.TableRows;
 import terrane.query.promql.QueryMemory;
 import terrane.query.result.CollectedRows;
+import terrane.query.result.QueryResult;
 import terrane.query.select.InformationSchemaTable;
 import terrane.query.select.TableLookup;
 import terrane.query.statement.SqlParameters;
@@ -181,6 +182,29 @@ public final class StatementExecutor {
         }
     }
 
+    /// Runs one query, and keeps its whole result in memory.
+    ///
+    /// @param parameters the values of `?` in the text
+    public QueryResult select(String sql, List<SqlValue> parameters, Session session)
+            throws InterruptedException {
+        var select = new Statement.Select(SqlParameters.bind(sql, parameters), session.schema());
+        var rows = new CollectedRows();
+        query(select.sql(), session, () -> selects.run(select, session, rows));
+        return rows.result();
+    }
+
+    /// Stores a pipeline or a rule file that the caller has checked, or deletes it.
+    ///
+    /// @param text empty to delete it
+    public void changeDocument(ObjectKey key, Optional<String> text, Session session)
+            throws InterruptedException {
+        var action =
+                "%s %s IN %s"
+                        .formatted(
+                                text.isPresent() ? "UPLOAD" : "DELETE", key, key.name().schema());
+        audited(Optional.of(action), session, () -> objects.changeDocument(key, text, session));
+    }
+
     private interface Task {
         void run() throws InterruptedException;
     }
@@ -188,8 +212,12 @@ public final class StatementExecutor {
     /// Writes down what became of a statement that changes the cluster.
     private void audited(Statement statement, Session session, Task task)
             throws InterruptedException {
+        audited(AuditedStatement.describe(statement), session, task);
+    }
+
+    private void audited(Optional<String> action, Session session, Task task)
+            throws InterruptedException {
         var client = session.client();
-        var action = AuditedStatement.describe(statement);
         try {
             task.run();
         } catch (TerraneException e) {

@@ -7,7 +7,7 @@ import terrane.core.TerraneException;
 import java.io.IOException;
 import java.time.Duration;
 
-/// An open port besides that of HTTP.
+/// An open port for clients.
 public interface ClientPort extends AutoCloseable {
     /// The real port, where 0 was asked for.
     int port();

@@ -6,13 +6,14 @@ import terrane.core.table.ColumnType;
 import terrane.query.statement.Token.Kind;
 
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Comments and indexes of columns. Terrane keeps and shows GreptimeDB's indexes, but they change
 /// no file: tags are indexed anyway, and row groups have bounds.
-final class ColumnAttributes {
+public final class ColumnAttributes {
     private ColumnAttributes() {}
 
     /// An index of GreptimeDB, with its options and their defaults.
@@ -60,6 +61,14 @@ final class ColumnAttributes {
             }
             return options;
         }
+    }
+
+    /// The attributes of a column that has this index with its default options.
+    ///
+    /// @param name `FULLTEXT`, `SKIPPING` or `INVERTED`
+    public static SortedMap<String, String> ofIndex(String name) {
+        var index = Index.valueOf(name);
+        return new TreeMap<>(Map.of(index.key(), options(new Cursor("", ""), index)));
     }
 
     /// Parses a comment or an index, if there is one, into `attributes`.

@@ -72,7 +72,9 @@ public final class CreateTablePrinter {
                     "CREATE DATABASE IF NOT EXISTS %s\n%s"
                             .formatted(plain(name), options(options))
                             .strip();
-            case CatalogObject.LogicalTable _ ->
+            case CatalogObject.LogicalTable _,
+                    CatalogObject.Document _,
+                    CatalogObject.GroupLease _ ->
                     throw new IllegalArgumentException(object.key().toString());
             case CatalogObject.View view -> view.query().statement();
             case CatalogObject.Flow flow -> flow.query().statement();

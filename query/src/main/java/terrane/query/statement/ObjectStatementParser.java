@@ -54,7 +54,7 @@ final class ObjectStatementParser {
                                 : List.<String>of();
                 yield new Statement.CreateView(key, ifExists, columns, query(cursor, first));
             }
-            case TABLE -> throw cursor.expected("DATABASE, VIEW or FLOW");
+            case TABLE, PIPELINE, RULES, LEASE -> throw cursor.expected("DATABASE, VIEW or FLOW");
             case FLOW ->
                     new Statement.CreateFlow(
                             key, ifExists, flowOptions(cursor), query(cursor, first));

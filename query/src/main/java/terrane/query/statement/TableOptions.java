@@ -11,11 +11,14 @@ import terrane.core.time.Durations;
 import terrane.query.statement.Token.Kind;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -49,6 +52,22 @@ public final class TableOptions {
             option(cursor, options);
         } while (cursor.acceptSymbol(","));
         return options;
+    }
+
+    /// The options for new tables, from `x-greptime-hints: ttl=7d,append_mode=true` or
+    /// `x-greptime-hint-ttl: 7d`.
+    public static Map<String, String> hints(Function<String, Optional<String>> headers) {
+        var hints = new TreeMap<String, String>();
+        for (var name : List.of("ttl", "append_mode", "merge_mode", "auto_create_table")) {
+            Arrays.stream(headers.apply("x-greptime-hints").orElse("").split(",", -1))
+                    .map(String::strip)
+                    .filter(hint -> hint.startsWith(name + "="))
+                    .map(hint -> hint.substring(name.length() + 1))
+                    .findFirst()
+                    .or(() -> headers.apply("x-greptime-hint-" + name))
+                    .ifPresent(value -> hints.put(name, value));
+        }
+        return hints;
     }
 
     /// The schema of a table whose options came without SQL.

@@ -5,42 +5,144 @@ import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.Test;
 
+import terrane.core.time.SystemClock;
 import terrane.e2e.cluster.ClusterInvariants;
 import terrane.e2e.cluster.ClusterPlan;
 import terrane.e2e.cluster.HttpCalls;
+import terrane.e2e.cluster.Ports;
 import terrane.e2e.cluster.StorageChoice;
 import terrane.e2e.cluster.TestCluster;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 
-/// A cluster keeps its own metrics, and the dashboard for Grafana can be drawn from them.
+/// A cluster keeps its own metrics, from which the dashboard for Grafana can be drawn. Rules over
+/// them tell a real Alertmanager of a dead datanode, and outlive the frontend that evaluates them.
 class MonitoringE2E {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Path DASHBOARD =
             Path.of(System.getProperty("terrane.root"), "packaging/grafana/terrane.json");
 
+    private static final String RULES =
+            """
+            groups:
+              - name: cluster
+                interval: 1s
+                rules:
+                  - record: role:down
+                    expr: count by (role) (up == 0) or vector(0)
+                  - record: clock
+                    expr: time()
+                  - alert: NodeDown
+                    expr: role:down > 0
+                    for: 2s
+                    labels: {severity: page}
+                    annotations: {summary: '{{ $value }} {{ $labels.role }} is down'}
+            """;
+
+    private record Alertmanager(Process process, String address) implements AutoCloseable {
+        static Alertmanager start() throws IOException {
+            var folder = TestCluster.emptyFolder("alertmanager").toAbsolutePath();
+            var address = "127.0.0.1:" + Ports.free(1).getFirst();
+            var file = folder.resolve("alertmanager.yml");
+            Files.writeString(file, "{route: {receiver: nobody}, receivers: [{name: nobody}]}");
+            var process =
+                    new ProcessBuilder(
+                                    "prometheus-alertmanager",
+                                    "--config.file=" + file,
+                                    "--storage.path=" + folder,
+                                    "--cluster.listen-address=",
+                                    "--web.listen-address=" + address)
+                            .redirectErrorStream(true)
+                            .redirectOutput(folder.resolve("log").toFile())
+                            .start();
+            return new Alertmanager(process, address);
+        }
+
+        void awaitSummaries(TestCluster cluster, String... summaries) {
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> {
+                        var alerts = cluster.calls().get("http://" + address + "/api/v2/alerts");
+                        assertThat(
+                                        JsonMapper.shared()
+                                                .readTree(alerts.body())
+                                                .findValuesAsString("summary"))
+                                .containsExactly(summaries);
+                    });
+        }
+
+        @Override
+        public void close() {
+            process.destroyForcibly();
+        }
+    }
+
     @Test
     void clusterWatchesItself() throws Exception {
-        var plan =
-                ClusterPlan.usual("monitoring", new StorageChoice.LocalFolder())
-                        .with("frontend", "frontend.metrics.interval=2s");
-        try (var cluster = TestCluster.start(plan)) {
+        try (var alertmanager = Alertmanager.start();
+                var cluster =
+                        TestCluster.start(
+                                ClusterPlan.usual("monitoring", new StorageChoice.LocalFolder())
+                                        .with(
+                                                "frontend",
+                                                "frontend.metrics.interval=2s",
+                                                "frontend.alertmanagers=http://"
+                                                        + alertmanager.address()))) {
             cluster.sql("CREATE TABLE watched (ts TIMESTAMP TIME INDEX)");
             awaitValue(cluster, "sum(up{job='terrane'})", "7");
-            awaitValue(cluster, "count(rate(terrane_frontend_rows_written_total[1m]) > 0)", "1");
-            var expressions = JsonMapper.shared().readTree(DASHBOARD).findValuesAsString("expr");
-            assertThat(expressions).hasSizeGreaterThan(20);
-            for (var expression : expressions) {
-                query(cluster, expression.replace("$job", ".*").replace("$__rate_interval", "1m"));
-            }
+            checkDashboard(cluster);
+            var upload =
+                    "http://"
+                            + cluster.frontendHttp()
+                            + "/v1/prometheus/rules/own?db=terrane_metrics";
+            assertThat(cluster.calls().post(upload, RULES, Map.of()).body()).contains("success");
+            awaitValue(cluster, "count(clock)", "1");
+
             cluster.datanode(0).kill();
-            awaitValue(cluster, "count(up{role='datanode'} == 0)", "1");
+            alertmanager.awaitSummaries(cluster, "1 datanode is down");
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            get(cluster, "rules?type=alert")
+                                    .at("/groups/0/rules/0/state")
+                                    .asString()
+                                    .equals("firing"));
+            var since = get(cluster, "alerts?").at("/alerts/0/activeAt").asString();
+
+            cluster.frontend().kill();
+            cluster.restart(cluster.frontend());
+            awaitValue(
+                    cluster,
+                    "count(clock > %d)".formatted(new SystemClock().now().getEpochSecond()),
+                    "1");
+            assertThat(get(cluster, "alerts?").at("/alerts/0/activeAt").asString())
+                    .isEqualTo(since);
+            awaitValue(cluster, "count(ALERTS{alertstate='firing', severity='page'})", "1");
+            // One sample in each second, also of the time without a frontend.
+            var samples = query(cluster, "clock[1h]").at("/0/values");
+            double seconds =
+                    samples.path(samples.size() - 1).path(0).asDouble()
+                            - samples.path(0).path(0).asDouble();
+            assertThat(samples).hasSize((int) Math.round(seconds) + 1);
+
             cluster.restart(cluster.datanode(0));
+            alertmanager.awaitSummaries(cluster);
+            awaitValue(cluster, "absent(ALERTS)", "1");
             ClusterInvariants.check(cluster);
+        }
+    }
+
+    private static void checkDashboard(TestCluster cluster) throws Exception {
+        awaitValue(cluster, "count(rate(terrane_frontend_rows_written_total[1m]) > 0)", "1");
+        var expressions = JsonMapper.shared().readTree(DASHBOARD).findValuesAsString("expr");
+        assertThat(expressions).hasSizeGreaterThan(20);
+        for (var expression : expressions) {
+            query(cluster, expression.replace("$job", ".*").replace("$__rate_interval", "1m"));
         }
     }
 
@@ -53,11 +155,14 @@ class MonitoringE2E {
     }
 
     private static JsonNode query(TestCluster cluster, String promql) throws Exception {
-        var url = "http://%s/v1/prometheus/api/v1/query?db=terrane_metrics&query=%s";
-        var reply =
-                cluster.calls()
-                        .get(url.formatted(cluster.frontendHttp(), HttpCalls.encoded(promql)));
-        assertThat(reply.status()).as("%s: %s", promql, reply.body()).isEqualTo(200);
-        return JsonMapper.shared().readTree(reply.body()).at("/data/result");
+        return get(cluster, "query?query=" + HttpCalls.encoded(promql)).path("result");
+    }
+
+    /// @param path with a question mark
+    private static JsonNode get(TestCluster cluster, String path) throws Exception {
+        var url = "http://%s/v1/prometheus/api/v1/%s&db=terrane_metrics";
+        var reply = cluster.calls().get(url.formatted(cluster.frontendHttp(), path));
+        assertThat(reply.status()).as("%s: %s", path, reply.body()).isEqualTo(200);
+        return JsonMapper.shared().readTree(reply.body()).path("data");
     }
 }

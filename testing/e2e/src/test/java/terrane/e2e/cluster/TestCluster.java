@@ -20,7 +20,8 @@ public final class TestCluster implements AutoCloseable {
     public static final int METASRVS = 3;
     public static final int DATANODES = 3;
 
-    private static final List<String> PROTOCOLS = List.of("grpc", "mysql", "postgres");
+    private static final List<String> PROTOCOLS =
+            List.of("grpc", "mysql", "postgres", "otlp.grpc", "otlp.http");
 
     /// Names of the processes.
     public static final List<String> CHILDREN =
@@ -177,7 +178,7 @@ public final class TestCluster implements AutoCloseable {
 
     /// Starts a cluster as planned, and waits until it is ready.
     public static TestCluster start(ClusterPlan plan) throws IOException, InterruptedException {
-        var cluster = new TestCluster(emptyFolder(plan.name()), plan, Ports.free(21));
+        var cluster = new TestCluster(emptyFolder(plan.name()), plan, Ports.free(23));
         boolean started = false;
         try {
             cluster.startAll();
@@ -294,7 +295,8 @@ public final class TestCluster implements AutoCloseable {
         return frontendHttp;
     }
 
-    /// Returns `host:port` for the clients of `grpc`, `mysql` or `postgres`.
+    /// Returns `host:port` for the clients of `grpc`, `mysql`, `postgres`, `otlp.grpc` or
+    /// `otlp.http`.
     public String frontendPort(String protocol) {
         return Objects.requireNonNull(frontendPorts.get(protocol));
     }
