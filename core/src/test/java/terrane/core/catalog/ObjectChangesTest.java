@@ -61,6 +61,29 @@ class ObjectChangesTest {
     }
 
     @Test
+    void documentsAndLeasesOutliveTheLogAndASnapshot() {
+        var objects =
+                List.of(
+                        DATABASE,
+                        new CatalogObject.Document(
+                                new ObjectKey(ObjectKey.Kind.PIPELINE, NAME),
+                                "a: b",
+                                Optional.empty(),
+                                Instant.EPOCH),
+                        new CatalogObject.Document(
+                                new ObjectKey(ObjectKey.Kind.RULES, NAME),
+                                "groups:",
+                                Optional.of("ann"),
+                                Instant.EPOCH),
+                        new CatalogObject.GroupLease(NAME, new UUID(1, 2), 3));
+        objects.forEach(
+                object -> catalog.apply(ChangeCodec.decode(ChangeCodec.encode(create(object)))));
+        Golden.check("catalog-documents-1", CatalogTown.bytes(catalog));
+        var restored = CatalogTown.decoded(CatalogTown.bytes(catalog));
+        objects.forEach(object -> assertThat(restored.object(object.key())).contains(object));
+    }
+
+    @Test
     void objectsOutliveTheLogAndASnapshot() {
         oneOfEach()
                 .forEach(change -> catalog.apply(ChangeCodec.decode(ChangeCodec.encode(change))));

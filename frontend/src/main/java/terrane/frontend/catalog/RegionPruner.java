@@ -91,7 +91,7 @@ public final class RegionPruner {
                                         ? List.of(compare.value())
                                         : List.of();
                         case Predicate.In in -> in.values();
-                        case Predicate.IsNull _ -> List.of();
+                        case Predicate.IsNull _, Predicate.HasTerm _ -> List.of();
                     };
             if (predicate.columnId() == column.id()
                     && values.stream().allMatch(value -> isOf(column, value))

@@ -96,6 +96,11 @@ final class LogValues {
 
     /// @param value a number or its text, in the unit of the type since 1970
     static Instant epoch(Object value, ColumnType type) {
+        if (type.equals(ColumnType.TIMESTAMP_NANOSECOND)
+                && value instanceof String digits
+                && isSmallNumber(digits)) {
+            return Instant.ofEpochSecond(0, Long.parseLong(digits));
+        }
         var text =
                 value instanceof Double real && Double.isFinite(real)
                         ? BigDecimal.valueOf(real).toPlainString()
@@ -112,6 +117,17 @@ final class LogValues {
                     "%s is too far from today for a %s; check the resolution", text, type.label());
         }
         return Instant.ofEpochSecond(0, nanos.longValue());
+    }
+
+    /// Whether these are digits that fit into a `long`, as in nearly every log.
+    private static boolean isSmallNumber(String text) {
+        boolean fits =
+                !text.isEmpty()
+                        && (text.length() < 19 || (text.length() == 19 && text.charAt(0) < '9'));
+        for (int i = 0; fits && i < text.length(); i++) {
+            fits = text.charAt(i) >= '0' && text.charAt(i) <= '9';
+        }
+        return fits;
     }
 
     /// The type of times in a unit such as `ms` or `millisecond`.

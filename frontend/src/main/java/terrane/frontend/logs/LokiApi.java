@@ -14,6 +14,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,8 @@ public record LokiApi(PipelineStore pipelines, LogWriter writer) {
             var run = pipelines.start(name.get(), call.session());
             entries.forEach(entry -> run.apply(fields(entry), table).ifPresent(rows::add));
         } else {
-            entries.forEach(entry -> rows.add(row(entry, table)));
+            var tags = new HashMap<String, Column>();
+            entries.forEach(entry -> rows.add(row(entry, table, tags)));
         }
         var options = LogWriter.options(call::header);
         var refused = writer.write(rows, _ -> options, false, call.session());
@@ -67,10 +69,11 @@ public record LokiApi(PipelineStore pipelines, LogWriter writer) {
         call.send(204);
     }
 
-    private static LogRow row(Entry entry, String table) {
+    private static LogRow row(Entry entry, String table, Map<String, Column> tags) {
         var row = new LogRow(table).add(TIME, entry.time()).add(LINE, entry.line());
         row.add(METADATA, entry.metadata().isEmpty() ? null : entry.metadata());
-        entry.labels().forEach((name, value) -> row.add(LogRow.tag(name), value));
+        entry.labels()
+                .forEach((name, value) -> row.add(tags.computeIfAbsent(name, LogRow::tag), value));
         return row;
     }
 
@@ -105,6 +108,9 @@ public record LokiApi(PipelineStore pipelines, LogWriter writer) {
     }
 
     private static Map<String, String> texts(JsonNode object) {
+        if (object.isEmpty()) {
+            return Map.of();
+        }
         var texts = new TreeMap<String, String>();
         object.properties()
                 .forEach(field ->

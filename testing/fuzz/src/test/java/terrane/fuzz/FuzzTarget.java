@@ -3,9 +3,12 @@ package terrane.fuzz;
 import terrane.core.TerraneException;
 import terrane.frontend.grpc.IngesterTarget;
 import terrane.frontend.http.BodyTarget;
+import terrane.frontend.logs.LogsTarget;
 import terrane.frontend.mysql.MySqlTarget;
+import terrane.frontend.otlp.OtlpTarget;
 import terrane.frontend.postgres.PostgresTarget;
 import terrane.frontend.prometheus.PrometheusTarget;
+import terrane.frontend.rules.RulesTarget;
 import terrane.metasrv.admin.AdminTarget;
 import terrane.wire.rpc.FrameTarget;
 
@@ -33,7 +36,11 @@ public enum FuzzTarget {
     MYSQL(4_096),
     INGESTER(4_096),
     REMOTE_WRITE(4_096),
-    PROMQL(16_384);
+    PROMQL(16_384),
+    LOGS(16_384),
+    PIPELINE(16_384),
+    OTLP(16_384),
+    RULES(16_384);
 
     /// What a reader may allocate for any input.
     private static final long CONSTANT_BYTES = 4L << 20;
@@ -72,6 +79,10 @@ public enum FuzzTarget {
             case INGESTER -> IngesterTarget::read;
             case REMOTE_WRITE -> PrometheusTarget::remoteWrite;
             case PROMQL -> PrometheusTarget::promql;
+            case LOGS -> LogsTarget::body;
+            case PIPELINE -> LogsTarget::pipeline;
+            case OTLP -> OtlpTarget::read;
+            case RULES -> RulesTarget::read;
         };
     }
 
