@@ -16,6 +16,9 @@ public sealed interface Predicate {
     /// The column equals one of the constants.
     record In(int columnId, List<Literal> values) implements Predicate {}
 
+    /// The text in the column has one of the terms; see [Words#hasTerm].
+    record HasTerm(int columnId, List<String> terms) implements Predicate {}
+
     /// The column is null, or is not.
     record IsNull(int columnId, boolean negated) implements Predicate {}
 }

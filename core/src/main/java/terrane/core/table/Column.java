@@ -32,6 +32,9 @@ public record Column(
     /// The name of the attribute that holds the options of a FULLTEXT INDEX.
     public static final String FULLTEXT = "fulltext_index";
 
+    /// The same of a SKIPPING INDEX.
+    public static final String SKIPPING = "skipping_index";
+
     public Column {
         attributes = Collections.unmodifiableSortedMap(new TreeMap<>(attributes));
     }

@@ -44,7 +44,8 @@ CREATE MACRO btrim(text) AS trim(text), (text, characters) AS trim(text, charact
 CREATE MACRO regexp_like(text, pattern) AS regexp_matches(text, pattern),
   (text, pattern, flags) AS regexp_matches(text, pattern, flags);
 CREATE MACRO format_number(x, digits) AS format('{:,.' || digits || 'f}', x::DOUBLE);
-CREATE MACRO matches_term(text, term) AS term <> '' AND regexp_matches(text,
+CREATE MACRO matches_term(text, term) AS term <> '' AND contains(text, term)
+  AND regexp_matches(text,
   CASE WHEN regexp_matches(term, '^[\pL\pN]') THEN '(^|[^\pL\pN])' ELSE '' END
   || regexp_escape(term)
   || CASE WHEN regexp_matches(term, '[\pL\pN]$') THEN '($|[^\pL\pN])' ELSE '' END);

@@ -81,6 +81,11 @@ abstract class ColumnEncoder {
         }
     }
 
+    /// Whether a row group has just been written.
+    boolean isBetweenGroups() {
+        return group > 0 && row == layout.groupEnd(group - 1);
+    }
+
     void end() {
         Invariant.check(
                 row == layout.rowCount(),

@@ -107,14 +107,21 @@ public final class DataFileVerifier {
                 ErrorCode.CORRUPT_FILE, "data file %s: file=%s", what, file.name());
     }
 
-    /// The pages fill the file from its begin to the offset indexes. Only pages and what the
-    /// footer's checksum covers are read otherwise.
-    private void checkExtents() {
+    /// Pages and filters fill the file from its begin to the offset indexes. Only pages and what
+    /// the footer's checksum covers are read otherwise.
+    private void checkExtents() throws IOException {
         var extents = new ArrayList<ParquetFooter.Extent>();
         for (int column = 0; column < footer.columns().size(); column++) {
             for (int group = 0; group < footer.groupCount(); group++) {
                 checkPages(footer.chunk(column, group));
                 extents.add(footer.chunk(column, group).extent());
+            }
+        }
+        for (var column : footer.columns()) {
+            var words = footer.words(column.fieldId());
+            if (words.isPresent()) {
+                words.get().verify(file);
+                extents.addAll(words.get().extents());
             }
         }
         extents.sort(Comparator.comparingLong(ParquetFooter.Extent::start));

@@ -4,6 +4,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
 
 import java.util.List;
+import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 
@@ -21,6 +22,9 @@ final class FooterEncoder {
     /// The entry of the metadata with the name and the type of each column.
     static final String TYPES = "terrane_types";
 
+    /// With a field id, the key of the positions of its [WordFilters].
+    static final String WORDS = "terrane_words_c";
+
     static final int ZSTD = 6;
     private static final int UNCOMPRESSED = 0;
     private static final int REQUIRED = 0;
@@ -30,6 +34,7 @@ final class FooterEncoder {
     private final List<FileColumn> columns;
     private final PageLayout layout;
     private final ColumnChunk[][] chunks;
+    private final SortedMap<Integer, WordFilters> filters;
     private final PageBuffer out = new PageBuffer();
     private final ThriftWriter thrift = new ThriftWriter(out);
 
@@ -38,7 +43,9 @@ final class FooterEncoder {
             TableSchema schema,
             List<FileColumn> columns,
             PageLayout layout,
-            ColumnChunk[][] chunks) {
+            ColumnChunk[][] chunks,
+            SortedMap<Integer, WordFilters> filters) {
+        this.filters = filters;
         this.schema = schema;
         this.columns = columns;
         this.layout = layout;
@@ -282,7 +289,8 @@ final class FooterEncoder {
     }
 
     private void encodeMetadata() {
-        thrift.list(5, ThriftWriter.STRUCT, 3);
+        thrift.list(5, ThriftWriter.STRUCT, 3 + filters.size());
+        filters.forEach((fieldId, words) -> encodeEntry(WORDS + fieldId, words.encode()));
         encodeEntry("terrane_schema_version", Integer.toString(schema.version()));
         encodeEntry(
                 "terrane_columns",

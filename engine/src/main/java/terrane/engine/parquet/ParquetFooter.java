@@ -7,7 +7,11 @@ import terrane.core.table.ColumnType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What a data file says of itself at its end, with the position of each page. Read once and kept;
 /// any number of [ParquetReader]s share it.
@@ -27,6 +31,8 @@ public final class ParquetFooter {
     /// Where the last page ends and the offset indexes begin.
     private long pagesEnd;
 
+    private final Map<Integer, WordFilters> filters = new HashMap<>();
+
     private ParquetFooter() {}
 
     /// Bytes of a file, up to and without the last.
@@ -37,13 +43,20 @@ public final class ParquetFooter {
         return new Extent(pagesEnd, file.sizeBytes());
     }
 
-    /// Where the pages of a column are; one extent for each row group, or none if the file is older
-    /// than the column.
+    /// Where the pages of a column are, and its filters; nowhere if the file is older than the
+    /// column.
     public List<Extent> extents(int fieldId) {
         int column = index(fieldId);
+        var words = words(fieldId).stream().flatMap(each -> each.extents().stream());
         return column < 0
                 ? List.of()
-                : Arrays.stream(chunks[column]).map(ColumnChunk::extent).toList();
+                : Stream.concat(Arrays.stream(chunks[column]).map(ColumnChunk::extent), words)
+                        .toList();
+    }
+
+    /// Empty if the column had no index when the file was written.
+    public Optional<WordFilters> words(int fieldId) {
+        return Optional.ofNullable(filters.get(fieldId));
     }
 
     /// The first row of the page that has a row. It tells the pages of a column apart.
@@ -54,6 +67,15 @@ public final class ParquetFooter {
         var chunk = chunk(index(fieldId), group);
         int start = groupStart(group);
         return start + chunk.pageRows[chunk.pageOf(row - start)];
+    }
+
+    /// The row behind the page that has a row.
+    public int pageEnd(int fieldId, int row) {
+        int group = groupOf(row);
+        var chunk = chunk(index(fieldId), group);
+        int start = groupStart(group);
+        int next = chunk.pageOf(row - start) + 1;
+        return next < chunk.pageCount ? start + chunk.pageRows[next] : groupEnd(group);
     }
 
     long pagesEnd() {
@@ -91,7 +113,7 @@ public final class ParquetFooter {
             footer.decodeIndexes(bytes, indexPosition);
             footer.pagesEnd = indexPosition;
             return footer;
-        } catch (IndexOutOfBoundsException e) {
+        } catch (IndexOutOfBoundsException | NumberFormatException e) {
             throw new TerraneException.Corrupt(
                     ErrorCode.CORRUPT_FILE, "unreadable footer file=" + file.name(), e);
         }
@@ -169,6 +191,10 @@ public final class ParquetFooter {
             in.field(2);
             if (key.equals(FooterEncoder.TYPES)) {
                 decodeTypes(value.split("\n", -1));
+            } else if (key.startsWith(FooterEncoder.WORDS)) {
+                filters.put(
+                        Integer.valueOf(key.substring(FooterEncoder.WORDS.length())),
+                        WordFilters.decode(value));
             }
         }
     }

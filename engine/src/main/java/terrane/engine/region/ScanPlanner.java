@@ -9,6 +9,7 @@ import terrane.core.table.TableSchema;
 import terrane.engine.memtable.StoredColumn;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesSlice;
+import terrane.engine.series.WordSearch;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Generates the SQL by which DuckDB scans one region. DuckDB itself reads the times in which a
 /// single file has all rows. It gets the others from one [SeriesStream], which merges the versions
@@ -32,6 +34,10 @@ final class ScanPlanner {
     private final List<StoredColumn> outputs;
     private final List<Predicate> keys;
     private final List<Predicate> fields;
+
+    /// Those of `fields` for which the stream skips most rows. DuckDB would read them all.
+    private final List<Predicate> searches;
+
     private final List<StoredColumn> plain;
     private final List<String> selects = new ArrayList<>();
     private final Optional<SeriesStream.Source> stream;
@@ -43,6 +49,7 @@ final class ScanPlanner {
         this.outputs = RowScanner.columns(spec, schema).stream().map(StoredColumn::of).toList();
         this.keys = spec.predicates().stream().filter(p -> !isField(p.columnId())).toList();
         this.fields = spec.predicates().stream().filter(p -> isField(p.columnId())).toList();
+        this.searches = fields.stream().filter(p -> WordSearch.of(p, schema).isPresent()).toList();
         SequencedSet<StoredColumn> needed = new LinkedHashSet<>(outputs);
         fields.forEach(predicate -> needed.add(stored(predicate.columnId())));
         this.plain = List.copyOf(needed);
@@ -60,7 +67,10 @@ final class ScanPlanner {
         var slices = new ArrayList<SeriesSlice>();
         for (var group : Overlap.groups(spec.times(), region.files(), region.memtables())) {
             boolean isUnique = schema.mergeMode() == MergeMode.APPEND || group.files().size() == 1;
-            if (!isUnique || !group.memtables().isEmpty() || group.hasDeletes(region.memtables())) {
+            if (!isUnique
+                    || !searches.isEmpty()
+                    || !group.memtables().isEmpty()
+                    || group.hasDeletes(region.memtables())) {
                 slices.addAll(
                         RowScanner.slices(group, region.memtables(), RowScanner.MEMTABLE_ROWS));
             } else if (group.hasWholeFiles(spec.times())) {
@@ -81,7 +91,12 @@ final class ScanPlanner {
                 plain.isEmpty()
                         ? List.of(schema.timeIndex().id())
                         : plain.stream().map(StoredColumn::id).toList();
-        var rows = new ScanRequest(ids, spec.times(), keys, ScanRequest.NO_LIMIT);
+        var rows =
+                new ScanRequest(
+                        ids,
+                        spec.times(),
+                        Stream.concat(keys.stream(), searches.stream()).toList(),
+                        ScanRequest.NO_LIMIT);
         return new SeriesStream.Source(
                 "__rows_" + number,
                 SeriesRequest.of(rows, schema),

@@ -55,6 +55,15 @@ final class Sql {
             case Predicate.Compare(int _, var operator, var value) ->
                     name + " " + operator.symbol() + " " + constant(type, value);
             case Predicate.In(int _, var values) -> in(name, type, values);
+            case Predicate.HasTerm(int _, var terms) ->
+                    terms.stream()
+                            .map(term ->
+                                    "matches_term(%s, %s)"
+                                            .formatted(
+                                                    name, constant(type, new Literal.Text(term))))
+                            .collect(
+                                    Collectors.joining(
+                                            " OR ", "(", terms.isEmpty() ? "false)" : ")"));
             case Predicate.IsNull(int _, boolean negated) ->
                     name + (negated ? " IS NOT NULL" : " IS NULL");
         };

@@ -2,6 +2,7 @@ package terrane.engine.series;
 
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.Predicate;
+import terrane.core.scan.Words;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.PartitionExpr.Operator;
@@ -33,6 +34,7 @@ final class ColumnCondition {
 
     private final Operator textOperator;
     private final byte[][] texts;
+    private final boolean areTerms;
 
     private ColumnCondition(Predicate predicate, ColumnType type) {
         this.type = type;
@@ -41,6 +43,7 @@ final class ColumnCondition {
         var operator = predicate instanceof Predicate.Compare c ? c.operator() : Operator.EQ;
         this.isNegated = operator == Operator.NOT_EQ;
         this.textOperator = operator;
+        this.areTerms = predicate instanceof Predicate.HasTerm;
         this.isReal =
                 type.physical() == ColumnType.Physical.DOUBLE
                         || values.stream().anyMatch(Literal.Real.class::isInstance);
@@ -69,6 +72,8 @@ final class ColumnCondition {
         return switch (predicate) {
             case Predicate.Compare compare -> List.of(compare.value());
             case Predicate.In in -> in.values();
+            case Predicate.HasTerm terms ->
+                    terms.terms().stream().<Literal>map(Literal.Text::new).toList();
             case Predicate.IsNull _ -> List.of();
         };
     }
@@ -177,7 +182,9 @@ final class ColumnCondition {
             return !wantsNull; // IS NOT NULL
         }
         for (byte[] text : texts) {
-            if (holds(Arrays.compareUnsigned(value, text))) {
+            if (areTerms
+                    ? Words.hasTerm(value, text)
+                    : holds(Arrays.compareUnsigned(value, text))) {
                 return true;
             }
         }

@@ -11,21 +11,24 @@ import terrane.core.rows.ColumnValues.Doubles;
 import terrane.core.rows.ColumnValues.Longs;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
+import terrane.core.table.ColumnType.Physical;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.parquet.ColumnPage;
 import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.PageLayout;
 import terrane.engine.parquet.ParquetReader;
 import terrane.engine.parquet.RangeReader;
+import terrane.engine.parquet.WordFilters;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/// The rows of a data file, which is sorted already. One page of each column is decoded at a time;
-/// all columns have their pages at the same rows.
+/// The rows of a data file, which is sorted already. One page of each column is decoded at a time.
+/// All columns have their pages at the same rows, but those of long texts are divided further.
 final class FileSource implements SeriesSource {
     private final String name;
     private final RangeReader file;
@@ -38,9 +41,14 @@ final class FileSource implements SeriesSource {
     private final MemoryLimiter memory;
     private final long pageBytes;
     private long reservedBytes;
+    private int lastFilter = -1;
+    private boolean mayLastMatch;
 
     /// The columns for whose page there is memory.
     private final BitSet reserved = new BitSet();
+
+    private final int[] textIds;
+    private final @Nullable ShiftedPage[] shifted;
 
     /// Of columns that the file does not have.
     private final @Nullable ColumnValues[] constants;
@@ -69,6 +77,13 @@ final class FileSource implements SeriesSource {
         this.timeId = columns.get(SeriesRequest.TIME).id();
         this.range = range;
         this.hasState = index.footer().hasColumn(FileColumn.STATE.fieldId());
+        this.shifted = new ShiftedPage[columns.size()];
+        this.textIds =
+                columns.stream()
+                        .filter(column -> column.type().physical() == Physical.BYTES)
+                        .mapToInt(Column::id)
+                        .filter(index.footer()::hasColumn)
+                        .toArray();
         this.constants = new ColumnValues[columns.size()];
     }
 
@@ -79,6 +94,37 @@ final class FileSource implements SeriesSource {
     /// Whether all rows of the file count, and each is ordinary.
     boolean isWhole() {
         return range.equals(TimeRange.ALL) && !hasState;
+    }
+
+    /// Leaves out the rows whose filters lack the words that a condition needs.
+    List<SourceRows> narrow(SourceRows rows, List<WordSearch> searches) throws IOException {
+        var found = new ArrayList<SourceRows>();
+        for (int from = rows.from(); from < rows.to(); ) {
+            int filter = from / WordFilters.ROWS;
+            int to = (int) Math.min(rows.to(), (filter + 1L) * WordFilters.ROWS);
+            if (mayMatch(filter, searches)) {
+                boolean isAdjacent = !found.isEmpty() && found.getLast().to() == from;
+                found.add(
+                        new SourceRows(
+                                this,
+                                rows.number(),
+                                isAdjacent ? found.removeLast().from() : from,
+                                to));
+            }
+            from = to;
+        }
+        return found;
+    }
+
+    private boolean mayMatch(int filter, List<WordSearch> searches) throws IOException {
+        if (filter != lastFilter) { // many short series have one filter
+            lastFilter = filter;
+            mayLastMatch = true;
+            for (var search : searches) {
+                mayLastMatch = mayLastMatch && search.mayMatch(file, index.footer(), filter);
+            }
+        }
+        return mayLastMatch;
     }
 
     @Override
@@ -148,7 +194,11 @@ final class FileSource implements SeriesSource {
 
     @Override
     public int blockEnd(int row) throws IOException {
-        return reader.page(timeId, row).endRow();
+        int end = reader.page(timeId, row).endRow();
+        for (int id : textIds) {
+            end = Math.min(end, index.footer().pageEnd(id, row));
+        }
+        return end;
     }
 
     @Override
@@ -163,7 +213,44 @@ final class FileSource implements SeriesSource {
         if (!reader.footer().hasColumn(column.id())) {
             return constant(number, column);
         }
-        return values(column, reader.page(column.id(), row));
+        var page = reader.page(column.id(), row);
+        int shift =
+                column.type().physical() == Physical.BYTES
+                        ? page.firstRow() - index.footer().pageStart(timeId, row)
+                        : 0;
+        if (shift == 0) {
+            shifted[number] = null; // the reader may have reused its dictionary
+            return values(column, page);
+        }
+        var known = shifted[number];
+        if (known == null || known.firstRow() != page.firstRow()) {
+            known = ShiftedPage.of(column, page, shift);
+            shifted[number] = known;
+        }
+        return known.values();
+    }
+
+    /// A later part of a page of texts, with its rows in the places that they have in other
+    /// columns.
+    private record ShiftedPage(int firstRow, Bytes values) {
+        static ShiftedPage of(Column column, ColumnPage page, int shift) {
+            int rows = page.endRow() - page.firstRow();
+            int[] codes = new int[shift + rows];
+            System.arraycopy(page.codes(), 0, codes, shift, rows);
+            var validity =
+                    Optional.ofNullable(page.validity())
+                            .map(bits -> {
+                                long[] moved = new long[Math.ceilDiv(codes.length, Long.SIZE)];
+                                for (int row = 0; row < rows; row++) {
+                                    moved[(shift + row) >> 6] |=
+                                            (bits[row >> 6] >>> row & 1) << (shift + row);
+                                }
+                                return moved;
+                            });
+            return new ShiftedPage(
+                    page.firstRow(),
+                    new Bytes(column.id(), column.type(), validity, page.dictionary(), codes));
+        }
     }
 
     private void reserve(int column) {

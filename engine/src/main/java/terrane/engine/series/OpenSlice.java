@@ -25,6 +25,7 @@ final class OpenSlice implements Closeable {
     private static final int SERIES_SHARE = 16;
 
     private final SeriesRequest request;
+    private final List<WordSearch> searches;
 
     /// From the oldest to the newest.
     private final List<SeriesSource> sources = new ArrayList<>();
@@ -39,6 +40,10 @@ final class OpenSlice implements Closeable {
 
     private OpenSlice(SeriesRequest request) {
         this.request = request;
+        this.searches =
+                request.rowConditions().stream()
+                        .flatMap(condition -> WordSearch.of(condition, request.schema()).stream())
+                        .toList();
     }
 
     /// @param files what is known of data files
@@ -239,10 +244,19 @@ final class OpenSlice implements Closeable {
         return rows;
     }
 
-    private static List<SourceRows> rows(SeriesSource source, int series) throws IOException {
+    private List<SourceRows> rows(SeriesSource source, int series) throws IOException {
         int from = source.firstRow(series);
         int to = source.endRow(series);
-        return from < to ? List.of(new SourceRows(source, series, from, to)) : List.of();
+        if (from >= to) {
+            return List.of();
+        }
+        var rows = new SourceRows(source, series, from, to);
+        // A row that does not match may still hide an older version of itself that does.
+        boolean hasVersions =
+                sources.size() > 1 && request.schema().mergeMode() != MergeMode.APPEND;
+        return !searches.isEmpty() && !hasVersions && source instanceof FileSource file
+                ? file.narrow(rows, searches)
+                : List.of(rows);
     }
 
     /// Puts the rows of one series into the order of time, if each source ends before the next one

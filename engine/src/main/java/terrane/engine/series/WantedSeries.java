@@ -78,7 +78,7 @@ public class WantedSeries {
             case Predicate.Compare compare ->
                     compare.operator() == Operator.EQ && compare.value() instanceof Literal.Text;
             case Predicate.In in -> in.values().stream().allMatch(Literal.Text.class::isInstance);
-            case Predicate.IsNull _ -> false;
+            case Predicate.IsNull _, Predicate.HasTerm _ -> false;
         };
     }
 

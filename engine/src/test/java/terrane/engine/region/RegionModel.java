@@ -126,6 +126,10 @@ final class RegionModel {
         var value = row.get(predicate.columnId());
         return switch (predicate) {
             case Predicate.IsNull(int _, boolean negated) -> (value == null) != negated;
+            case Predicate.HasTerm(int _, var terms) ->
+                    value != null
+                            && terms.stream()
+                                    .anyMatch(List.of(value.toString().split("\\W", -1))::contains);
             case Predicate.In(int _, var values) ->
                     value != null && values.stream().anyMatch(v -> order(value, v) == 0);
             case Predicate.Compare(int _, var operator, var literal) ->

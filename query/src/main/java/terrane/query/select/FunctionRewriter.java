@@ -2,6 +2,7 @@ package terrane.query.select;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.table.Column;
 import terrane.core.table.Table;
 import terrane.query.statement.IsoTimeParser;
 import terrane.query.statement.QuerySyntax;
@@ -400,7 +401,10 @@ final class FunctionRewriter {
             }
             case "matches/2" -> {
                 String condition = SqlNodes.text(arguments.get(1)).orElse("");
-                replace(node, TextSearchParser.parse(arguments.get(0), condition));
+                replace(
+                        node,
+                        TextSearchParser.parse(
+                                arguments.get(0), condition, hasWordIndex(arguments.get(0), from)));
             }
             default -> renamedFunction(node, name, arguments, from);
         }
@@ -460,6 +464,16 @@ final class FunctionRewriter {
             }
             default -> choice(node, name, arguments);
         }
+    }
+
+    private boolean hasWordIndex(JsonNode column, JsonNode from) {
+        var names = column.path("column_names");
+        var name = names.path(names.size() - 1).asString("");
+        return tablesOf(from)
+                .flatMap(table -> table.schema().columns().stream())
+                .anyMatch(each ->
+                        each.name().equalsIgnoreCase(name)
+                                && each.attributes().containsKey(Column.FULLTEXT));
     }
 
     /// Connector/J makes text of numbers by `UPPER(CASE …)`.

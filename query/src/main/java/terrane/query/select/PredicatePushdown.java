@@ -12,6 +12,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -63,7 +64,33 @@ final class PredicatePushdown {
             case "COMPARE_IN" -> in(condition);
             case "OPERATOR_IS_NULL" -> isNull(condition, false);
             case "OPERATOR_IS_NOT_NULL" -> isNull(condition, true);
+            case "FUNCTION" -> terms(List.of(condition));
+            case "CONJUNCTION_OR" -> terms(condition.path("children").valueStream().toList());
             default -> {}
+        }
+    }
+
+    /// Pushes alternatives down that all look for a term in one column.
+    private void terms(List<JsonNode> choices) {
+        var places = new HashSet<Place>();
+        var terms = new ArrayList<String>();
+        for (var choice : choices) {
+            var arguments = choice.path("arguments");
+            var place =
+                    place(arguments.path(0).path("expression"))
+                            .filter(each -> each.column().type().equals(ColumnType.STRING));
+            var term = SqlNodes.text(arguments.path(1).path("expression"));
+            if (!SelectNames.function(choice).equals("matches_term")
+                    || arguments.size() != 2
+                    || place.isEmpty()
+                    || term.isEmpty()) {
+                return;
+            }
+            places.add(place.get());
+            terms.add(term.get());
+        }
+        if (places.size() == 1) {
+            places.forEach(place -> add(place, new Predicate.HasTerm(place.column().id(), terms)));
         }
     }
 

@@ -17,18 +17,21 @@ final class TextSearchParser {
 
     private final JsonNode column;
     private final String text;
+    private final String function;
     private int at;
     private int depth;
 
-    private TextSearchParser(JsonNode column, String text) {
+    private TextSearchParser(JsonNode column, String text, boolean hasIndex) {
+        this.function = hasIndex ? "matches_term" : "contains";
         this.column = column;
         this.text = text;
     }
 
+    /// @param hasIndex whether the column has a FULLTEXT INDEX. Then only whole words match
     /// @return the condition in SQL
     /// @throws TerraneException.Rejected if the text is not a condition
-    static JsonNode parse(JsonNode column, String text) {
-        var parser = new TextSearchParser(column, text);
+    static JsonNode parse(JsonNode column, String text, boolean hasIndex) {
+        var parser = new TextSearchParser(column, text, hasIndex);
         var condition = parser.alternatives();
         if (parser.at < text.length()) {
             throw parser.refused("a bracket closes none");
@@ -112,7 +115,7 @@ final class TextSearchParser {
     }
 
     private JsonNode contains(String part) {
-        return SqlNodes.call("contains", column.deepCopy(), SqlNodes.text(part));
+        return SqlNodes.call(function, column.deepCopy(), SqlNodes.text(part));
     }
 
     /// Skips blanks. Whether nothing or a closing bracket follows.

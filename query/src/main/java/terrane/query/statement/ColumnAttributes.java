@@ -11,8 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Comments and indexes of columns. Terrane keeps and shows GreptimeDB's indexes, but they change
-/// no file: tags are indexed anyway, and row groups have bounds.
+/// Comments and indexes of columns. Terrane keeps and shows GreptimeDB's indexes with their
+/// options. FULLTEXT and SKIPPING give a field with texts filters of its words; the others change
+/// no file, because tags are indexed anyway, and row groups have bounds.
 public final class ColumnAttributes {
     private ColumnAttributes() {}
 

@@ -5,6 +5,7 @@ import static terrane.query.statement.OtherQueryException.unless;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.PartitionExpr.Operator;
 import terrane.core.table.TableSchema;
@@ -74,15 +75,40 @@ final class ConditionParser {
     }
 
     private void condition() {
+        if (cursor.at("MATCHES_TERM") && cursor.following().isSymbol("(")) {
+            cursor.advance();
+            cursor.advance();
+            var column = column();
+            unless(cursor.acceptSymbol(","), OTHER);
+            term(column);
+            unless(cursor.acceptSymbol(")"), OTHER);
+        } else {
+            comparison(column());
+        }
+    }
+
+    private Column column() {
         unless(cursor.token().kind() == Kind.WORD || cursor.token().kind() == Kind.QUOTED, OTHER);
-        var column =
-                schema.column(cursor.advance().text())
-                        .orElseThrow(() -> new OtherQueryException(OTHER));
+        return schema.column(cursor.advance().text())
+                .orElseThrow(() -> new OtherQueryException(OTHER));
+    }
+
+    private void term(Column column) {
+        var term = cursor.advance();
+        unless(term.kind() == Kind.STRING && column.type().equals(ColumnType.STRING), OTHER);
+        conditions.add(new Predicate.HasTerm(column.id(), List.of(term.text())));
+    }
+
+    private void comparison(Column column) {
         int id = column.id();
         if (cursor.accept("IS")) {
             boolean isNegated = cursor.accept("NOT");
             unless(cursor.accept("NULL"), OTHER);
             conditions.add(new Predicate.IsNull(id, isNegated));
+        } else if (cursor.token().isSymbol("@") && cursor.following().isSymbol("@")) {
+            cursor.advance();
+            cursor.advance();
+            term(column);
         } else if (column.equals(time)) {
             timeCondition();
         } else if (cursor.accept("IN")) {

@@ -420,6 +420,8 @@ final class RegionRequestCodec {
                     out.u8(2).varint(column).list(values, TableCodec::literal);
             case Predicate.IsNull(int column, boolean negated) ->
                     out.u8(3).varint(column).bool(negated);
+            case Predicate.HasTerm(int column, var terms) ->
+                    out.u8(4).varint(column).list(terms, ByteWriter::string);
         }
     }
 
@@ -431,6 +433,7 @@ final class RegionRequestCodec {
                             in.varint32(), TableCodec.operator(in), TableCodec.literal(in));
             case 2 -> new Predicate.In(in.varint32(), in.list(TableCodec::literal));
             case 3 -> new Predicate.IsNull(in.varint32(), in.bool());
+            case 4 -> new Predicate.HasTerm(in.varint32(), in.list(ByteReader::string));
             default -> throw in.corrupt("unknown predicate " + tag);
         };
     }

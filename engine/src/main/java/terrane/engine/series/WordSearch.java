@@ -1,0 +1,43 @@
+package terrane.engine.series;
+
+import terrane.core.scan.Predicate;
+import terrane.core.table.TableSchema;
+import terrane.engine.parquet.ParquetFooter;
+import terrane.engine.parquet.RangeReader;
+import terrane.engine.parquet.WordFilters;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// A condition for which the [WordFilters] of a column tell which rows need not be read.
+///
+/// @param choices a row needs all words of one of them
+public record WordSearch(int columnId, List<long[]> choices) {
+    /// Each choice takes a read for each filter.
+    private static final int CHOICES_MAX = 128;
+
+    /// Empty if filters cannot help with the condition.
+    public static Optional<WordSearch> of(Predicate condition, TableSchema schema) {
+        if (schema.column(condition.columnId()).filter(WordFilters::areKeptFor).isEmpty()) {
+            return Optional.empty();
+        }
+        var texts = WordFilters.neededTexts(condition);
+        return texts.isEmpty() || texts.size() > CHOICES_MAX
+                ? Optional.empty()
+                : Optional.of(
+                        new WordSearch(
+                                condition.columnId(),
+                                texts.stream().map(WordFilters::hashes).toList()));
+    }
+
+    boolean mayMatch(RangeReader file, ParquetFooter footer, int filter) throws IOException {
+        var words = footer.words(columnId);
+        for (long[] hashes : choices) {
+            if (words.isEmpty() || words.get().mayHave(file, filter, hashes)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
