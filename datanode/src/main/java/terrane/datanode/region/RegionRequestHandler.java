@@ -248,9 +248,17 @@ final class RegionRequestHandler implements RequestHandler {
             RegionEngine.RegionSources region,
             QueryMemory memory)
             throws InterruptedException {
-        var run = new FragmentRun(FragmentCodec.decode(request.fragment()), memory);
-        engine.samples(request.rows().from(expiry), region, run);
-        return run.result();
+        var fragment = FragmentCodec.decode(request.fragment());
+        var runs = new ArrayList<FragmentRun>();
+        engine.samples(
+                request.rows().from(expiry),
+                region,
+                () -> {
+                    runs.add(new FragmentRun(fragment, memory));
+                    return runs.getLast();
+                });
+        // The frontend adds them up as it does those of several regions.
+        return runs.stream().flatMap(run -> run.result().stream()).toList();
     }
 
     private RegionEngine.TextRows text(

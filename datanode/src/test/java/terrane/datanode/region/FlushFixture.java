@@ -38,6 +38,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// A region's leader that flushes real files into a store. The store can lose its replies.
 final class FlushFixture implements AutoCloseable {
@@ -248,9 +249,9 @@ final class FlushFixture implements AutoCloseable {
         }
 
         @Override
-        public void samples(ScanRequest request, RegionSources region, SampleSink sink)
+        public void samples(ScanRequest request, RegionSources region, Supplier<SampleSink> sinks)
                 throws InterruptedException {
-            engine.samples(request, region, sink);
+            engine.samples(request, region, sinks);
         }
 
         @Override

@@ -18,6 +18,8 @@ import terrane.engine.aggregate.RegionAggregation;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.SampleScan;
+import terrane.engine.series.SeriesRequest;
+import terrane.engine.series.SeriesShare;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,12 +27,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /// Computes aggregates of a region: straight from files and memtables where each row has one
 /// version, and from merged rows elsewhere.
@@ -44,6 +48,9 @@ final class AggregateScanner implements AutoCloseable {
     private static final int SPANS_FACTOR = 8;
 
     private static final int SPANS_MAX = 1 << 17;
+
+    /// Each needs memory for all groups.
+    private static final int SAMPLE_THREADS_MAX = 4;
 
     /// For a query that is small enough for one thread.
     private static final Executor NO_THREADS = _ -> {};
@@ -88,7 +95,7 @@ final class AggregateScanner implements AutoCloseable {
     }
 
     /// See [RegionEngine#samples].
-    void samples(ScanRequest request, RegionEngine.RegionSources region, SampleSink sink)
+    void samples(ScanRequest request, RegionEngine.RegionSources region, Supplier<SampleSink> sinks)
             throws InterruptedException {
         var _ = RowScanner.columns(request, region.schema());
         var slices =
@@ -98,25 +105,52 @@ final class AggregateScanner implements AutoCloseable {
                                         part, region.memtables(), RowScanner.MEMTABLE_ROWS)
                                         .stream())
                         .toList();
-        var running = new Semaphore(1);
         takePlace();
-        var scan =
-                pool.submit(() -> {
-                    running.acquire();
-                    try {
-                        return new SampleScan(request, region.schema(), sink, files).run(slices);
-                    } finally {
-                        running.release();
-                    }
-                });
         try {
-            region.rowsRead().add(scan.get());
+            int threads = Math.min(SAMPLE_THREADS_MAX, Runtime.getRuntime().availableProcessors());
+            var series = SeriesRequest.of(request, region.schema());
+            var shares =
+                    runAll(
+                                    List.<Callable<List<SeriesShare>>>of(() ->
+                                            SeriesShare.divide(series, slices, threads, files)))
+                            .getFirst();
+            var scans = new ArrayList<Callable<Long>>();
+            for (var share : shares) {
+                var scan = new SampleScan(request, region.schema(), share, sinks.get(), files);
+                scans.add(() -> scan.run(slices));
+            }
+            runAll(scans).forEach(region.rowsRead()::add);
+        } finally {
+            places.release();
+        }
+    }
+
+    /// Returns only when no task runs any more, because the caller gives the files back.
+    private <T> List<T> runAll(List<Callable<T>> tasks) throws InterruptedException {
+        var running = new Semaphore(tasks.size());
+        var futures = new ArrayList<Future<T>>();
+        try {
+            for (var task : tasks) {
+                futures.add(
+                        pool.submit(() -> {
+                            running.acquire();
+                            try {
+                                return task.call();
+                            } finally {
+                                running.release();
+                            }
+                        }));
+            }
+            var results = new ArrayList<T>();
+            for (var future : futures) {
+                results.add(future.get());
+            }
+            return results;
         } catch (ExecutionException e) {
             throw failure(e.getCause());
         } finally {
-            scan.cancel(true);
-            running.acquireUninterruptibly(); // the caller gives the files back
-            places.release();
+            futures.forEach(future -> future.cancel(true));
+            running.acquireUninterruptibly(tasks.size());
         }
     }
 

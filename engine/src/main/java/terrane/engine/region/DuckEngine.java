@@ -18,6 +18,7 @@ import terrane.engine.series.FileCaches;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Writes Parquet files and reads them with DuckDB.
 public final class DuckEngine implements RegionEngine {
@@ -129,8 +130,8 @@ public final class DuckEngine implements RegionEngine {
     }
 
     @Override
-    public void samples(ScanRequest request, RegionSources region, SampleSink sink)
+    public void samples(ScanRequest request, RegionSources region, Supplier<SampleSink> sinks)
             throws InterruptedException {
-        aggregates.samples(request, region, sink);
+        aggregates.samples(request, region, sinks);
     }
 }

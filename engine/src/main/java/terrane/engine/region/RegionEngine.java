@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Writes a region's rows to files and scans them. [DuckEngine] is the implementation for
 /// production.
@@ -100,12 +101,13 @@ public interface RegionEngine extends AutoCloseable {
     List<AggregateGroups> aggregate(AggregateRequest request, RegionSources region)
             throws InterruptedException;
 
-    /// Passes rows on as samples, on another thread, which an interrupt reaches. Blocks until all
+    /// Passes rows on as samples, on other threads, which an interrupt reaches. Blocks until all
     /// are read.
     ///
     /// @param request its columns are tags and one numeric field; without a field the sink gets
     ///   only series
-    void samples(ScanRequest request, RegionSources region, SampleSink sink)
+    /// @param sinks is called for each thread, which reads other series than the rest
+    void samples(ScanRequest request, RegionSources region, Supplier<SampleSink> sinks)
             throws InterruptedException;
 
     /// Reads where the columns and series of a file are, which queries then find in memory. Blocks

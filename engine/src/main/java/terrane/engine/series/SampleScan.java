@@ -26,6 +26,7 @@ import java.util.WeakHashMap;
 public final class SampleScan {
     private final SeriesRequest request;
     private final List<Integer> tagIds;
+    private final SeriesShare share;
     private final SampleSink sink;
     private final FileCaches files;
     private final ChosenSeries chosen;
@@ -36,7 +37,13 @@ public final class SampleScan {
     private int[] numbers = new int[64];
 
     /// @param rows its columns are tags and one numeric field; without a field no rows are read
-    public SampleScan(ScanRequest rows, TableSchema schema, SampleSink sink, FileCaches files) {
+    public SampleScan(
+            ScanRequest rows,
+            TableSchema schema,
+            SeriesShare share,
+            SampleSink sink,
+            FileCaches files) {
+        this.share = share;
         this.request = SeriesRequest.of(rows, schema);
         this.tagIds = rows.columnIds().stream().filter(id -> request.place(id) < 0).toList();
         this.sink = sink;
@@ -117,6 +124,9 @@ public final class SampleScan {
 
     /// Asks the sink, unless it has wanted the same series in another source.
     private int open(List<Optional<SeriesTable.TagView>> tags, int series) {
+        if (request.columns().size() == 1) { // a listing, which wants no samples
+            return sink.open(texts(tags, series));
+        }
         var key = new ByteWriter(128);
         for (var tag : tags) {
             key.optional(value(tag, series), ByteWriter::bytes);
@@ -126,20 +136,22 @@ public final class SampleScan {
         if (known >= 0) {
             return numbers[known];
         }
-        var texts = new ArrayList<String>(tags.size());
-        for (var tag : tags) {
-            texts.add(
-                    value(tag, series)
-                            .map(value -> text(tag.orElseThrow().type(), value))
-                            .orElse(""));
-        }
-        int number = sink.open(texts);
+        int number = sink.open(texts(tags, series));
         if (number != SampleSink.UNWANTED) {
             int code = keys.code(bytes, 0, bytes.length);
             numbers = code < numbers.length ? numbers : Arrays.copyOf(numbers, 2 * code);
             numbers[code] = number;
         }
         return number;
+    }
+
+    private static List<String> texts(List<Optional<SeriesTable.TagView>> tags, int series) {
+        var texts = new ArrayList<String>(tags.size());
+        for (var tag : tags) {
+            var value = value(tag, series);
+            texts.add(value.isEmpty() ? "" : text(tag.orElseThrow().type(), value.get()));
+        }
+        return texts;
     }
 
     private static Optional<byte[]> value(Optional<SeriesTable.TagView> tag, int series) {
@@ -184,6 +196,7 @@ public final class SampleScan {
         }
 
         private Numbers narrow(SeriesTable.View series, BitSet wanted) {
+            share.narrow(series, wanted);
             var tags = tagIds.stream().map(series::tag).toList();
             int[] own = wanted.stream().toArray();
             int[] ofSink = new int[own.length];

@@ -7,10 +7,12 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.scan.SampleSink;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.DoubleStream;
@@ -28,6 +30,7 @@ public final class FragmentRun implements SampleSink {
     private final Map<Labels, RawSeries> results = new LinkedHashMap<>();
     private final List<SampleWindow.Progress> rollups = new ArrayList<>();
     private final List<Collected> collected = new ArrayList<>();
+    private final Set<String> listed = new HashSet<>();
     private final @Nullable SampleWindow window;
     private final boolean keepsStaleMarkers;
 
@@ -68,6 +71,9 @@ public final class FragmentRun implements SampleSink {
     @Override
     public int open(List<String> tags) {
         QueryMemory.checkInterrupt();
+        if (isListed(tags)) {
+            return UNWANTED;
+        }
         var labels = labels(tags).filter(isWanted).orElse(null);
         if (labels == null) {
             return UNWANTED;
@@ -99,6 +105,19 @@ public final class FragmentRun implements SampleSink {
                 yield begin((computed, from, to) -> accumulator.add(state, computed, from, to));
             }
         };
+    }
+
+    /// Whether a listing of one label has the value of this series already. That is so for nearly
+    /// all of a million series, and much faster to find out than their labels.
+    private boolean isListed(List<String> tags) {
+        if (!(fragment.task() instanceof Fragment.Listing listing)
+                || !(fragment.source() instanceof Fragment.Source.Physical)
+                || listing.only().isEmpty()
+                || listing.only().equals(Labels.NAME)) {
+            return false;
+        }
+        var value = Labels.valueInJson(tags.getLast(), listing.only());
+        return value.isEmpty() || listed.contains(value);
     }
 
     /// Two series of an ordinary table have the same labels if a tag is null in one and empty in
@@ -136,6 +155,7 @@ public final class FragmentRun implements SampleSink {
         }
         if (shown.size() > 0 && results.size() < listing.limit()) {
             result(shown, () -> new double[0]);
+            listed.add(labels.value(listing.only()));
         }
     }
 

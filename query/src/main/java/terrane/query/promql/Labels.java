@@ -143,6 +143,22 @@ public final class Labels implements Comparable<Labels> {
         return new Labels(pairs.toArray(String[]::new));
     }
 
+    /// One value of [#ofJson]; empty if there is no such label.
+    static String valueInJson(String json, String name) {
+        if (json.indexOf('\\') >= 0) {
+            return ofJson(json).value(name);
+        }
+        for (int from = 2; from < json.length(); ) {
+            int value = json.indexOf('"', from) + 3;
+            int end = json.indexOf('"', value);
+            if (value - 3 - from == name.length() && json.startsWith(name, from)) {
+                return json.substring(value, end);
+            }
+            from = end + 3;
+        }
+        return "";
+    }
+
     private static String unescape(String text) {
         if (text.indexOf('\\') < 0) {
             return text;

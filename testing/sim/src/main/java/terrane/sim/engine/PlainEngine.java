@@ -38,6 +38,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Replaces DuckDB: writes rows into plain files and reads them back. Both take simulated time.
 public final class PlainEngine implements RegionEngine {
@@ -275,7 +276,7 @@ public final class PlainEngine implements RegionEngine {
     public void close() {}
 
     @Override
-    public void samples(ScanRequest request, RegionSources region, SampleSink sink) {
+    public void samples(ScanRequest request, RegionSources region, Supplier<SampleSink> sinks) {
         throw new IllegalStateException("the simulation scans regions and runs no PromQL");
     }
 }

@@ -1,0 +1,127 @@
+package terrane.engine.series;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.table.Column;
+import terrane.engine.memtable.SeriesTable;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// The series that one thread of a scan reads: a range of their tags. So a series belongs to the
+/// same thread in every file and memtable, and the threads read different pages of a file.
+public final class SeriesShare {
+    /// With fewer series for each, another thread takes longer to start than it saves.
+    private static final int SERIES_MIN = 128;
+
+    /// So many series are sorted to find the bounds.
+    private static final int SAMPLES = 64;
+
+    private static final byte[] NULL = new byte[0];
+    private static final Comparator<byte[][]> ORDER =
+            (a, b) -> Arrays.compare(a, b, Arrays::compareUnsigned);
+
+    private final List<Column> tags;
+    private final byte @Nullable [][] from;
+    private final byte @Nullable [][] before;
+
+    private SeriesShare(List<Column> tags, byte @Nullable [][] from, byte @Nullable [][] before) {
+        this.tags = tags;
+        this.from = from;
+        this.before = before;
+    }
+
+    /// Judges by the series of the oldest source.
+    ///
+    /// @return up to `countMax` shares, which have each series once
+    public static List<SeriesShare> divide(
+            SeriesRequest request, List<SeriesSlice> slices, int countMax, FileCaches files)
+            throws IOException {
+        var tags = request.schema().tags();
+        var keys = new ArrayList<byte[][]>();
+        int count = 1;
+        if (!slices.isEmpty()) {
+            var slice = slices.getFirst();
+            var wanted = new WantedSeries(request.tagConditions(), files.pages());
+            int seriesCount = 0;
+            if (!slice.files().isEmpty()) {
+                var file = slice.files().getFirst();
+                var index = files.index(file.file().name(), file.path(), request.schema());
+                seriesCount =
+                        sample(
+                                tags,
+                                index.series(),
+                                wanted.of(index.seriesName(), index.series()),
+                                keys);
+            } else if (!slice.memtables().isEmpty()) {
+                var memtable = slice.memtables().getFirst();
+                seriesCount =
+                        sample(
+                                tags,
+                                memtable.series(),
+                                wanted.of(memtable.identity(), memtable.series()),
+                                keys);
+            }
+            count = Math.clamp(seriesCount / SERIES_MIN, 1, countMax);
+        }
+        keys.sort(ORDER);
+        var shares = new ArrayList<SeriesShare>();
+        for (int i = 0; i < count; i++) {
+            shares.add(
+                    new SeriesShare(
+                            tags,
+                            i == 0 ? null : keys.get(i * keys.size() / count),
+                            i == count - 1 ? null : keys.get((i + 1) * keys.size() / count)));
+        }
+        return shares;
+    }
+
+    /// @return how many series are wanted
+    private static int sample(
+            List<Column> tags, SeriesTable.View series, BitSet wanted, List<byte[][]> keys) {
+        int[] numbers = wanted.stream().toArray();
+        var views = views(tags, series);
+        for (int i = 0; i < numbers.length; i += 1 + numbers.length / SAMPLES) {
+            keys.add(key(views, numbers[i]));
+        }
+        return numbers.length;
+    }
+
+    private static List<Optional<SeriesTable.TagView>> views(
+            List<Column> tags, SeriesTable.View series) {
+        return tags.stream().map(tag -> series.tag(tag.id())).toList();
+    }
+
+    /// Null is the same as an empty text, as it is for a label.
+    private static byte[][] key(List<Optional<SeriesTable.TagView>> tags, int series) {
+        byte[][] key = new byte[tags.size()][];
+        for (int i = 0; i < key.length; i++) {
+            var tag = tags.get(i).orElse(null);
+            key[i] =
+                    tag == null || tag.codes()[series] == 0
+                            ? NULL
+                            : tag.values()[tag.codes()[series] - 1];
+        }
+        return key;
+    }
+
+    /// Clears the series of the other threads.
+    void narrow(SeriesTable.View series, BitSet wanted) {
+        if (from == null && before == null) {
+            return;
+        }
+        var views = views(tags, series);
+        for (int i = wanted.nextSetBit(0); i >= 0; i = wanted.nextSetBit(i + 1)) {
+            byte[][] key = key(views, i);
+            wanted.set(
+                    i,
+                    (from == null || ORDER.compare(key, from) >= 0)
+                            && (before == null || ORDER.compare(key, before) < 0));
+        }
+    }
+}
