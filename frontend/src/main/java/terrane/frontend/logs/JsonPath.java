@@ -17,9 +17,10 @@ import java.util.stream.Stream;
 final class JsonPath {
     private static final Pattern STEP =
             Pattern.compile(
-                    "\\.?\\[(?:(?<index>-?[0-9]{1,9})|['\"](?<quoted>[^'\"]*)['\"]|\\*|\\?\\(?@\\.(?<field>\\w+)(?:"
-                        + " *== *['\"]?(?<value>[^'\")\\]]*)['\"]?)?\\)?)]"
-                        + "|\\.(?:\\*|(?<name>[^.\\[]+))");
+                    "\\.?\\[(?:(?<index>-?[0-9]{1,9})|['\"](?<quoted>[^'\"]*)['\"]|\\*"
+                            + "|\\?\\(?@\\.(?<field>\\w+)"
+                            + "(?: *== *['\"]?(?<value>[^'\")\\]]*)['\"]?)?\\)?)]"
+                            + "|\\.(?:\\*|(?<name>[^.\\[]+))");
 
     private final List<Function<Object, Stream<?>>> steps = new ArrayList<>();
 
@@ -30,7 +31,7 @@ final class JsonPath {
             if (!path.startsWith("$") || !match.region(at, path.length()).lookingAt()) {
                 throw LogValues.invalid(
                         "%s is no path that Terrane knows; it has $, .name, [0], [*] and [?(@.name"
-                            + " == 'text')]",
+                                + " == 'text')]",
                         TerraneException.quoted(path));
             }
             steps.add(step(match));

@@ -139,7 +139,7 @@ public record JaegerApi(StatementExecutor executor) {
                             List.of(
                                     key.equals("error")
                                             ? "(span_status_code = 'STATUS_CODE_ERROR')::VARCHAR ="
-                                                  + " ?"
+                                                    + " ?"
                                             : "? IS NULL"));
             var schema = executor.catalog().cache().table(name).map(Table::schema);
             for (var prefix : List.of(OtlpSpans.SPAN, OtlpSpans.RESOURCE, OtlpSpans.SCOPE)) {
@@ -232,7 +232,7 @@ public record JaegerApi(StatementExecutor executor) {
         var ids =
                 query.run(
                         "SELECT trace_id FROM %s GROUP BY trace_id ORDER BY max(\"timestamp\") DESC"
-                            + " LIMIT "
+                                + " LIMIT "
                                 + limit);
         success(call, traces(call, firstCells(ids)));
     }
@@ -315,9 +315,11 @@ public record JaegerApi(StatementExecutor executor) {
         var found =
                 query.run(
                         """
-                        WITH spans AS (SELECT trace_id, span_id, parent_span_id, service_name FROM %s)
+                        WITH spans AS (
+                            SELECT trace_id, span_id, parent_span_id, service_name FROM %s)
                         SELECT p.service_name, c.service_name, count(*)
-                        FROM spans p JOIN spans c ON c.trace_id = p.trace_id AND c.parent_span_id = p.span_id
+                        FROM spans p
+                        JOIN spans c ON c.trace_id = p.trace_id AND c.parent_span_id = p.span_id
                         WHERE p.service_name <> c.service_name GROUP BY ALL ORDER BY ALL
                         """);
         success(

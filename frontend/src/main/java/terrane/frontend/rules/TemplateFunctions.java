@@ -54,23 +54,16 @@ record TemplateFunctions(InstantQuery queries) {
                 TerraneException.quoted(name), String.join(", ", NAMES));
     }
 
+    private static int argumentsOf(String name) {
+        return switch (name) {
+            case "reReplaceAll" -> 3;
+            case "eq", "ne", "lt", "le", "gt", "ge", "index", "label", "match", "sortByLabel" -> 2;
+            default -> 1;
+        };
+    }
+
     Object call(String name, List<Object> arguments) throws InterruptedException {
-        int needed =
-                switch (name) {
-                    case "reReplaceAll" -> 3;
-                    case "eq",
-                            "ne",
-                            "lt",
-                            "le",
-                            "gt",
-                            "ge",
-                            "index",
-                            "label",
-                            "match",
-                            "sortByLabel" ->
-                            2;
-                    default -> 1;
-                };
+        int needed = argumentsOf(name);
         if (arguments.size() < needed) {
             throw invalid("%s needs %d arguments", name, needed);
         }

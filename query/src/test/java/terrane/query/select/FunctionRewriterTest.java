@@ -67,7 +67,8 @@ class FunctionRewriterTest {
             select round(anomaly_score_zscore(n) over (), 2) from m order by n limit 1|[[0.98]]
             select round(anomaly_score_mad(n) over (order by n), 2) from m order by n\
             |[[null], [null], [2.02], [null]]
-            select anomaly_score_iqr(n, 0.25) over () from m order by n|[[0.0], [0.0], [0.5], [null]]
+            select anomaly_score_iqr(n, 0.25) over () from m order by n\
+            |[[0.0], [0.0], [0.5], [null]]
             select (interval 'P1DT2H')::varchar, '-PT1.5S'::interval::varchar\
             |[[1 day 02:00:00, -00:00:01.5]]
             select json_get('["a", 2]', '[0]')::int, json_get('["a", 2]', '[1]')::int|[[null, 2]]

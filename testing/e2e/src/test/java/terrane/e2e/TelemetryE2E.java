@@ -29,11 +29,14 @@ import io.opentelemetry.exporter.otlp.trace.OtlpGrpcSpanExporter;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.logs.SdkLoggerProvider;
 import io.opentelemetry.sdk.logs.export.BatchLogRecordProcessor;
+import io.opentelemetry.sdk.logs.export.LogRecordExporter;
 import io.opentelemetry.sdk.metrics.SdkMeterProvider;
+import io.opentelemetry.sdk.metrics.export.MetricExporter;
 import io.opentelemetry.sdk.metrics.export.PeriodicMetricReader;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,10 +115,6 @@ class TelemetryE2E {
 
     private OpenTelemetrySdk sdk(boolean isGrpc, String service) {
         var root = "http://" + cluster.frontendPort(isGrpc ? "otlp.grpc" : "otlp.http");
-        var resource =
-                Resource.create(
-                        Attributes.of(
-                                stringKey("service.name"), service, stringKey("host.name"), "a"));
         var spans =
                 isGrpc
                         ? OtlpGrpcSpanExporter.builder()
@@ -154,6 +153,15 @@ class TelemetryE2E {
                                 .addHeader(HEADER, DATABASE)
                                 .setTimeout(TIMEOUT)
                                 .build();
+        return sdk(service, spans, logs, metrics);
+    }
+
+    private static OpenTelemetrySdk sdk(
+            String service, SpanExporter spans, LogRecordExporter logs, MetricExporter metrics) {
+        var resource =
+                Resource.create(
+                        Attributes.of(
+                                stringKey("service.name"), service, stringKey("host.name"), "a"));
         return OpenTelemetrySdk.builder()
                 .setTracerProvider(
                         SdkTracerProvider.builder()
@@ -228,8 +236,8 @@ class TelemetryE2E {
         assertThat(
                         rows(
                                 "SELECT body, severity_number, json_get_int(log_attributes, 'try')"
-                                    + " FROM opentelemetry_logs WHERE body @@ 'declined' AND"
-                                    + " trace_id = '"
+                                        + " FROM opentelemetry_logs WHERE body @@ 'declined' AND"
+                                        + " trace_id = '"
                                         + trace
                                         + "'"))
                 .isEqualTo("[[card 😀 declined,13,2],[card 😀 declined,13,2]]");
@@ -389,7 +397,7 @@ class TelemetryE2E {
             assertThat(
                             rows(
                                     "SELECT count(*), greptime_timestamp, \"http.status\" FROM"
-                                        + " public.shipped GROUP BY ALL"))
+                                            + " public.shipped GROUP BY ALL"))
                     .isEqualTo("[[" + sent + ",1000000000,200]]");
         }
         cluster.sql("DROP TABLE shipped");
