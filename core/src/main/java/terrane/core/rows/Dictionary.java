@@ -115,7 +115,7 @@ public final class Dictionary {
         }
         long rest = 0;
         if (at + 8 <= value.length) {
-            rest = (long) LONG.get(value, at) & ((1L << 8 * (end - at)) - 1);
+            rest = (long) LONG.get(value, at) & ((1L << (8 * (end - at))) - 1);
         } else {
             for (int i = end - 1; i >= at; i--) {
                 rest = (rest << 8) | (value[i] & 0xFF);

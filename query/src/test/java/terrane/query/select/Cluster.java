@@ -115,6 +115,8 @@ final class Cluster implements TableSource {
         boolean isNull = value.equals(Optional.empty());
         return switch (predicate) {
             case Predicate.IsNull(int _, boolean negated) -> isNull != negated;
+            case Predicate.HasTerm(int _, var terms) ->
+                    !isNull && terms.stream().anyMatch(((String) value)::contains);
             case Predicate.In(int _, var values) ->
                     !isNull && values.stream().anyMatch(literal -> order(value, literal) == 0);
             case Predicate.Compare(int _, var operator, var literal) -> {
