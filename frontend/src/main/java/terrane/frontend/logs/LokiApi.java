@@ -151,7 +151,7 @@ public record LokiApi(PipelineStore pipelines, LogWriter writer) {
                 entries.add(
                         new Entry(
                                 labels,
-                                second.plusNanos((int) time.number(2)),
+                                second.plusNanos(Math.clamp(time.number(2), 0L, 999_999_999L)),
                                 entry.text(2),
                                 metadata));
             }

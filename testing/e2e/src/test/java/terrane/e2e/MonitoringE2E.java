@@ -160,8 +160,10 @@ class MonitoringE2E {
 
     /// @param path with a question mark
     private static JsonNode get(TestCluster cluster, String path) throws Exception {
-        var url = "http://%s/v1/prometheus/api/v1/%s&db=terrane_metrics";
-        var reply = cluster.calls().get(url.formatted(cluster.frontendHttp(), path));
+        var url =
+                "http://%s/v1/prometheus/api/v1/%s&db=terrane_metrics"
+                        .formatted(cluster.frontendHttp(), path);
+        var reply = cluster.calls().get(url);
         assertThat(reply.status()).as("%s: %s", path, reply.body()).isEqualTo(200);
         return JsonMapper.shared().readTree(reply.body()).path("data");
     }

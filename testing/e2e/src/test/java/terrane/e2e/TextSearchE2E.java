@@ -18,25 +18,24 @@ import java.util.List;
 class TextSearchE2E {
     private static final int ROWS = 40_000;
 
-    /// Row `n` has the word `wn`, and the time `n`. Each tenth row has no text.
-    private static final String FILL =
-            """
-            INSERT INTO %s SELECT number, CASE WHEN number %% 10 > 0
-              THEN 'w' || number || ' ' || repeat(md5(number::VARCHAR), 4) END
-            FROM (SELECT number FROM numbers LIMIT %d)
-            """;
-
     private static JsonNode rows(TestCluster cluster, String sql) throws Exception {
         var output = JsonMapper.shared().readTree(cluster.sql(sql)).path("output");
         return output.path(output.size() - 1).at("/records/rows");
     }
 
+    /// Row `n` has the word `wn`, and the time `n`. Each tenth row has no text.
     private static void create(TestCluster cluster, String table, String index, String options)
             throws Exception {
         cluster.sql(
                 "CREATE TABLE %s (ts TIMESTAMP(3) TIME INDEX, line STRING %s) %s"
                         .formatted(table, index, options));
-        cluster.sql(FILL.formatted(table, ROWS) + "; ADMIN flush_table('" + table + "')");
+        cluster.sql(
+                """
+                INSERT INTO %s SELECT number, CASE WHEN number %% 10 > 0
+                  THEN 'w' || number || ' ' || repeat(md5(number::VARCHAR), 4) END
+                FROM (SELECT number FROM numbers LIMIT %d); ADMIN flush_table('%s')
+                """
+                        .formatted(table, ROWS, table));
     }
 
     @Test
