@@ -60,6 +60,8 @@ final class FunctionRewriter {
                     Map.entry("timestampmicrosecond", "TIMESTAMP"),
                     Map.entry("timestampnanosecond", "TIMESTAMP_NS"));
 
+    private static final List<String> ZONED = List.of("TIMESTAMPTZ", "TIMESTAMP WITH TIME ZONE");
+
     private static final Pattern ARROW_TIME =
             Pattern.compile(
                     "timestamp\\((s|ms|us|µs|ns|second|millisecond|microsecond|nano.*)\\b.*");
@@ -172,12 +174,44 @@ final class FunctionRewriter {
             return;
         }
         object.properties().forEach(field -> visit(field.getValue(), from));
+        dropZones(object, from);
         switch (object.path("class").asString("")) {
             case "FUNCTION" -> function(object, from);
             case "WINDOW" -> window(object);
             case "CAST" -> cast(object, from);
             default -> {}
         }
+    }
+
+    /// DuckDB does not mix nanoseconds with a time that has a zone, such as `now()`. It runs in
+    /// UTC, so that time is the same without its zone.
+    private void dropZones(ObjectNode node, JsonNode from) {
+        var operands = new ArrayList<>(arguments(node));
+        node.path("children").forEach(operands::add);
+        Stream.of("left", "right", "input", "lower", "upper")
+                .map(node::path)
+                .forEach(operands::add);
+        if (operands.stream().noneMatch(each -> type(each, from).equals("TIMESTAMP_NS"))) {
+            return;
+        }
+        for (var each : operands) {
+            if (each instanceof ObjectNode time && hasZone(time, from)) {
+                replace(time, SqlNodes.cast(time, "TIMESTAMP"));
+            }
+        }
+    }
+
+    private boolean hasZone(JsonNode node, JsonNode from) {
+        var arguments = arguments(node);
+        return switch (SelectNames.function(node) + "/" + arguments.size()) {
+            case "to_timestamp/1" -> true;
+            case "date_trunc/2", "date_bin/2", "time_bucket/2" -> hasZone(arguments.get(1), from);
+            case "+/2", "-/2" ->
+                    hasZone(arguments.get(0), from)
+                            && !hasZone(arguments.get(1), from)
+                            && !type(arguments.get(1), from).startsWith("TIMESTAMP");
+            default -> RecentTimes.isNow(node) || ZONED.contains(type(node, from));
+        };
     }
 
     private void query(ObjectNode query) {

@@ -35,21 +35,28 @@ final class RecentTimes {
 
     private RecentTimes() {}
 
+    static boolean isNow(JsonNode node) {
+        var names = node.path("column_names");
+        return NOW.contains(SelectNames.function(node))
+                || (names.size() == 1
+                        && names.path(0).asString("").equalsIgnoreCase("current_timestamp"));
+    }
+
     /// @return a time before whatever the expression will be; empty if it is of another form
     static Optional<Instant> notBefore(JsonNode node, Instant now) {
-        if (node.path("class").asString("").equals("FUNCTION")) {
-            String name = node.path("function_name").asString("").toLowerCase(Locale.ROOT);
-            var arguments = node.path("arguments");
-            if (NOW.contains(name) && arguments.isEmpty()) {
-                return Optional.of(now.minus(SLACK));
-            }
-            if (name.equals("-") && arguments.size() == 2) {
-                return notBefore(arguments.path(0).path("expression"), now)
-                        .flatMap(from ->
-                                interval(arguments.path(1).path("expression")).map(from::minus));
-            }
+        var arguments = node.path("arguments");
+        String function = SelectNames.function(node);
+        if (NOW.contains(function) && arguments.isEmpty()) {
+            return Optional.of(now.minus(SLACK));
         }
-        return Optional.empty();
+        if (function.equals("-") && arguments.size() == 2) {
+            return notBefore(arguments.path(0).path("expression"), now)
+                    .flatMap(from ->
+                            interval(arguments.path(1).path("expression")).map(from::minus));
+        }
+        boolean isCast =
+                node.path("type_expr").path("type_name").asString("").equalsIgnoreCase("TIMESTAMP");
+        return isCast ? notBefore(node.path("child"), now) : Optional.empty();
     }
 
     /// @return a time that the interval does not exceed

@@ -157,6 +157,37 @@ class FunctionRewriterTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ts < now()",
+                "ts < current_timestamp - interval '1 day'",
+                "ts between now() - interval '100 years' and now()",
+                "date_trunc('day', now()) > ts",
+                "ts > to_timestamp(5)",
+                "ts > '1970-01-01 01:00:05+01'::timestamptz",
+                "now() - ts > interval '1 day'",
+                "ts - (now() - now()) > '1970-01-01 00:00:05'",
+                "coalesce(ts, now()) > to_timestamp_seconds(5)",
+                "date_diff('day', ts, now()) > 1"
+            })
+    void nanosecondsMixWithTimesThatHaveAZone(String where) throws Exception {
+        cluster.create("create table ns (ts timestamp(9) time index, n bigint)");
+        cluster.insert("ns", 5_000_000_000L + 1_000, 1L);
+
+        assertThat(run("select n from ns where " + where, ZoneOffset.UTC).rows())
+                .hasToString("[[1]]");
+    }
+
+    @Test
+    void timeBeforeNowLimitsAScanOfNanoseconds() throws Exception {
+        cluster.create("create table ns (ts timestamp(9) time index, n bigint)");
+
+        var plan = plan("select n from ns where ts > now() - interval '1 hour'", ZoneOffset.UTC);
+
+        assertThat(plan.scans().getFirst().spec().times().from()).isPositive();
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = RANGES)
     void rangeAggregatesTheRowsFromEachSlotOn(String query, String rows) throws Exception {
         var found = new StringBuilder();
