@@ -12,7 +12,8 @@ CREATE MACRO database() AS 'public';
 CREATE MACRO date_bin(width, time) AS time_bucket(width::INTERVAL, time, TIMESTAMP '1970-01-01'),
   (width, time, origin) AS time_bucket(width::INTERVAL, time, origin::TIMESTAMP);
 CREATE MACRO date_format(time, format) AS strftime(time, replace(replace(replace(replace(replace(
-  format, '%3f', '%g'), '%6f', '%f'), '%9f', '%n'), '%F', '%Y-%m-%d'), '%T', '%H:%M:%S'));
+  regexp_replace(format, '%\.([369])f', '.%\1f', 'g'),
+  '%3f', '%g'), '%6f', '%f'), '%9f', '%n'), '%F', '%Y-%m-%d'), '%T', '%H:%M:%S'));
 CREATE MACRO to_unixtime(time) AS coalesce(TRY_CAST(time::VARCHAR AS BIGINT),
   floor(epoch(TRY_CAST(time::VARCHAR AS TIMESTAMPTZ)))::BIGINT);
 CREATE MACRO unix_timestamp(time) AS floor(epoch(time::TIMESTAMP))::BIGINT;

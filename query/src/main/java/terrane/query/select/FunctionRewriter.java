@@ -62,6 +62,8 @@ final class FunctionRewriter {
 
     private static final List<String> ZONED = List.of("TIMESTAMPTZ", "TIMESTAMP WITH TIME ZONE");
 
+    private static final Pattern SPAN = Pattern.compile("[0-9]+ ?[a-zA-Z][a-zA-Z0-9 ]*");
+
     private static final Pattern ARROW_TIME =
             Pattern.compile(
                     "timestamp\\((s|ms|us|µs|ns|second|millisecond|microsecond|nano.*)\\b.*");
@@ -202,6 +204,10 @@ final class FunctionRewriter {
     }
 
     private boolean hasZone(JsonNode node, JsonNode from) {
+        if (node.path("subquery_type").asString("").equals("SCALAR")) {
+            var select = node.path("subquery").path("node");
+            return hasZone(select.path("select_list").path(0), select.path("from_table"));
+        }
         var arguments = arguments(node);
         return switch (SelectNames.function(node) + "/" + arguments.size()) {
             case "to_timestamp/1" -> true;
@@ -400,14 +406,8 @@ final class FunctionRewriter {
             case "first_value/1", "last_value/1" -> edge(node, name.equals("first_value"), from);
             case "date_add/2", "date_sub/2" -> addTime(node, arguments, from);
             case "date_format/2" -> formatTime(node, arguments, from);
-            case "+/2", "-/2" -> {
-                boolean isDay = type(arguments.get(0), from).equals("DATE");
-                if (isDay && type(arguments.get(1), from).equals("INTERVAL")) {
-                    var sum = node.deepCopy();
-                    sum.remove("alias");
-                    replace(node, SqlNodes.cast(sum, "DATE"));
-                }
-            }
+            case "+/2", "-/2" -> sum(node, arguments, from);
+            case "current_timestamp/0" -> replace(node, SqlNodes.call("now"));
             case "arrow_cast/2" -> {
                 String type = SqlNodes.text(arguments.get(1)).orElse("");
                 replace(node, SqlNodes.cast(arguments.get(0), arrowType(type)));
@@ -441,6 +441,21 @@ final class FunctionRewriter {
                                 arguments.get(0), condition, hasWordIndex(arguments.get(0), from)));
             }
             default -> renamedFunction(node, name, arguments, from);
+        }
+    }
+
+    /// A day stays a day. What is taken from `now()` may be an interval that is written as text.
+    private void sum(ObjectNode node, List<JsonNode> arguments, JsonNode from) {
+        var right = (ObjectNode) arguments.get(1);
+        boolean isSpan =
+                SqlNodes.text(right).filter(text -> SPAN.matcher(text).matches()).isPresent();
+        if (isSpan && hasZone(arguments.get(0), from)) {
+            replace(right, SqlNodes.cast(right, "INTERVAL"));
+        } else if (type(arguments.get(0), from).equals("DATE")
+                && type(right, from).equals("INTERVAL")) {
+            var sum = node.deepCopy();
+            sum.remove("alias");
+            replace(node, SqlNodes.cast(sum, "DATE"));
         }
     }
 

@@ -44,6 +44,7 @@ class FunctionRewriterTest {
             select n from m where n = 5 order by 'text', n|[[5]]
             select date_sub(ts, interval '1 second')::bigint from m where n = 5|[[4000]]
             select date_format(ts, '%M:%S:%3f') from m where n = 5|[[00:05:000]]
+            select date_format(ts, '%S%.3f') from m where n = 5|[[05.000]]
             select date_bin('4s', ts)::timestamp_ms::bigint from m where n = 5|[[4000]]
             select to_unixtime('1970-01-01T08:00:05+08:00'), to_unixtime(7)|[[5, 7]]
             select 5::TimestampSecond::int64|[[5]]
@@ -160,6 +161,8 @@ class FunctionRewriterTest {
     @ValueSource(
             strings = {
                 "ts < now()",
+                "ts < now() - '5 minutes'",
+                "ts < (select current_timestamp())",
                 "ts < current_timestamp - interval '1 day'",
                 "ts between now() - interval '100 years' and now()",
                 "date_trunc('day', now()) > ts",
