@@ -46,7 +46,7 @@ final class ObjectChanges {
             return new ChangeResult.Refused(
                     ErrorCode.TOO_LARGE,
                     "logical tables, views, flows, pipelines and rules take too much room; drop"
-                        + " some: bytes_max="
+                            + " some: bytes_max="
                             + SIZE_BYTES_MAX);
         }
         for (var change : open) {

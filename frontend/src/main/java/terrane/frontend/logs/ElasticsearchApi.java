@@ -170,7 +170,7 @@ public record ElasticsearchApi(PipelineStore pipelines, LogWriter writer) {
             if (!List.of("index", "create", "update", "delete").contains(name)) {
                 throw LogValues.invalid(
                         "action %d is not like {\"create\": {\"_index\": \"logs\"}}; nothing was"
-                            + " written",
+                                + " written",
                         actions.size() + 1);
             }
             var document = !name.equals("delete") && lines.hasNext() ? lines.next() : "";
@@ -197,7 +197,7 @@ public record ElasticsearchApi(PipelineStore pipelines, LogWriter writer) {
                 || action.document().isEmpty()) {
             throw LogValues.invalid(
                     "an action needs an index of 1 to 255 characters, and a line with the"
-                        + " document");
+                            + " document");
         }
         var log = LogBodies.fields(Processors.parseJson(action.document()));
         if (field.isPresent() && log.get(field.get()) instanceof String text) {

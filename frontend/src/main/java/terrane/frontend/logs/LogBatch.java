@@ -59,7 +59,7 @@ final class LogBatch {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
                     "a request has too many rows for so many columns; send fewer: rows=%d"
-                        + " columns=%d",
+                            + " columns=%d",
                     given.size(),
                     columns.size());
         }

@@ -104,7 +104,7 @@ public final class LogPipeline {
                 YamlValue.parse(yaml)
                         .withOnly(
                                 "version description processors dispatcher transform transforms"
-                                    + " table_suffix");
+                                        + " table_suffix");
         var transforms = new ArrayList<Transform>();
         for (var item : file.list("transform", "transforms")) {
             item.withOnly("field fields type index tag on_failure default");

@@ -114,7 +114,7 @@ public record LogWriter(StatementExecutor executor, AutoSchema tables, Clock clo
             throw TerraneException.unavailable(
                     ErrorCode.NOT_READY,
                     "another client has just added a column with another type; send the request"
-                        + " again: %s",
+                            + " again: %s",
                     e.text());
         }
     }

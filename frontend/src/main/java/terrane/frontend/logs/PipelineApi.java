@@ -107,7 +107,7 @@ public record PipelineApi(StatementExecutor executor, PipelineStore pipelines, L
                         .equals(Optional.of(document.updated()))) {
             throw LogValues.invalid(
                     "only the newest version of a pipeline is kept; leave the version out:"
-                        + " newest=%s",
+                            + " newest=%s",
                     VERSION.format(document.updated()));
         }
         return document;

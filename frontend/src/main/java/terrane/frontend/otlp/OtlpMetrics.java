@@ -225,7 +225,7 @@ final class OtlpMetrics {
                     samples.refuse(
                             metric.getExponentialHistogram().getDataPointsCount(),
                             "exponential histograms are not supported; use explicit buckets:"
-                                + " metric="
+                                    + " metric="
                                     + metric.getName());
             case DATA_NOT_SET -> {}
         }

@@ -176,7 +176,7 @@ class LogPipelineTest {
                                 "version: 2",
                                 "",
                                 "{\"n\": \"7\"} {\"n\": 0.5} {\"n\": \"x\"} {\"n\": 1, \"N\": 2}"
-                                    + " {\"\": 1}"));
+                                        + " {\"\": 1}"));
         assertThat(shown(second)).containsExactly("n=7");
         assertThat(second.refused()).hasSize(4);
     }
