@@ -4,7 +4,7 @@ package terrane.core;
 public final class Invariant {
     private Invariant() {}
 
-    /// Thrown for a bug in our own code. The process must stop.
+    /// Thrown for a bug in our own code. Callers do not catch it.
     public static final class Violated extends Error {
         private static final long serialVersionUID = 1L;
 
