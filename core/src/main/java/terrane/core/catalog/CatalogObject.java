@@ -1,5 +1,6 @@
 package terrane.core.catalog;
 
+import terrane.core.Invariant;
 import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.WalOffset;
@@ -142,7 +143,14 @@ public sealed interface CatalogObject {
     ///
     /// @param owner with whose privileges rules run; empty if there were no users at the upload
     record Document(ObjectKey key, String text, Optional<String> owner, Instant updated)
-            implements CatalogObject {}
+            implements CatalogObject {
+        public Document {
+            Invariant.check(
+                    key.kind() == ObjectKey.Kind.PIPELINE || key.kind() == ObjectKey.Kind.RULES,
+                    "%s is no document",
+                    key);
+        }
+    }
 
     /// The right of one frontend to evaluate a group of rules. Another frontend may take it when it
     /// has not changed for a while.

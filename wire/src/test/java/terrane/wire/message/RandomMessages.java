@@ -6,6 +6,8 @@ import terrane.core.Address;
 import terrane.core.Epoch;
 import terrane.core.TableId;
 import terrane.core.WalOffset;
+import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.ObjectKey;
 import terrane.core.table.ColumnType;
 import terrane.core.table.PartitionRule;
 import terrane.core.table.Table;
@@ -86,6 +88,12 @@ final class RandomMessages {
                     (TableName) value(TableName.class, depth + 1),
                     (TableSchema) value(TableSchema.class, depth + 1),
                     (PartitionRule) value(PartitionRule.class, depth + 1));
+        }
+        if (plain == CatalogObject.Document.class) {
+            var kind = below(2) == 0 ? ObjectKey.Kind.PIPELINE : ObjectKey.Kind.RULES;
+            var key = new ObjectKey(kind, (TableName) value(TableName.class, depth + 1));
+            var owner = below(2) == 0 ? Optional.of(text()) : Optional.<String>empty();
+            return new CatalogObject.Document(key, text(), owner, (Instant) leaf(Instant.class));
         }
         if (plain.isRecord()) {
             return record(plain, depth);
