@@ -93,6 +93,8 @@
 
     <!-- Arrow and DuckDB need the first three wherever our code runs; bin/terrane passes the same. -->
     <terrane.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED</terrane.jvm>
+    <!-- Most tests end before the optimizing compiler has earned what it costs. -->
+    <terrane.test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</terrane.test.jvm>
     <terrane.warnings>-Werror</terrane.warnings>
     <!-- MissingSummary: `@param` lines alone may say all there is to say (docs/style.md, comments). -->
     <errorprone.off>-Xep:MissingSummary:OFF</errorprone.off>
@@ -766,7 +768,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${terrane.jvm} -Xmx1g</argLine>
+            <argLine>${terrane.jvm} ${terrane.test.jvm}</argLine>
             <failIfNoTests>false</failIfNoTests>
             <includes>
               <include>**/*Test.java</include>
@@ -781,7 +783,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${terrane.jvm} -Xmx1g</argLine>
+            <argLine>${terrane.jvm} ${terrane.test.jvm}</argLine>
             <includes>
               <include>**/*IT.java</include>
               <include>**/*E2E.java</include>

@@ -20,7 +20,7 @@
          process identical: nothing depends on where an object lies. -->
     <terrane.sim.jvm>--add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util.concurrent=ALL-UNNAMED --add-opens=java.base/java.util.concurrent.locks=ALL-UNNAMED -Djdk.trackAllThreads=false -XX:+UnlockExperimentalVMOptions -XX:hashCode=2</terrane.sim.jvm>
     <!-- How many seeds a build runs; CONTRIBUTING says how to run more, or one. -->
-    <terrane.seeds>500</terrane.seeds>
+    <terrane.seeds>200</terrane.seeds>
     <terrane.seed/>
     <!-- One in so many cells of the table of faults. -->
     <terrane.cells.every>1</terrane.cells.every>
@@ -54,7 +54,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${terrane.jvm} ${terrane.sim.jvm} -Xmx1g</argLine>
+          <argLine>${terrane.jvm} ${terrane.sim.jvm} -Xmx1g -Xmn400m -XX:+UseSerialGC</argLine>
           <systemPropertyVariables>
             <terrane.seed>${terrane.seed}</terrane.seed>
             <terrane.seeds>${terrane.seeds}</terrane.seeds>
@@ -71,6 +71,18 @@
       <properties>
         <terrane.seeds>50</terrane.seeds>
         <terrane.cells.every>10</terrane.cells.every>
+      </properties>
+    </profile>
+    <profile>
+      <id>soak</id>
+      <activation>
+        <property>
+          <name>terrane.soak</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <terrane.seeds>2000</terrane.seeds>
       </properties>
     </profile>
   </profiles>

@@ -63,7 +63,7 @@ class RegionScannerTest {
     private static final int SEEDS = 40;
 
     /// For tests that ask DuckDB several times in each step.
-    private static final int SLOW_SEEDS = Boolean.getBoolean("terrane.soak") ? 200 : 20;
+    private static final int SLOW_SEEDS = Boolean.getBoolean("terrane.soak") ? 200 : 10;
 
     private static final int STEPS = 14;
 

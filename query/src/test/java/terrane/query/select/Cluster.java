@@ -36,6 +36,7 @@ import java.util.Optional;
 /// Tables with rows in memory, and scans over them that behave like those of regions.
 final class Cluster implements TableSource {
     private static final int CHUNK_ROWS = 7;
+    private static final int CHUNKS_MAX = 100;
 
     private final List<Table> tables = new ArrayList<>();
     private final Map<String, List<List<Object>>> rows = new LinkedHashMap<>();
@@ -79,8 +80,9 @@ final class Cluster implements TableSource {
                         .limit(narrows ? spec.limit() : Long.MAX_VALUE)
                         .toList();
         var chunks = new ArrayList<Chunk>();
-        for (int from = 0; from < found.size(); from += CHUNK_ROWS) {
-            var part = found.subList(from, Math.min(found.size(), from + CHUNK_ROWS));
+        int chunkRows = Math.max(CHUNK_ROWS, found.size() / CHUNKS_MAX);
+        for (int from = 0; from < found.size(); from += chunkRows) {
+            var part = found.subList(from, Math.min(found.size(), from + chunkRows));
             chunks.add(
                     new Chunk(
                             part.size(),

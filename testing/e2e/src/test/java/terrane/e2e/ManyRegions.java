@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -113,11 +114,12 @@ final class ManyRegions {
 
     void write(int region, long from, int count) throws Exception {
         var lines = new StringBuilder();
+        var random = new Random(from + region); // regular values would take no room in the log
         for (long row = from; row < from + count; row++) {
             lines.append("cpu,host=").append(host(region)).append(' ');
             for (int i = 0; i < FIELDS; i++) {
                 lines.append(i == 0 ? "" : ",").append('f').append(i).append('=');
-                lines.append((row * 7 + i) / 8.0);
+                lines.append(random.nextDouble());
             }
             lines.append(' ').append(1_700_000_000_000L + row).append('\n');
         }

@@ -22,6 +22,8 @@ final class JazzerRun {
     /// second.
     private static final int INPUT_BYTES_MAX = 16 << 10;
 
+    private static final boolean LONG = Boolean.getBoolean("terrane.soak");
+
     private static final Pattern DONE = Pattern.compile("Done (\\d+) runs");
 
     private final Path folder;
@@ -31,13 +33,14 @@ final class JazzerRun {
     JazzerRun(Path folder) {
         this.folder = folder;
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        if (!Boolean.getBoolean("terrane.soak")) {
+        if (!LONG) {
             // A short search ends before the optimizing compiler pays off.
             command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         }
         command.addAll(
                 List.of(
                         "-Xmx512m",
+                        "-Dterrane.root=" + FuzzInputs.root(),
                         "-XX:+EnableDynamicAgentLoading",
                         "--enable-native-access=ALL-UNNAMED",
                         "--sun-misc-unsafe-memory-access=allow",
@@ -53,11 +56,24 @@ final class JazzerRun {
     record Result(int exitCode, long runs, List<Path> findings, List<Path> corpus, String log) {}
 
     /// @param limit of libFuzzer: `-runs=` or `-max_total_time=`
-    static Result of(FuzzTarget target, Path folder, Path inputs, String limit) throws Exception {
+    static Result of(FuzzTarget target, Path folder, String limit) throws Exception {
         var run = new JazzerRun(folder);
         run.command.add("-D" + EntryPoint.PROPERTY + "=" + target);
-        run.command.add("-Dterrane.root=" + FuzzInputs.root());
-        return run.search(EntryPoint.class, List.of(inputs.toString()), limit);
+        return run.search(EntryPoint.class, List.of(FuzzInputs.folder(target).toString()), limit);
+    }
+
+    /// Searches all targets in one JVM. The first byte of each input names its target.
+    ///
+    /// @param inputs an empty folder, for such copies of the saved inputs
+    static Result ofAll(Path folder, Path inputs, String limit) throws Exception {
+        for (var target : FuzzTarget.values()) {
+            for (var input : FuzzInputs.of(target)) {
+                Files.write(
+                        inputs.resolve(target.folder() + "-" + input.getFileName()),
+                        EntryPoint.withTarget(target, Files.readAllBytes(input)));
+            }
+        }
+        return new JazzerRun(folder).search(EntryPoint.class, List.of(inputs.toString()), limit);
     }
 
     static Result of(Class<?> entry, Path folder, String limit) throws Exception {
@@ -72,6 +88,8 @@ final class JazzerRun {
                         "com.code_intelligence.jazzer.Jazzer",
                         "--target_class=" + entry.getName(),
                         "--instrumentation_includes=terrane.**",
+                        // To put its detectors into the libraries too takes the agent a minute.
+                        "--custom_hook_includes=" + (LONG ? "**" : "terrane.**"),
                         "--reproducer_path=" + folder,
                         "-artifact_prefix=" + folder + "/finding-",
                         "-seed=1",

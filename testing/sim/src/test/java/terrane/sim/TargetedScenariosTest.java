@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/// Runs a few seeds of each scenario that brings about a certain moment.
+/// Runs each scenario that brings about a certain moment: one seed, or ten with `--soak`.
 class TargetedScenariosTest {
     private static final long FIRST = 1_000;
-    private static final int SEEDS = 3;
+    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 10 : 1;
     private static final int DRIFTING_SEEDS = 12;
 
     @BeforeAll

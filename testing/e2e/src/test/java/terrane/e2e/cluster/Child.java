@@ -28,6 +28,7 @@ public final class Child implements AutoCloseable {
     private final List<String> flags = new ArrayList<>();
     private @Nullable Process process;
     private long logBegan;
+    private volatile boolean starting;
 
     /// @param enter first words of the command, see [Place]
     /// @param settings `key=value`
@@ -60,6 +61,7 @@ public final class Child implements AutoCloseable {
     void start() throws IOException {
         assertThat(isRunning()).as("%s runs already", name).isFalse();
         logBegan = Files.exists(log) ? Files.size(log) : 0;
+        starting = true;
         process =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
@@ -76,6 +78,12 @@ public final class Child implements AutoCloseable {
                     assertThat(isRunning()).as("%s ended: %s", name, output).isTrue();
                     return output.contains("ready: ");
                 });
+        starting = false;
+    }
+
+    /// Whether the process was started, and nobody has seen it ready yet.
+    boolean isStarting() {
+        return starting;
     }
 
     /// Returns what the process has logged since its last start.

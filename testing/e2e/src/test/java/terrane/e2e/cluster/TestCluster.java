@@ -206,14 +206,19 @@ public final class TestCluster implements AutoCloseable {
 
     private void startAll() throws IOException {
         broker.start();
-        broker.awaitReady();
         startMetasrvs();
+        broker.awaitReady();
         for (var datanode : datanodes) {
             datanode.start();
         }
-        datanodes.forEach(Child::awaitReady);
         frontend.start();
+        datanodes.forEach(Child::awaitReady);
         frontend.awaitReady();
+    }
+
+    /// Whether one of the processes is starting, which takes both processors of a small machine.
+    public boolean isStarting() {
+        return children().stream().anyMatch(Child::isStarting);
     }
 
     /// Shuts all roles down, the broker last, and starts them again with their data.

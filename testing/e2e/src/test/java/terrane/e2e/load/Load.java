@@ -57,6 +57,9 @@ public final class Load implements AutoCloseable {
     /// Pause between two requests of a client, so that two cores suffice for the cluster too.
     private static final Duration REQUEST_INTERVAL = Duration.ofMillis(15);
 
+    /// The pause while a process starts. Under the full load a start takes three times as long.
+    private static final Duration STARTING_INTERVAL = Duration.ofMillis(150);
+
     /// After a role is ready again, clients may still get errors for a while.
     private static final Duration AFTER = Duration.ofSeconds(10);
 
@@ -192,9 +195,13 @@ public final class Load implements AutoCloseable {
             } finally {
                 turns.readLock().unlock();
             }
-            clock.sleep(REQUEST_INTERVAL);
+            pause();
         }
         return null;
+    }
+
+    private void pause() throws InterruptedException {
+        clock.sleep(cluster.isStarting() ? STARTING_INTERVAL : REQUEST_INTERVAL);
     }
 
     private void writeOnce(LoadClient client, int id, int round) throws InterruptedException {
@@ -236,7 +243,7 @@ public final class Load implements AutoCloseable {
             } finally {
                 turns.readLock().unlock();
             }
-            clock.sleep(REQUEST_INTERVAL);
+            pause();
         }
         return null;
     }
