@@ -95,6 +95,8 @@
     <terrane.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED</terrane.jvm>
     <!-- Most tests end before the optimizing compiler has earned what it costs. -->
     <terrane.test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</terrane.test.jvm>
+    <!-- Minutes of broken brokers, storage and networks, and long searches: only with terrane.soak. -->
+    <terrane.groups.excluded>soak</terrane.groups.excluded>
     <terrane.warnings>-Werror</terrane.warnings>
     <!-- MissingSummary: `@param` lines alone may say all there is to say (docs/style.md, comments). -->
     <errorprone.off>-Xep:MissingSummary:OFF</errorprone.off>
@@ -788,6 +790,7 @@
               <include>**/*IT.java</include>
               <include>**/*E2E.java</include>
             </includes>
+            <excludedGroups>${terrane.groups.excluded}</excludedGroups>
             <systemPropertyVariables>
               <terrane.root>${maven.multiModuleProjectDirectory}</terrane.root>
             </systemPropertyVariables>
@@ -893,6 +896,19 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>soak</id>
+      <activation>
+        <property>
+          <name>terrane.soak</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <terrane.groups.excluded />
+        <terrane.test.jvm>-Xmx1g</terrane.test.jvm>
+      </properties>
+    </profile>
     <!-- Lists the warnings of all files; javac stops at the first file that has any otherwise. -->
     <profile>
       <id>warnings</id>

@@ -111,35 +111,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-  <properties>
-    <!-- Minutes of broken brokers, storage and networks: only where terrane.soak is set. -->
-    <terrane.groups.excluded>soak</terrane.groups.excluded>
-  </properties>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <excludedGroups>${terrane.groups.excluded}</excludedGroups>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
-
-  <profiles>
-    <profile>
-      <id>soak</id>
-      <activation>
-        <property>
-          <name>terrane.soak</name>
-          <value>true</value>
-        </property>
-      </activation>
-      <properties>
-        <terrane.groups.excluded />
-      </properties>
-    </profile>
-  </profiles>
 </project>

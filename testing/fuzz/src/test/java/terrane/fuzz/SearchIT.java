@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.fail;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -45,7 +45,7 @@ class SearchIT {
         }
     }
 
-    @EnabledIfSystemProperty(named = "terrane.soak", matches = "true")
+    @Tag("soak")
     @ParameterizedTest
     @EnumSource(FuzzTarget.class)
     void longSearchOfOneTargetFindsNothing(FuzzTarget target) throws Exception {
