@@ -192,7 +192,22 @@ public final class JsonBuffer {
         if (whole == value && Math.abs(whole) < 1_000_000 && (whole != 0 || 1 / value > 0)) {
             return number(whole).raw(".0");
         }
-        return raw(Double.isFinite(value) ? Double.toString(value) : "null");
+        if (!ShortestDecimal.covers(value)) {
+            return raw(Double.isFinite(value) ? Double.toString(value) : "null");
+        }
+        ensure(2 * LONG_BYTES_MAX);
+        if (value < 0) {
+            bytes[size++] = '-';
+        }
+        int point = digits(bytes, size, Math.abs(whole));
+        // The 1 before the fraction keeps its leading zeros, and the point takes its place.
+        int end = digits(bytes, point, ShortestDecimal.fractionBehindOne(Math.abs(value)));
+        bytes[point] = '.';
+        while (bytes[end - 1] == '0' && end > point + 2) {
+            end--;
+        }
+        size = end;
+        return this;
     }
 
     public JsonBuffer text(String text) {

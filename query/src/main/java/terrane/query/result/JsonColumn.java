@@ -3,6 +3,7 @@ package terrane.query.result;
 import org.apache.arrow.vector.BaseIntVector;
 import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.Float8Vector;
 import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.SmallIntVector;
 import org.apache.arrow.vector.TimeStampVector;
@@ -20,8 +21,9 @@ import java.util.List;
 /// A column of a result on its way to JSON. Numbers are copied out of Arrow's memory at once, and
 /// each text of a dictionary is written once: both save most of the time.
 sealed interface JsonColumn {
+    /// @param values integers, or the bits of doubles
     /// @param validity a bit for each row that has a value; empty if all have one
-    record Numbers(long[] values, long[] validity) implements JsonColumn {
+    record Numbers(long[] values, boolean isDouble, long[] validity) implements JsonColumn {
         boolean isNull(int row) {
             return validity.length > 0 && (validity[row >> 6] & (1L << row)) == 0;
         }
@@ -97,7 +99,7 @@ sealed interface JsonColumn {
 
     private static JsonColumn of(FieldVector vector, int rows) {
         return switch (vector) {
-            case BigIntVector _, TimeStampVector _ -> numbers(vector, rows);
+            case BigIntVector _, TimeStampVector _, Float8Vector _ -> numbers(vector, rows);
             default -> new Cells(vector);
         };
     }
@@ -150,7 +152,7 @@ sealed interface JsonColumn {
                 validity[row >> 6] |= vector.isNull(row) ? 0 : 1L << row;
             }
         }
-        return new Numbers(values, validity);
+        return new Numbers(values, vector instanceof Float8Vector, validity);
     }
 
     private static MemorySegment memory(FieldVector vector, long sizeBytes) {

@@ -52,6 +52,8 @@ final class JsonRows {
             case JsonColumn.Numbers numbers -> {
                 if (numbers.isNull(row)) {
                     out.raw("null");
+                } else if (numbers.isDouble()) {
+                    out.number(Double.longBitsToDouble(numbers.values()[row]));
                 } else {
                     out.number(numbers.values()[row]);
                 }
