@@ -3,6 +3,8 @@ package terrane.core.scan;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 
+import java.util.Arrays;
+
 /// Some of the groups that an [AggregateRequest] has found. All arrays have one element for each.
 ///
 /// @param buckets the begin of the group's span of time, divided by the length of a span
@@ -15,14 +17,19 @@ public record AggregateGroups(long[] buckets, byte[][] tags, long[][] counts, lo
         return buckets.length;
     }
 
+    /// Neighbours mostly have the same tags, which are then written and read once.
     public byte[] toBytes() {
-        var out = new ByteWriter(size() * (16 + 10 * counts.length) + 16);
+        var out = new ByteWriter(size() * (16 + 16 * counts.length) + 16);
         out.varint(size()).varint(counts.length);
         for (int group = 0; group < size(); group++) {
-            out.signed(buckets[group]).bytes(tags[group]);
-            for (int i = 0; i < counts.length; i++) {
-                out.varint(counts[i][group]).i64(values[i][group]);
+            boolean hasOtherTags = group == 0 || !Arrays.equals(tags[group], tags[group - 1]);
+            out.signed(buckets[group]).bool(hasOtherTags);
+            if (hasOtherTags) {
+                out.bytes(tags[group]);
             }
+        }
+        for (int i = 0; i < counts.length; i++) {
+            out.longs(counts[i], size()).longs(values[i], size());
         }
         return out.toBytes();
     }
@@ -33,15 +40,17 @@ public record AggregateGroups(long[] buckets, byte[][] tags, long[][] counts, lo
         int aggregates = in.count(0);
         long[] buckets = new long[size];
         byte[][] tags = new byte[size][];
-        long[][] counts = new long[aggregates][size];
-        long[][] values = new long[aggregates][size];
+        byte[] last = new byte[0];
         for (int group = 0; group < size; group++) {
             buckets[group] = in.signed();
-            tags[group] = in.bytes();
-            for (int i = 0; i < aggregates; i++) {
-                counts[i][group] = in.varint();
-                values[i][group] = in.i64();
-            }
+            last = in.bool() ? in.bytes() : last;
+            tags[group] = last;
+        }
+        long[][] counts = new long[aggregates][];
+        long[][] values = new long[aggregates][];
+        for (int i = 0; i < aggregates; i++) {
+            counts[i] = in.longs(size);
+            values[i] = in.longs(size);
         }
         in.end("groups");
         return new AggregateGroups(buckets, tags, counts, values);

@@ -48,7 +48,7 @@ final class ColumnStates {
     }
 
     long[] counts(int[] states) {
-        return Arrays.stream(states).mapToLong(state -> counts[state]).toArray();
+        return chosen(counts, states);
     }
 
     /// Integers, or the bits of doubles.
@@ -57,12 +57,24 @@ final class ColumnStates {
             return counts(states);
         }
         if (function == Function.FIRST_TIME || function == Function.LAST_TIME) {
-            return Arrays.stream(states).mapToLong(state -> times[state]).toArray();
+            return chosen(times, states);
         }
-        return Arrays.stream(states)
-                .mapToLong(state ->
-                        isDouble ? Double.doubleToRawLongBits(doubles[state]) : longs[state])
-                .toArray();
+        if (!isDouble) {
+            return chosen(longs, states);
+        }
+        long[] bits = new long[states.length];
+        for (int i = 0; i < bits.length; i++) {
+            bits[i] = Double.doubleToRawLongBits(doubles[states[i]]);
+        }
+        return bits;
+    }
+
+    private static long[] chosen(long[] all, int[] states) {
+        long[] chosen = new long[states.length];
+        for (int i = 0; i < chosen.length; i++) {
+            chosen[i] = all[states[i]];
+        }
+        return chosen;
     }
 
     void addCount(int state, long rows) {

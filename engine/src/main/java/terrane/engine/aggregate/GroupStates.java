@@ -141,6 +141,11 @@ final class GroupStates {
         return group * bucketCount + (int) (bucket - firstBucket);
     }
 
+    /// How far the states of one group lie behind those of another.
+    int statesBetween(int group, int other) {
+        return (other - group) * bucketCount;
+    }
+
     /// The groups that have a row, in parts.
     List<AggregateGroups> parts() {
         ensureCapacity();

@@ -37,6 +37,22 @@ final class SeriesAggregation implements Closeable {
     private int[] stateOfRun = new int[64];
     private int runs;
 
+    /// The rows that were cut last. Most series have the same times as the one before.
+    private Rows divided = new Rows(0, 0, 0);
+
+    private int dividedFrom;
+    private int dividedGroup;
+
+    /// @param interval 0 if the rows have no fixed one
+    private record Rows(long firstTime, long interval, int count) {
+        boolean hasTimesOf(Rows other) {
+            return interval > 0
+                    && interval == other.interval
+                    && firstTime == other.firstTime
+                    && count == other.count;
+        }
+    }
+
     /// @param times only rows of these count
     SeriesAggregation(
             SortedSource source,
@@ -86,8 +102,28 @@ final class SeriesAggregation implements Closeable {
         }
     }
 
-    /// Cuts rows of one series where a span of time ends.
+    /// Cuts rows of one series where a span of time ends, and counts them.
     private void divide(TimePage page, int from, int to, int group) {
+        var rows = new Rows(page.time(from), page.interval(from, to), to - from);
+        if (rows.hasTimesOf(divided)) {
+            int moreStates = states.statesBetween(dividedGroup, group);
+            for (int run = 0; run < runs; run++) {
+                ends[run] += from - dividedFrom;
+                stateOfRun[run] += moreStates;
+            }
+        } else {
+            findRuns(page, from, to, group);
+            divided = rows;
+        }
+        dividedFrom = from;
+        dividedGroup = group;
+        var counts = states.rows();
+        for (int run = 0; run < runs; run++) {
+            counts.addCount(stateOfRun[run], ends[run] - (run == 0 ? from : ends[run - 1]));
+        }
+    }
+
+    private void findRuns(TimePage page, int from, int to, int group) {
         runs = 0;
         int at = from;
         while (at < to) {
@@ -98,10 +134,8 @@ final class SeriesAggregation implements Closeable {
                 ends = Arrays.copyOf(ends, 2 * runs);
                 stateOfRun = Arrays.copyOf(stateOfRun, 2 * runs);
             }
-            int state = states.state(group, bucket);
-            states.rows().addCount(state, next - at);
             ends[runs] = next;
-            stateOfRun[runs++] = state;
+            stateOfRun[runs++] = states.state(group, bucket);
             at = next;
         }
     }

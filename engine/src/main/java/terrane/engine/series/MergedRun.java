@@ -53,7 +53,10 @@ final class MergedRun implements SeriesRun {
             left += sources.get(i).to() - next[i];
         }
         while (left > 0) {
-            long time = Arrays.stream(nextTimes).min().orElseThrow();
+            long time = Long.MAX_VALUE;
+            for (long each : nextTimes) {
+                time = Math.min(time, each);
+            }
             int first = versionCount;
             for (int i = 0; i < next.length; i++) {
                 var rows = sources.get(i);

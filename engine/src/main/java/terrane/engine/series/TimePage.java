@@ -110,6 +110,15 @@ public final class TimePage implements ScanCache.Entry {
         return run;
     }
 
+    /// Returns the interval between some rows, or 0 if it is not known to be always the same.
+    public long interval(int from, int to) {
+        if (times.length > 0) {
+            return 0;
+        }
+        int run = runOf(from);
+        return run + 1 == starts.length || to <= starts[run + 1] ? steps[run] : 0;
+    }
+
     /// Copies the times of some rows.
     void read(int from, int to, long[] into) {
         if (times.length > 0) {

@@ -18,6 +18,10 @@ public final class ValuePage implements ScanCache.Entry {
     private static final long EVEN_BYTES = 0x00FF_00FF_00FF_00FFL;
     private static final long LANES = 0x0001_0001_0001_0001L;
 
+    /// Of bytes, the sum before every so many is kept: 6 % more memory, and a sum of any length
+    /// reads two lines of the processor's cache.
+    private static final int SUM_ROWS = 64;
+
     private final int firstRow;
     private final int endRow;
     private final long @Nullable [] validity;
@@ -26,6 +30,7 @@ public final class ValuePage implements ScanCache.Entry {
     private final long base;
 
     private final byte[] bytes;
+    private final int[] sumsOfBytes;
     private final short[] shorts;
     private final int[] ints;
     private final long[] longs;
@@ -46,6 +51,10 @@ public final class ValuePage implements ScanCache.Entry {
         this.validity = validity;
         this.base = base;
         this.bytes = bytes;
+        this.sumsOfBytes = new int[bytes.length / SUM_ROWS + 1];
+        for (int i = 1; i < sumsOfBytes.length; i++) {
+            sumsOfBytes[i] = sumsOfBytes[i - 1] + sumOfBytes((i - 1) * SUM_ROWS, i * SUM_ROWS);
+        }
         this.shorts = shorts;
         this.ints = ints;
         this.longs = longs;
@@ -192,7 +201,7 @@ public final class ValuePage implements ScanCache.Entry {
     private long sum(int from, int to) {
         long sum = 0;
         if (bytes.length > 0) {
-            sum = sumOfBytes(from, to);
+            sum = to - from < SUM_ROWS ? sumOfBytes(from, to) : sumBefore(to) - sumBefore(from);
         } else if (shorts.length > 0) {
             for (int i = from; i < to; i++) {
                 sum += shorts[i];
@@ -209,16 +218,20 @@ public final class ValuePage implements ScanCache.Entry {
         return sum;
     }
 
+    private int sumBefore(int end) {
+        return sumsOfBytes[end / SUM_ROWS] + sumOfBytes(end - end % SUM_ROWS, end);
+    }
+
     /// Adds eight bytes at a time, as unsigned numbers in four lanes of 16 bits.
-    private long sumOfBytes(int from, int to) {
-        long sum = 0;
+    private int sumOfBytes(int from, int to) {
+        int sum = 0;
         int i = from;
         for (; i <= to - Long.BYTES; i += Long.BYTES) {
             long word = (long) WORD.get(bytes, i) ^ SIGNS;
             long lanes = (word & EVEN_BYTES) + ((word >>> 8) & EVEN_BYTES);
-            sum += (lanes * LANES) >>> 48;
+            sum += (int) ((lanes * LANES) >>> 48);
         }
-        sum += (long) Byte.MIN_VALUE * (i - from);
+        sum += Byte.MIN_VALUE * (i - from);
         for (; i < to; i++) {
             sum += bytes[i];
         }
@@ -277,7 +290,7 @@ public final class ValuePage implements ScanCache.Entry {
 
     @Override
     public long sizeBytes() {
-        long values = bytes.length + 2L * shorts.length + 4L * ints.length;
+        long values = bytes.length + 2L * shorts.length + 4L * (ints.length + sumsOfBytes.length);
         long wide = 8L * (longs.length + doubles.length);
         return values + wide + (validity == null ? 0 : 8L * validity.length) + 150;
     }

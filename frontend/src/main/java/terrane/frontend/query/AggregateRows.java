@@ -123,7 +123,9 @@ final class AggregateRows {
         reserve(part.size());
         System.arraycopy(part.buckets(), 0, buckets, groupCount, part.size());
         for (int i = 0; i < part.size(); i++) {
-            keyOfGroup[groupCount + i] = key(part.tags()[i]);
+            boolean isAsBefore = i > 0 && Arrays.equals(part.tags()[i], part.tags()[i - 1]);
+            keyOfGroup[groupCount + i] =
+                    isAsBefore ? keyOfGroup[groupCount + i - 1] : key(part.tags()[i]);
         }
         for (int i = 0; i < counts.length; i++) {
             System.arraycopy(part.counts()[i], 0, counts[i], groupCount, part.size());
@@ -241,14 +243,16 @@ final class AggregateRows {
         byte[][] sorted = texts.clone();
         Arrays.sort(sorted, Arrays::compareUnsigned);
         long[] rankOfKey = new long[texts.length];
+        boolean[] isKeyNull = new boolean[texts.length];
         for (int key = 0; key < texts.length; key++) {
             // Equal texts have one rank, because the search takes the same steps for them.
             rankOfKey[key] = Arrays.binarySearch(sorted, texts[key], Arrays::compareUnsigned);
+            isKeyNull[key] = tags.get(key).get(tag).isEmpty();
         }
         long[] ranks = new long[groupCount];
         for (int group = 0; group < groupCount; group++) {
             ranks[group] = rankOfKey[keyOfGroup[group]];
-            isNull[group] = tags.get(keyOfGroup[group]).get(tag).isEmpty();
+            isNull[group] = isKeyNull[keyOfGroup[group]];
         }
         return ranks;
     }

@@ -6,6 +6,8 @@ import java.util.List;
 /// Sorts groups by some numbers of each. If these fit into 63 bits with the group's own number, as
 /// they mostly do, plain integers are sorted.
 record GroupOrder(int groupCount, List<long[]> keys) {
+    private static final int DIGIT_BITS = 8;
+
     /// The groups, sorted by the first key, then by the next. Groups with equal keys keep their
     /// order.
     int[] sorted() {
@@ -32,11 +34,30 @@ record GroupOrder(int groupCount, List<long[]> keys) {
         for (int group = 0; group < groupCount; group++) {
             packed[group] = (packed[group] << bitsOfGroup) | group;
         }
-        if (!keys.isEmpty()) {
-            Arrays.sort(packed);
+        for (int shift = bitsOfGroup; shift < bits; shift += DIGIT_BITS) {
+            packed = sortedByDigit(packed, shift);
         }
         int[] sorted = new int[groupCount];
-        Arrays.setAll(sorted, i -> (int) (packed[i] & ((1L << bitsOfGroup) - 1)));
+        for (int i = 0; i < groupCount; i++) {
+            sorted[i] = (int) (packed[i] & ((1L << bitsOfGroup) - 1));
+        }
+        return sorted;
+    }
+
+    /// One pass of a radix sort. An hour and a host take two.
+    private static long[] sortedByDigit(long[] numbers, int shift) {
+        int mask = (1 << DIGIT_BITS) - 1;
+        int[] places = new int[mask + 2];
+        for (long number : numbers) {
+            places[((int) (number >>> shift) & mask) + 1]++;
+        }
+        for (int digit = 1; digit <= mask; digit++) {
+            places[digit] += places[digit - 1];
+        }
+        long[] sorted = new long[numbers.length];
+        for (long number : numbers) {
+            sorted[places[(int) (number >>> shift) & mask]++] = number;
+        }
         return sorted;
     }
 
