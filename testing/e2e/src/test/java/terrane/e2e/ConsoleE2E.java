@@ -251,6 +251,10 @@ class ConsoleE2E {
         var page = browser.open(cluster.frontendHttp(), "charts");
         awaitText(page.locator("main"), "Not yet in files");
         assertThat(page.locator(".plot canvas").first()).isVisible();
+        page.getByText("week", new Page.GetByTextOptions().setExact(true)).click();
+        awaitText(page.locator("main"), "start a frontend with frontend.metrics.interval");
+        page.getByText("hour", new Page.GetByTextOptions().setExact(true)).click();
+        awaitText(page.locator("main"), "Not yet in files");
         browser.finish(page, "charts");
     }
 }

@@ -3,6 +3,8 @@ package terrane.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.microsoft.playwright.Page;
+
 import org.junit.jupiter.api.Test;
 
 import terrane.core.time.SystemClock;
@@ -97,6 +99,7 @@ class MonitoringE2E {
             cluster.sql("CREATE TABLE watched (ts TIMESTAMP TIME INDEX)");
             awaitValue(cluster, "sum(up{job='terrane'})", "7");
             checkDashboard(cluster);
+            checkConsole(cluster);
             var upload =
                     "http://"
                             + cluster.frontendHttp()
@@ -143,6 +146,18 @@ class MonitoringE2E {
         assertThat(expressions).hasSizeGreaterThan(20);
         for (var expression : expressions) {
             query(cluster, expression.replace("$job", ".*").replace("$__rate_interval", "1m"));
+        }
+    }
+
+    private static void checkConsole(TestCluster cluster) {
+        awaitValue(cluster, "count(sum(rate(terrane_region_written_rows_total[1m])) > 0)", "1");
+        try (var browser = new ConsoleBrowser()) {
+            var page = browser.open(cluster.frontendHttp(), "charts");
+            page.getByText("day", new Page.GetByTextOptions().setExact(true)).click();
+            page.getByText("from the stored metrics").waitFor();
+            assertThat(page.locator("main").textContent())
+                    .contains("Rows written", "Heap", "datanode 2");
+            browser.finish(page, "charts-stored");
         }
     }
 
