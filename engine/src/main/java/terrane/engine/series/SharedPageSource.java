@@ -128,8 +128,12 @@ final class SharedPageSource implements SeriesSource {
         var page = rows.values(column.id(), from);
         var validity = Optional.ofNullable(page.validity(from, to));
         if (column.type().physical() == Physical.DOUBLE) {
-            int first = page.firstRow();
-            double[] values = Arrays.copyOfRange(page.doubles(), from - first, to - first);
+            var last = copied[number];
+            double[] values =
+                    last != null && last.values() instanceof ColumnValues.Doubles doubles
+                            ? doubles.values()
+                            : new double[ROWS_AT_ONCE];
+            System.arraycopy(page.doubles(), from - page.firstRow(), values, 0, to - from);
             return new ColumnValues.Doubles(column.id(), column.type(), validity, values);
         }
         long[] values = room(number);

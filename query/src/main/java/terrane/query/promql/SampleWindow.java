@@ -12,9 +12,17 @@ import java.util.Arrays;
 /// Computes a [Rollup] while the samples of series arrive in pieces. Between its pieces, a series
 /// keeps only the samples of windows that are not complete. For one thread.
 final class SampleWindow {
+    /// A function over more samples takes long enough to look for an interrupt first.
+    private static final int LONG_WINDOW = 1_024;
+
     private final Rollup rollup;
     private final QueryMemory memory;
     private final double[] results;
+
+    /// For each step where its samples begin and end.
+    private final int[] firstSamples;
+
+    private final int[] endSamples;
 
     /// The samples of the series that got some last.
     private long[] times = new long[0];
@@ -46,8 +54,10 @@ final class SampleWindow {
     SampleWindow(Rollup rollup, QueryMemory memory) {
         this.rollup = rollup;
         this.memory = memory;
-        memory.add(8L * rollup.ends().count());
+        memory.add(16L * rollup.ends().count());
         this.results = new double[rollup.ends().count()];
+        this.firstSamples = new int[results.length];
+        this.endSamples = new int[results.length];
     }
 
     /// @param keepsStaleMarkers whether an absent value ends the series, or is skipped
@@ -112,20 +122,13 @@ final class SampleWindow {
         QueryMemory.checkInterrupt();
         var ends = rollup.ends();
         long before = rollup.before();
-        long after = rollup.after();
-        boolean isConstant = ends.interval() == 0 && rollup.parameters().isEmpty();
-        int from = 0;
-        int to = 0;
-        int step = series.nextStep;
-        for (; step < results.length && from < count && ends.time(step) + after < known; step++) {
-            long end = ends.time(step);
-            from = behind(from, end - before);
-            to = behind(to, end + after);
-            results[step] =
-                    from >= to
-                            ? ABSENT
-                            : isConstant && step > 0 ? results[0] : value(from, to, end, step);
+        int step = findWindows(series.nextStep, known);
+        if (rollup.function() == RollupFunction.RATE && rollup.edges() == Edges.PLAIN) {
+            computeRates(series.nextStep, step);
+        } else {
+            computeOthers(series.nextStep, step);
         }
+        int from = step > series.nextStep ? firstSamples[step - 1] : 0;
         series.output.add(results, series.nextStep, step);
         series.nextStep = step;
         int kept = step == results.length ? count : behind(from, ends.time(step) - before);
@@ -138,6 +141,55 @@ final class SampleWindow {
         System.arraycopy(values, kept, series.values, 0, count - kept);
     }
 
+    /// Finds the samples of each step whose window is complete.
+    ///
+    /// @return the first step that is not
+    private int findWindows(int firstStep, long known) {
+        var ends = rollup.ends();
+        long before = rollup.before();
+        long after = rollup.after();
+        int from = 0;
+        int to = 0;
+        int step = firstStep;
+        for (; step < results.length && from < count && ends.time(step) + after < known; step++) {
+            from = behind(from, ends.time(step) - before);
+            to = behind(to, ends.time(step) + after);
+            firstSamples[step] = from;
+            endSamples[step] = to;
+        }
+        return step;
+    }
+
+    /// Most queries ask for this. The loop calls nothing that the compiler cannot put into it.
+    private void computeRates(int firstStep, int endStep) {
+        var ends = rollup.ends();
+        double factor = 1e3 / rollup.range();
+        for (int step = firstStep; step < endStep; step++) {
+            int from = firstSamples[step];
+            int to = endSamples[step];
+            if (hasResets && to - from > LONG_WINDOW) {
+                QueryMemory.checkInterrupt();
+            }
+            results[step] =
+                    from >= to ? ABSENT : extrapolated(from, to, ends.time(step), true, factor);
+        }
+    }
+
+    private void computeOthers(int firstStep, int endStep) {
+        var ends = rollup.ends();
+        boolean isConstant = ends.interval() == 0 && rollup.parameters().isEmpty();
+        for (int step = firstStep; step < endStep; step++) {
+            int from = firstSamples[step];
+            int to = endSamples[step];
+            results[step] =
+                    from >= to
+                            ? ABSENT
+                            : isConstant && step > 0
+                                    ? results[0]
+                                    : value(from, to, ends.time(step), step);
+        }
+    }
+
     /// The first sample from `from` on that is later than a time.
     private int behind(int from, long time) {
         int at = from;
@@ -148,14 +200,10 @@ final class SampleWindow {
     }
 
     private double value(int from, int to, long end, int step) {
-        if (to - from > 1_024) {
+        if (to - from > LONG_WINDOW) {
             QueryMemory.checkInterrupt();
         }
-        var function = rollup.function();
-        if (function == RollupFunction.RATE) {
-            return change(from, to, end, true, 1e3 / rollup.range());
-        }
-        return function == RollupFunction.SAMPLE
+        return rollup.function() == RollupFunction.SAMPLE
                 ? sample(from, to, end)
                 : rareValue(from, to, end, step);
     }
@@ -164,7 +212,8 @@ final class SampleWindow {
     private double rareValue(int from, int to, long end, int step) {
         var parameters = rollup.parameters();
         return switch (rollup.function()) {
-            case SAMPLE, RATE -> value(from, to, end, step);
+            case SAMPLE -> sample(from, to, end);
+            case RATE -> change(from, to, end, true, 1e3 / rollup.range());
             case SAMPLE_TIME ->
                     isAbsent(sample(from, to, end)) ? ABSENT : Math.min(end, times[to - 1]) / 1e3;
             case INCREASE -> change(from, to, end, true, 1);
@@ -208,11 +257,14 @@ final class SampleWindow {
         return times[from] > end ? ABSENT : edge(from, to, end, false);
     }
 
-    /// The change within a window, extended to its edges if the series seems to go on there.
     private double change(int from, int to, long end, boolean isCounter, double factor) {
-        if (rollup.edges() != Edges.PLAIN) {
-            return changeBetweenEdges(from, to, end, isCounter, factor);
-        }
+        return rollup.edges() == Edges.PLAIN
+                ? extrapolated(from, to, end, isCounter, factor)
+                : changeBetweenEdges(from, to, end, isCounter, factor);
+    }
+
+    /// The change within a window, extended to its edges if the series seems to go on there.
+    private double extrapolated(int from, int to, long end, boolean isCounter, double factor) {
         double sampled = (double) (times[to - 1] - times[from]);
         if (sampled == 0) {
             return ABSENT;
