@@ -406,6 +406,10 @@ final class FunctionRewriter {
             case "first_value/1", "last_value/1" -> edge(node, name.equals("first_value"), from);
             case "date_add/2", "date_sub/2" -> addTime(node, arguments, from);
             case "date_format/2" -> formatTime(node, arguments, from);
+            case "to_char/2" -> {
+                replace(node, SqlNodes.call("date_format", arguments.get(0), arguments.get(1)));
+                formatTime(node, arguments, from);
+            }
             case "+/2", "-/2" -> sum(node, arguments, from);
             case "current_timestamp/0" -> replace(node, SqlNodes.call("now"));
             case "arrow_cast/2" -> {

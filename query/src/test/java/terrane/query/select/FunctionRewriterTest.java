@@ -45,6 +45,7 @@ class FunctionRewriterTest {
             select date_sub(ts, interval '1 second')::bigint from m where n = 5|[[4000]]
             select date_format(ts, '%M:%S:%3f') from m where n = 5|[[00:05:000]]
             select date_format(ts, '%S%.3f') from m where n = 5|[[05.000]]
+            select to_char(ts, '%Y-%m-%d %S') from m where n = 5|[[1970-01-01 05]]
             select date_bin('4s', ts)::timestamp_ms::bigint from m where n = 5|[[4000]]
             select to_unixtime('1970-01-01T08:00:05+08:00'), to_unixtime(7)|[[5, 7]]
             select 5::TimestampSecond::int64|[[5]]
