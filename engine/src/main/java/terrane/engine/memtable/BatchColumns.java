@@ -39,6 +39,10 @@ public final class BatchColumns {
         return batch.offset();
     }
 
+    public int rowCount() {
+        return packed.rowCount();
+    }
+
     /// Whether the rows delete what has their tags and time.
     public boolean isDelete() {
         return packed.isDelete();

@@ -97,11 +97,39 @@ public record WordFilters(List<ParquetFooter.Extent> extents) {
             long number = blockOf(hash, (extent.end() - extent.start()) / BLOCK_BYTES);
             file.read(extent.start() + number * BLOCK_BYTES, block, BLOCK_BYTES);
             check(file, block, 0);
-            for (int i = 0; i < BITS_OF_WORD; i++) {
-                int bit = bitOf(hash, i);
-                if ((block[bit >> 3] & (1 << (bit & 7))) == 0) {
-                    return false;
-                }
+            if (!isSet(block, 0, hash)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Makes one filter for all words of some texts.
+    public static byte[] inMemory(byte[][] texts) {
+        var builder = new Builder(0);
+        for (byte[] text : texts) {
+            Words.hashes(text, builder);
+        }
+        builder.endFilter();
+        return builder.unwritten.getFirst();
+    }
+
+    /// Whether the texts of a filter [in memory][#inMemory] may have all these words.
+    public static boolean mayHave(byte[] filter, long[] hashes) {
+        for (long hash : hashes) {
+            if (!isSet(filter, blockOf(hash, filter.length / BLOCK_BYTES) * BLOCK_BYTES, hash)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// @param at where the block of the hash begins
+    private static boolean isSet(byte[] bytes, int at, long hash) {
+        for (int i = 0; i < BITS_OF_WORD; i++) {
+            int bit = bitOf(hash, i);
+            if ((bytes[at + (bit >> 3)] & (1 << (bit & 7))) == 0) {
+                return false;
             }
         }
         return true;

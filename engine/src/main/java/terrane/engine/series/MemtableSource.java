@@ -55,12 +55,27 @@ final class MemtableSource implements SeriesSource {
             List<Column> columns,
             TimeRange range,
             IntPredicate isWanted) {
-        this.series = memtable.series();
+        this(
+                memtable.series(),
+                memtable.batches(range, isWanted).toList(),
+                columns,
+                range,
+                isWanted);
+    }
+
+    /// @param records some of the memtable whose series these are
+    MemtableSource(
+            SeriesTable.View series,
+            List<BatchColumns> records,
+            List<Column> columns,
+            TimeRange range,
+            IntPredicate isWanted) {
+        this.series = series;
         this.columns = columns;
         this.decoded = new ColumnValues[columns.size()];
         this.ends = new int[series.count()];
         int[] seriesOfRow = new int[times.length];
-        for (var record : memtable.batches(range, isWanted).toList()) {
+        for (var record : records) {
             int[] rows = record.rows(isWanted);
             long[] recordTimes = record.times(rows);
             int[] numbers = record.series(rows);

@@ -73,6 +73,23 @@ final class OpenSlice implements Closeable {
 
     private void add(MemtableSnapshot memtable, SeriesSlice slice, BitSet chosen, ScanCache pages) {
         var times = slice.times();
+        // In other modes a row that does not match may hide an older version that does.
+        if (!searches.isEmpty() && request.schema().mergeMode() == MergeMode.APPEND) {
+            var found =
+                    new MemtableWords(searches, request.schema(), pages)
+                            .find(memtable, times, chosen);
+            if (found.isPresent()) {
+                wanted.add(chosen);
+                sources.add(
+                        new MemtableSource(
+                                memtable.series(),
+                                found.get(),
+                                request.columns(),
+                                times,
+                                chosen::get));
+                return;
+            }
+        }
         if (!slice.hasBlocks() || !memtable.isUnique()) {
             wanted.add(chosen);
             sources.add(new MemtableSource(memtable, request.columns(), times, chosen::get));

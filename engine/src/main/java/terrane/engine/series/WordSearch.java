@@ -31,6 +31,11 @@ public record WordSearch(int columnId, List<long[]> choices) {
                                 texts.stream().map(WordFilters::hashes).toList()));
     }
 
+    /// @param filter from [WordFilters#inMemory]
+    boolean mayMatch(byte[] filter) {
+        return choices.stream().anyMatch(hashes -> WordFilters.mayHave(filter, hashes));
+    }
+
     boolean mayMatch(RangeReader file, ParquetFooter footer, int filter) throws IOException {
         var words = footer.words(columnId);
         for (long[] hashes : choices) {

@@ -91,6 +91,28 @@ class TextSearchE2E {
     }
 
     @Test
+    void searchSkipsUnflushedRowsToo(TestCluster cluster) throws Exception {
+        cluster.sql(
+                "CREATE TABLE fresh (ts TIMESTAMP(3) TIME INDEX, line STRING FULLTEXT INDEX) WITH"
+                        + " (append_mode = 'true')");
+        for (int first = 0; first < 1_000; first += 100) {
+            cluster.sql(
+                    "INSERT INTO fresh SELECT number, 'all w' || (number + %d) FROM numbers LIMIT 100"
+                            .formatted(first));
+        }
+        cluster.sql("INSERT INTO fresh VALUES (200, 'w707')");
+        cluster.sql("INSERT INTO fresh (ts) SELECT number FROM numbers LIMIT 100");
+        var query = "SELECT ts FROM fresh WHERE line @@ 'w707' ORDER BY ts";
+        assertThat(rows(cluster, query)).hasToString("[[7],[200]]");
+        var analysis = rows(cluster, "EXPLAIN ANALYZE " + query);
+        assertThat(analysis.at("/1/5").asLong()).as("rows read: %s", analysis).isBetween(1L, 400L);
+        assertThat(rows(cluster, "SELECT count(*) FROM fresh WHERE line @@ 'all'"))
+                .hasToString("[[1000]]");
+        assertThat(rows(cluster, "SELECT ts FROM fresh WHERE line @@ 'none'")).isEmpty();
+        cluster.sql("DROP TABLE fresh");
+    }
+
+    @Test
     void newerVersionWithoutTheWordHidesTheOlderOne(TestCluster cluster) throws Exception {
         create(cluster, "rewritten", "FULLTEXT INDEX", "");
         cluster.sql("INSERT INTO rewritten VALUES (7, 'other'); ADMIN flush_table('rewritten')");
