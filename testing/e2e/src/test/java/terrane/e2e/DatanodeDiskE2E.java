@@ -2,6 +2,7 @@ package terrane.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import terrane.e2e.cluster.Admin;
@@ -38,6 +39,7 @@ class DatanodeDiskE2E {
     private static final int BIG_ROWS = 6;
 
     @Test
+    @Tag("soak")
     void datanodeWithoutRoomServesAndCanBeLeft() throws Exception {
         var name = "datanode-" + FULL;
         var folder = TestCluster.emptyFolder("datanode-disk-disk");

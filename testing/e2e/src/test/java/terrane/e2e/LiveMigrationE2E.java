@@ -2,6 +2,7 @@ package terrane.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import terrane.e2e.cluster.StorageChoice;
@@ -15,6 +16,7 @@ class LiveMigrationE2E {
     private static final int MIGRATIONS = 12;
 
     @Test
+    @Tag("soak")
     void regionsMoveUnderLoadOverALocalFolder() throws Exception {
         moveUnderLoad("live-local", new StorageChoice.LocalFolder());
     }

@@ -2,6 +2,7 @@ package terrane.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import terrane.e2e.cluster.ClusterPlan;
@@ -17,6 +18,7 @@ import java.util.stream.IntStream;
 /// The disk of one metasrv is full under load: the metasrv exits and says why, the others continue,
 /// and no writer notices. When the disk has room, the metasrv restarts and counts for the majority
 /// again.
+@Tag("soak")
 class MetasrvDiskE2E {
     private static final int FULL = 0;
 

@@ -25,6 +25,7 @@ import java.util.Map;
 /// write. One metasrv loses its disk, is refused, and is replaced by another, which then belongs to
 /// the majority that finishes a migration. In the soak, all metasrvs are also restored from a
 /// backup.
+@Tag("soak")
 class MetasrvMembersE2E {
 
     /// A restore raises epochs by this much.
@@ -40,7 +41,6 @@ class MetasrvMembersE2E {
     }
 
     @Test
-    @Tag("soak")
     void metasrvsAreReplacedAndThenRestored() throws Exception {
         try (var cluster = TestCluster.start("restored", new StorageChoice.LocalFolder());
                 var load = Load.start(cluster, "restored")) {

@@ -2,6 +2,7 @@ package terrane.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import terrane.e2e.cluster.Admin;
@@ -18,6 +19,7 @@ import java.util.Optional;
 /// the metasrvs, the datanodes, the frontend, and at last the broker. The next one ends when
 /// `/ready` of the last one says so, as `docs/operating/maintenance.md` tells operators. No request
 /// fails, and no row is lost.
+@Tag("soak")
 class RollingRestartE2E {
     @Test
     void everyProcessIsRestartedWithoutAFailedRequest() throws Exception {

@@ -2,6 +2,7 @@ package terrane.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,9 +28,10 @@ import java.util.stream.IntStream;
 /// Datanodes with 512 MB for everything survive at once: clients that write as fast as the machine
 /// takes it, the rows of a month in no order, and queries that read whole tables. No row is lost.
 ///
-/// With `-Dterrane.soak=true` it takes ten minutes.
+/// It takes ten minutes.
+@Tag("soak")
 class SmallDatanodeE2E {
-    private static final String DURATION = Boolean.getBoolean("terrane.soak") ? "10m" : "15s";
+    private static final String DURATION = "10m";
     private static final int MEGABYTES_MAX = 512;
 
     /// What `bin/terrane` and the defaults make of 512 MB: 45 % and 20 %.
