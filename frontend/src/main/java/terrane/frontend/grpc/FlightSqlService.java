@@ -54,10 +54,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /// Answers Flight SQL, and takes the bulk writes of GreptimeDB's ingesters.
@@ -289,48 +285,25 @@ final class FlightSqlService extends BasicFlightSqlProducer {
                 0,
                 0,
                 context.clock().nanos()); // clients wait for this before they send rows
-        // The next batch is received and converted while the log takes the one before.
-        try (var reader = Executors.newVirtualThreadPerTaskExecutor()) {
-            Callable<Optional<BulkBatch>> read = () -> read(stream, name, session);
-            try {
-                for (var batch = await(reader.submit(read)); batch.isPresent(); ) {
-                    var following = reader.submit(read);
-                    long rows = context.executor().write(List.of(batch.get().rows()));
-                    acknowledge(reply, batch.get().id(), rows, batch.get().beganNanos());
-                    batch = await(following);
-                }
-            } finally {
-                reader.shutdownNow();
-            }
+        while (next(stream)) {
+            session.client().check(Privilege.WRITE, new AccessScope.OneTable(name));
+            long began = context.clock().nanos();
+            long id = requestId(stream);
+            var table = context.tables().existing(name);
+            var names = stream.getSchema().getFields().stream().map(Field::getName).toList();
+            var batches =
+                    ArrowValues.bind(
+                            stream.getRoot(),
+                            table,
+                            names,
+                            context.clock().now().atZone(session.timeZone()));
+            acknowledge(
+                    reply,
+                    id,
+                    context.executor().write(List.of(new TableRows(table, batches))),
+                    began);
         }
         return true;
-    }
-
-    private record BulkBatch(long id, TableRows rows, long beganNanos) {}
-
-    /// Empty at the end of the stream.
-    private Optional<BulkBatch> read(FlightStream stream, TableName name, Session session)
-            throws InterruptedException {
-        if (!next(stream)) {
-            return Optional.empty();
-        }
-        session.client().check(Privilege.WRITE, new AccessScope.OneTable(name));
-        long began = context.clock().nanos();
-        var table = context.tables().existing(name);
-        var names = stream.getSchema().getFields().stream().map(Field::getName).toList();
-        var now = context.clock().now().atZone(session.timeZone());
-        var batches = ArrowValues.bind(stream.getRoot(), table, names, now);
-        return Optional.of(new BulkBatch(requestId(stream), new TableRows(table, batches), began));
-    }
-
-    private static <T> T await(Future<T> task) throws InterruptedException {
-        try {
-            return task.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException cause
-                    ? cause
-                    : new IllegalStateException("a batch could not be read", e);
-        }
     }
 
     private long requestId(FlightStream stream) {
