@@ -8,7 +8,6 @@ import terrane.core.table.Column;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.frontend.write.IdempotencyKeyFactory.RequestKeys;
-import terrane.frontend.write.InsertCombiner;
 import terrane.frontend.write.TableRows;
 import terrane.query.select.FileConverter;
 import terrane.query.statement.ArrowValues;
@@ -36,7 +35,6 @@ final class InsertExecutor {
     private final StatementExecutor.Catalog catalog;
     private final StatementExecutor.Writes writes;
     private final SelectRunner selects;
-    private final InsertCombiner combiner;
     private final Clock clock;
 
     InsertExecutor(
@@ -47,7 +45,6 @@ final class InsertExecutor {
         this.catalog = catalog;
         this.writes = writes;
         this.selects = selects;
-        this.combiner = new InsertCombiner(writes.writer(), clock);
         this.clock = clock;
     }
 
@@ -66,9 +63,8 @@ final class InsertExecutor {
             table = catalog.changer().existing(insert.table());
             batches = bind(insert, table, session);
         }
-        var rows = new TableRows(table, batches);
-        combiner.write(rows, keys);
-        return new StatementResult.AffectedRows(rows.rowCount());
+        return new StatementResult.AffectedRows(
+                writes.writer().write(List.of(new TableRows(table, batches)), keys).rows());
     }
 
     private List<RowBatch> bind(Insert insert, Table table, Session session) {

@@ -5,7 +5,6 @@ import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.rows.RegionBatch;
-import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchCodec;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
@@ -16,7 +15,6 @@ import terrane.frontend.write.PartialWriteReport.RegionReport;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -115,19 +113,6 @@ public final class Inserter {
                                 List.of(new RegionBatch(id, name, 0, 0, schema.version(), bytes)))
                         .toList();
         PartialWriteReport.checkTruncate(name, sendAll(regions, keys));
-    }
-
-    /// Empty if the rows belong to several regions, or there are none.
-    Optional<RegionId> onlyRegion(Table table, RowBatch batch) {
-        int[] regions = prunerOf(table).locate(batch);
-        for (int row = 1; row < batch.rowCount(); row++) {
-            if (regions[row] != regions[0]) {
-                return Optional.empty();
-            }
-        }
-        return batch.rowCount() == 0
-                ? Optional.empty()
-                : Optional.of(table.id().region(regions[0]));
     }
 
     /// Returns the pruner of this version of the table.

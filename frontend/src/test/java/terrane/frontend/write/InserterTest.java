@@ -22,7 +22,6 @@ import terrane.core.TerraneException.Unavailable;
 import terrane.core.TerraneException.Uncertain;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
-import terrane.core.rows.ColumnValues;
 import terrane.core.rows.PackedBatch;
 import terrane.core.rows.RowBatchBuilder;
 import terrane.core.table.Column;
@@ -35,9 +34,7 @@ import terrane.core.table.PartitionExpr.Operator;
 import terrane.core.table.PartitionRule;
 import terrane.core.table.Table;
 import terrane.core.table.TableSchema;
-import terrane.core.time.Clock;
 import terrane.core.time.SystemClock;
-import terrane.core.time.Threads;
 import terrane.frontend.FakeCluster;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.MetasrvClient;
@@ -45,16 +42,10 @@ import terrane.wire.message.RegionRequest.Write;
 import terrane.wire.message.RegionRequest.Written;
 import terrane.wire.message.UnreadableRecordReport;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
 
 /// Lets datanodes answer a write in every way there is, and shows what becomes of the rows: once in
 /// the log, or an error that says where they are.
@@ -141,107 +132,6 @@ class InserterTest {
         assertThat(write("a", "z", "b")).isEqualTo(3);
         assertThat(cluster.log(first).getFirst().rows().rowCount()).isEqualTo(2);
         assertThat(cluster.log(second).getFirst().rows().rowCount()).isEqualTo(1);
-    }
-
-    /// The time for which a group waits does not pass here, however slow the machine is.
-    private InsertCombiner combiner() {
-        InvocationHandler handler = (_, _, arguments) -> ((Future<?>) arguments[0]).get();
-        var patient =
-                Proxy.newProxyInstance(
-                        getClass().getClassLoader(), new Class<?>[] {Clock.class}, handler);
-        return new InsertCombiner(writer(Duration.ofSeconds(60)), (Clock) patient);
-    }
-
-    /// Returns when the statement waits for its group.
-    private FutureTask<String> insert(InsertCombiner combiner, String... hosts) {
-        var task =
-                new FutureTask<>(() -> {
-                    combiner.write(rows(hosts).getFirst(), keys.fresh());
-                    return "written";
-                });
-        var thread = Threads.platform("statement", task);
-        thread.start();
-        await().until(() -> task.isDone() || thread.getState() == Thread.State.WAITING);
-        return task;
-    }
-
-    /// Begins an insert whose write lasts until the result is completed.
-    private CompletableFuture<String> holdAnInsert(InsertCombiner combiner) {
-        var release = new CompletableFuture<String>();
-        cluster.next(request -> {
-            release.join();
-            return cluster.append(request);
-        });
-        var _ = insert(combiner, "a");
-        await().until(() -> cluster.attempts().size() == 1);
-        return release;
-    }
-
-    private List<Integer> rowCounts(RegionId region) {
-        return cluster.log(region).stream().map(landed -> landed.rows().rowCount()).toList();
-    }
-
-    @Test
-    void insertsThatWaitForTheSameRegionBecomeOneRecord() throws Exception {
-        var combiner = combiner();
-        var release = holdAnInsert(combiner);
-        var waiting = List.of(insert(combiner, "b"), insert(combiner, "c", "d"));
-        assertThat(insert(combiner, "z").get()).as("another region").isEqualTo("written");
-        assertThat(waiting).noneMatch(Future::isDone);
-        release.complete("go");
-        for (var statement : waiting) {
-            statement.get();
-        }
-        assertThat(rowCounts(first)).containsExactly(1, 3);
-        var hosts =
-                (ColumnValues.Bytes) cluster.log(first).getLast().rows().column(1).orElseThrow();
-        assertThat(IntStream.range(0, 3).map(row -> hosts.dictionary()[hosts.codes()[row]][0]))
-                .containsExactly((int) 'b', (int) 'c', (int) 'd');
-    }
-
-    @Test
-    void insertsOfARefusedGroupAreTriedOneByOne() throws Exception {
-        var combiner = combiner();
-        var release = holdAnInsert(combiner);
-        cluster.next(_ -> {
-            throw TerraneException.rejected(ErrorCode.UNSUPPORTED, "not this row");
-        });
-        var waiting = List.of(insert(combiner, "b"), insert(combiner, "c", "d"));
-        release.complete("go");
-        for (var statement : waiting) {
-            statement.get();
-        }
-        assertThat(rowCounts(first)).containsExactlyInAnyOrder(1, 1, 2);
-    }
-
-    @Test
-    void groupThatMayBeWrittenIsNotWrittenAgain() {
-        var combiner = combiner();
-        var release = holdAnInsert(combiner);
-        cluster.next(request -> {
-            cluster.append(request);
-            throw FakeCluster.lost();
-        });
-        cluster.next(_ -> {
-            throw TerraneException.rejected(ErrorCode.UNSUPPORTED, "not now");
-        });
-        var waiting = List.of(insert(combiner, "b"), insert(combiner, "c"));
-        release.complete("go");
-        for (var statement : waiting) {
-            assertThatThrownBy(statement::get).hasCauseInstanceOf(Uncertain.class);
-        }
-        assertThat(rowCounts(first)).containsExactly(1, 2);
-    }
-
-    @Test
-    void cancelledInsertDoesNotEndTheOthersOfItsGroup() throws Exception {
-        var combiner = combiner();
-        var release = holdAnInsert(combiner);
-        var cancelled = insert(combiner, "b");
-        var other = insert(combiner, "c");
-        cancelled.cancel(true);
-        release.complete("go");
-        assertThat(other.get()).isEqualTo("written");
     }
 
     @Test
