@@ -97,7 +97,9 @@ class TextSearchE2E {
                         + " (append_mode = 'true')");
         for (int first = 0; first < 1_000; first += 100) {
             cluster.sql(
-                    "INSERT INTO fresh SELECT number, 'all w' || (number + %d) FROM numbers LIMIT 100"
+                    """
+                    INSERT INTO fresh SELECT number, 'all w' || (number + %d) FROM numbers LIMIT 100
+                    """
                             .formatted(first));
         }
         cluster.sql("INSERT INTO fresh VALUES (200, 'w707')");
