@@ -1,7 +1,7 @@
 package terrane.query.result;
 
-/// Finds the digits that `Double.toString` writes for numbers of an ordinary size, in a quarter of
-/// its time. Both follow Giulietti's "The Schubfach way to render doubles". For these numbers the
+/// Finds the digits that `Double.toString` writes for numbers of an ordinary size, without making a
+/// string. Both follow Giulietti's "The Schubfach way to render doubles". For these numbers the
 /// powers of ten fit into 64 bits, so all products are exact.
 final class ShortestDecimal {
     private static final int FRACTION_BITS = 52;

@@ -57,7 +57,7 @@ public final class Load implements AutoCloseable {
     /// Pause between two requests of a client, so that two cores suffice for the cluster too.
     private static final Duration REQUEST_INTERVAL = Duration.ofMillis(15);
 
-    /// The pause while a process starts. Under the full load a start takes three times as long.
+    /// The pause while a process starts. Under the full load a start takes much longer.
     private static final Duration STARTING_INTERVAL = Duration.ofMillis(150);
 
     /// After a role is ready again, clients may still get errors for a while.
