@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /// Numbers the distinct values of one column in the order in which they come: a hash table with
 /// linear probing, because a map would make an object for every lookup.
@@ -11,6 +12,9 @@ public final class Dictionary {
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
+
+    /// So many fit into the processor's first cache.
+    private static final int SEEN_MAX = 4_096;
 
     private byte[][] entries = new byte[8][];
     private int[] hashes = new int[8];
@@ -58,6 +62,43 @@ public final class Dictionary {
         }
         last = add(Arrays.copyOfRange(value, from, from + length), hash, place);
         return last;
+    }
+
+    /// The codes of values that lie one after the other. A short value that was among them before
+    /// is recognized by two words, in less time than [#code] takes.
+    ///
+    /// @param values with 16 more bytes behind the last one
+    /// @param offsets where each value begins, and the last one ends
+    /// @param skipped values that are not added; they get code 0
+    public int[] codes(byte[] values, int[] offsets, BitSet skipped) {
+        int[] codes = new int[offsets.length - 1];
+        // By hash, 1 more than the number of the latest value with it.
+        int[] seen = new int[Integer.highestOneBit(Math.clamp(codes.length, 1, SEEN_MAX))];
+        for (int i = skipped.nextClearBit(0); i < codes.length; i = skipped.nextClearBit(i + 1)) {
+            int length = offsets[i + 1] - offsets[i];
+            long first = word(values, offsets[i], length);
+            long second = word(values, offsets[i] + 8, length - 8);
+            int place =
+                    (int) ((first * MULTIPLIER + second) * MULTIPLIER >>> 48) & (seen.length - 1);
+            int earlier = seen[place] - 1;
+            if (earlier >= 0
+                    && length <= 16
+                    && offsets[earlier + 1] - offsets[earlier] == length
+                    && word(values, offsets[earlier], length) == first
+                    && word(values, offsets[earlier] + 8, length - 8) == second) {
+                codes[i] = codes[earlier];
+            } else {
+                codes[i] = code(values, offsets[i], length);
+                seen[place] = i + 1;
+            }
+        }
+        return codes;
+    }
+
+    /// Eight bytes, of which all behind the first `length` are zero.
+    private static long word(byte[] values, int from, int length) {
+        int halfBits = 4 * Math.max(0, Math.min(8, length)); // a shift by 64 does nothing
+        return (long) LONG.get(values, from) & ~(-1L << halfBits << halfBits);
     }
 
     /// @return the code of a value; -1 if it has none

@@ -150,18 +150,15 @@ public final class ArrowValues {
 
     private static ColumnValues texts(
             VarCharVector texts, Column column, BitSet nulls, int[] offsets) {
-        int[] codes = new int[offsets.length - 1];
-        int size = offsets[codes.length] - offsets[0];
-        byte[] bytes = new byte[size + Long.BYTES]; // the dictionary reads whole words if it can
-        texts.getDataBuffer().getBytes(offsets[0], bytes, 0, size);
-        var dictionary = new Dictionary();
-        for (int row = 0; row < codes.length; row++) {
-            if (!nulls.get(row)) {
-                codes[row] =
-                        dictionary.code(
-                                bytes, offsets[row] - offsets[0], offsets[row + 1] - offsets[row]);
-            }
+        int begin = offsets[0];
+        int size = offsets[offsets.length - 1] - begin;
+        byte[] bytes = new byte[size + 2 * Long.BYTES];
+        texts.getDataBuffer().getBytes(begin, bytes, 0, size);
+        for (int row = 0; row < offsets.length; row++) {
+            offsets[row] -= begin;
         }
+        var dictionary = new Dictionary();
+        int[] codes = dictionary.codes(bytes, offsets, nulls);
         return new ColumnValues.Bytes(
                 column.id(),
                 column.type(),
