@@ -98,8 +98,9 @@ final class AggregateScanner implements AutoCloseable {
     void samples(ScanRequest request, RegionEngine.RegionSources region, Supplier<SampleSink> sinks)
             throws InterruptedException {
         var _ = RowScanner.columns(request, region.schema());
+        var groups = Overlap.groups(request.times(), region.files(), region.memtables());
         var slices =
-                Overlap.groups(request.times(), region.files(), region.memtables()).stream()
+                Overlap.joinFiles(groups).stream()
                         .flatMap(part ->
                                 RowScanner.slices(
                                         part, region.memtables(), RowScanner.MEMTABLE_ROWS)

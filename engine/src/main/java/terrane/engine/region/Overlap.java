@@ -4,6 +4,7 @@ import terrane.core.scan.TimeRange;
 import terrane.engine.memtable.MemtableSnapshot;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,9 @@ final class Overlap {
     /// A scan has all sources of a group open at once. So parts become one only while that adds no
     /// more than these to the sources that have rows at one time.
     private static final int MORE_SOURCES_MAX = 4;
+
+    /// A scan has them open at once.
+    private static final int JOINED_FILES_MAX = 8;
 
     private Overlap() {}
 
@@ -128,6 +132,28 @@ final class Overlap {
             }
         }
         return merged.stream().map(Part::group).toList();
+    }
+
+    /// Joins neighbouring groups that have only files. A scan of samples pays for each series in
+    /// each group, and the files of two flushes mostly overlap, although no series in them does.
+    static List<Group> joinFiles(List<Group> groups) {
+        var joined = new ArrayList<Group>();
+        for (var group : groups) {
+            var before = joined.isEmpty() ? null : joined.getLast();
+            if (before != null && before.memtables().isEmpty() && group.memtables().isEmpty()) {
+                var files = new LinkedHashMap<String, SourceFile>();
+                Stream.concat(before.files().stream(), group.files().stream())
+                        .forEach(source -> files.putIfAbsent(source.file().name(), source));
+                if (files.size() <= JOINED_FILES_MAX) {
+                    var times = new TimeRange(before.times().from(), group.times().to());
+                    joined.removeLast();
+                    joined.add(new Group(times, List.copyOf(files.values()), List.of()));
+                    continue;
+                }
+            }
+            joined.add(group);
+        }
+        return joined;
     }
 
     private static boolean isAdjacent(Part earlier, Part later) {

@@ -26,6 +26,10 @@ public final class DataFileRows implements SortedSource {
     private @Nullable RangeReader open;
     private @Nullable ParquetReader reader;
 
+    /// The page that was asked for last. Most series lie in the page of the series before them, and
+    /// all threads share the lock of the cache.
+    private @Nullable TimePage times;
+
     /// @param name of the data file
     public DataFileRows(String name, Path path, DataFileIndex index, int timeId, ScanCache cache) {
         this.name = name;
@@ -94,14 +98,23 @@ public final class DataFileRows implements SortedSource {
 
     @Override
     public TimePage times(int row) throws IOException {
+        var known = times;
+        if (known == null || !known.has(row)) {
+            known = findTimes(row);
+            times = known;
+        }
+        return known;
+    }
+
+    private TimePage findTimes(int row) throws IOException {
         var key = key(timeId, row);
         if (cache.find(key) instanceof TimePage known) {
             return known;
         }
         var page = read(timeId, row);
-        var times = TimePage.of(page.firstRow(), page.endRow(), page.longs());
-        cache.put(key, times);
-        return times;
+        var decoded = TimePage.of(page.firstRow(), page.endRow(), page.longs());
+        cache.put(key, decoded);
+        return decoded;
     }
 
     @Override

@@ -282,10 +282,15 @@ final class OpenSlice implements Closeable {
     /// @return empty if they must be merged
     List<SourceRows> consecutive(List<SourceRows> rows) throws IOException {
         boolean isAppend = request.schema().mergeMode() == MergeMode.APPEND;
-        if (!isAppend && !rows.stream().allMatch(SourceRows::isPlain)) {
-            return List.of();
+        boolean isInOrder = true;
+        for (int i = 0; i < rows.size(); i++) {
+            if (!isAppend && !rows.get(i).isPlain()) {
+                return List.of();
+            }
+            isInOrder =
+                    isInOrder && (i == 0 || rows.get(i - 1).lastTime() < rows.get(i).firstTime());
         }
-        if (rows.size() == 1) {
+        if (isInOrder) {
             return rows;
         }
         record Span(SourceRows rows, long first, long last) {}

@@ -27,9 +27,6 @@ final class SharedPageSource implements SeriesSource {
     /// For each column what was copied last.
     private final @Nullable Copied[] copied;
 
-    /// The page of times that was used last.
-    private @Nullable TimePage times;
-
     private record Copied(int firstRow, ColumnValues values) {}
 
     /// @param rows is closed with this
@@ -67,18 +64,9 @@ final class SharedPageSource implements SeriesSource {
         return true;
     }
 
-    private TimePage times(int row) throws IOException {
-        var known = times;
-        if (known == null || !known.has(row)) {
-            known = rows.times(row);
-            times = known;
-        }
-        return known;
-    }
-
     @Override
     public long time(int row) throws IOException {
-        return times(row).time(row);
+        return rows.times(row).time(row);
     }
 
     @Override
@@ -88,7 +76,7 @@ final class SharedPageSource implements SeriesSource {
 
     @Override
     public int blockEnd(int row) throws IOException {
-        return Math.min(times(row).endRow(), firstCopied(row) + ROWS_AT_ONCE);
+        return Math.min(rows.times(row).endRow(), firstCopied(row) + ROWS_AT_ONCE);
     }
 
     @Override
@@ -97,7 +85,7 @@ final class SharedPageSource implements SeriesSource {
     }
 
     private int firstCopied(int row) throws IOException {
-        return row - (row - times(row).firstRow()) % ROWS_AT_ONCE;
+        return row - (row - rows.times(row).firstRow()) % ROWS_AT_ONCE;
     }
 
     @Override
@@ -116,7 +104,7 @@ final class SharedPageSource implements SeriesSource {
         var column = columns.get(number);
         if (number == SeriesRequest.TIME) {
             long[] values = room(number);
-            times(from).read(from, to, values);
+            rows.times(from).read(from, to, values);
             return new ColumnValues.Longs(column.id(), column.type(), Optional.empty(), values);
         }
         if (!rows.hasColumn(column.id())) {

@@ -20,7 +20,7 @@ public interface SortedSource extends Closeable {
     /// Whether some row may have a value.
     boolean hasColumn(int columnId) throws IOException;
 
-    /// The page with the time of a row.
+    /// The page with the time of a row. Cheap if it is the same as at the last call.
     TimePage times(int row) throws IOException;
 
     /// The page with a row of a field.

@@ -41,10 +41,30 @@ public enum Accumulator {
 
     /// Adds some steps of a series.
     void add(double[] state, double[] values, int from, int to) {
+        if (this == SUM) {
+            addToSums(state, values, from, to);
+            return;
+        }
         for (int step = from; step < to; step++) {
             double value = values[step];
             if (!isAbsent(value)) {
                 add(state, step, values.length, 1, value, 0, value * Statistics.SCALE);
+            }
+        }
+    }
+
+    /// Most queries ask for a sum, so it has a loop without other cases.
+    private static void addToSums(double[] state, double[] values, int from, int to) {
+        int sums = values.length;
+        int errors = 2 * values.length;
+        for (int step = from; step < to; step++) {
+            double value = values[step];
+            if (!isAbsent(value)) {
+                double known = state[sums + step];
+                double sum = known + value;
+                state[step]++;
+                state[sums + step] = sum;
+                state[errors + step] += Statistics.error(known, value, sum);
             }
         }
     }
