@@ -511,9 +511,7 @@ final class MessageHandler {
         }
         hasWritten = commands.transaction() != Transaction.NONE;
         try {
-            var format =
-                    new RunningStatement.Format(Optional.empty(), List.of(), session.timeZone());
-            var _ = RunningStatement.start(services.executor(), sql.get(), session, format).next();
+            RunningStatement.runHere(services.executor(), sql.get(), session);
         } catch (TerraneException e) {
             out.cut(inserts.repliesBegin());
             skip(PostgresError.of(e));

@@ -68,6 +68,17 @@ final class RunningStatement implements ResultSink {
         return statement;
     }
 
+    /// Runs a statement without a result on the caller's thread.
+    ///
+    /// @throws TerraneException if it has failed
+    static void runHere(StatementExecutor executor, String sql, Session session)
+            throws InterruptedException {
+        var statement =
+                new RunningStatement(new Format(Optional.empty(), List.of(), session.timeZone()));
+        statement.run(executor, sql, session);
+        var _ = statement.next();
+    }
+
     private void run(StatementExecutor executor, String sql, Session session) {
         TerraneException error = null;
         try {

@@ -7,6 +7,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Parses a date, or a date and a time with a space or a `T` between them. A second may have nine
@@ -14,8 +15,8 @@ import java.util.regex.Pattern;
 public final class IsoTimeParser {
     private static final Pattern FORM =
             Pattern.compile(
-                    "((?:\\d{4}|[+-]\\d{4,9})-\\d{2}-\\d{2})"
-                            + "(?:[ T](\\d{2}:\\d{2}(?::\\d{2}(?:\\.\\d{1,9})?)?))?"
+                    "(\\d{4}|[+-]\\d{4,9})-(\\d{2})-(\\d{2})"
+                            + "(?:[ T](\\d{2}):(\\d{2})(?::(\\d{2})(?:\\.(\\d{1,9}))?)?)?"
                             + " ?(Z|z|UTC|[+-]\\d{2}(?::?\\d{2})?)?");
 
     private IsoTimeParser() {}
@@ -33,14 +34,28 @@ public final class IsoTimeParser {
             return Optional.empty();
         }
         try {
-            String time = Optional.ofNullable(match.group(2)).orElse("00:00");
-            var offset = Optional.ofNullable(match.group(3));
-            var local = LocalDateTime.parse(match.group(1) + "T" + time);
+            var fraction = Optional.ofNullable(match.group(7)).orElse("");
+            var offset = Optional.ofNullable(match.group(8));
+            var local =
+                    LocalDateTime.of(
+                            number(match, 1),
+                            number(match, 2),
+                            number(match, 3),
+                            number(match, 4),
+                            number(match, 5),
+                            number(match, 6),
+                            number(match, 7) * Math.powExact(10, 9 - fraction.length()));
             return Optional.of(
                     local.atZone(offset.map(IsoTimeParser::offset).orElse(zone)).toInstant());
         } catch (DateTimeException e) {
             return Optional.empty();
         }
+    }
+
+    /// @return 0 if the text does not have that group
+    private static int number(Matcher match, int group) {
+        var digits = match.group(group);
+        return digits == null ? 0 : Integer.parseInt(digits);
     }
 
     private static ZoneId offset(String text) {
