@@ -96,28 +96,31 @@ final class ClusterMetrics implements AutoCloseable {
         for (var reply : replies.entrySet()) {
             try {
                 var text = clock.get(reply.getValue(), clock.until(deadline)).body();
-                nodes.computeIfAbsent(reply.getKey(), _ -> new NodeMetrics())
-                        .add(clock.nanos(), MetricsText.parse(text));
+                var node = nodes.computeIfAbsent(reply.getKey(), _ -> new NodeMetrics());
+                node.add(clock.nanos(), MetricsText.parse(text));
+                regionRates.putAll(node.regionRates());
             } catch (ExecutionException | TimeoutException e) {
                 LOG.log(Level.DEBUG, "a node does not report its metrics: " + reply.getKey(), e);
                 reply.getValue().cancel(true);
                 nodes.remove(reply.getKey());
             }
         }
-        nodes.keySet()
-                .retainAll(alive.stream().map(ClusterMetrics::nameOf).collect(Collectors.toSet()));
-        var rates = new HashMap<RegionId, Double>();
-        nodes.values().forEach(node -> rates.putAll(node.regionRates()));
-        regionRates.putAll(rates);
-        // A region that has just moved keeps its rate until that of its new leader is known.
-        var led = new HashSet<RegionId>();
-        nodes.values().forEach(node -> led.addAll(node.regions()));
-        regionRates.keySet().retainAll(led);
         if (clock.passed(nextPointNanos)) {
             nextPointNanos =
                     clock.nanosAfter(MetricHistory.INTERVAL.minus(READ_INTERVAL.dividedBy(2)));
-            history.add(clock.now(), point(rates));
+            forgetAllBut(alive);
+            history.add(clock.now(), point());
         }
+    }
+
+    /// Looks at all regions of the cluster, so it runs only once for each point of the history. A
+    /// region that has just moved keeps its rate until that of its new leader is known.
+    private void forgetAllBut(List<NodeReport> alive) {
+        nodes.keySet()
+                .retainAll(alive.stream().map(ClusterMetrics::nameOf).collect(Collectors.toSet()));
+        var led = new HashSet<RegionId>();
+        nodes.values().forEach(node -> led.addAll(node.regions()));
+        regionRates.keySet().retainAll(led);
     }
 
     static String nameOf(NodeReport node) {
@@ -134,10 +137,10 @@ final class ClusterMetrics implements AutoCloseable {
                 BodyHandlers.limiting(BodyHandlers.ofString(), REPLY_BYTES_MAX));
     }
 
-    private Map<String, Double> point(Map<RegionId, Double> rates) {
+    private Map<String, Double> point() {
         var point = new HashMap<String, Double>();
-        rates.forEach((region, rate) -> point.put("region " + region, rate));
         nodes.forEach((name, node) -> {
+            node.regionRates().forEach((region, rate) -> point.put("region " + region, rate));
             put(point, name, "rows", node.rate("terrane_frontend_rows_written_total"));
             put(point, name, "failures", node.rate("terrane_frontend_write_failures_total"));
             latency(point, name, "write", node, "terrane_frontend_write_seconds");
