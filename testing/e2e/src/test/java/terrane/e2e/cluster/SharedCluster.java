@@ -1,5 +1,9 @@
 package terrane.e2e.cluster;
 
+import org.junit.jupiter.api.ClassDescriptor;
+import org.junit.jupiter.api.ClassOrderer;
+import org.junit.jupiter.api.ClassOrdererContext;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -7,6 +11,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Comparator;
+import java.util.List;
 
 /// Gives all tests that do no lasting damage the same cluster, which starts once.
 public final class SharedCluster implements ParameterResolver {
@@ -21,6 +27,23 @@ public final class SharedCluster implements ParameterResolver {
         return context.getRoot()
                 .getStore(Namespace.create(SharedCluster.class))
                 .computeIfAbsent(TestCluster.class, _ -> start(), TestCluster.class);
+    }
+
+    /// Runs the classes that share the cluster after all others, which would otherwise share their
+    /// processors with it. `junit-platform.properties` names this class.
+    public static final class UsersLast implements ClassOrderer {
+        @Override
+        public void orderClasses(ClassOrdererContext context) {
+            context.getClassDescriptors()
+                    .sort(
+                            Comparator.<ClassDescriptor, Boolean>comparing(UsersLast::isUser)
+                                    .thenComparing(ClassDescriptor::getDisplayName));
+        }
+
+        private static boolean isUser(ClassDescriptor test) {
+            return test.findRepeatableAnnotations(ExtendWith.class).stream()
+                    .anyMatch(with -> List.of(with.value()).contains(SharedCluster.class));
+        }
     }
 
     private static TestCluster start() {
