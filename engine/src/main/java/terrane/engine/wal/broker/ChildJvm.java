@@ -95,7 +95,7 @@ public record ChildJvm(
                         flag.startsWith("-XX:AOTCache=")
                                 || flag.startsWith("-Xlog:aot")
                                 || flag.startsWith("-XX:+Unlock")
-                                || flag.startsWith("-XX:+AOT")
+                                || flag.startsWith("-XX:Tier0")
                                 || flag.startsWith("-XX:Tier4"))
                 .toList();
     }

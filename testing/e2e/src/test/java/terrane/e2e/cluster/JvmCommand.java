@@ -66,15 +66,23 @@ final class JvmCommand {
             var folder = TestCluster.emptyFolder("aot-cache");
             var file = folder.resolve("classes.aot");
             train(folder, file);
-            return Files.exists(file)
-                    ? List.of("-XX:AOTCache=" + file, "-Xlog:aot*=off")
-                    : List.of();
+            return Files.exists(file) ? using(file) : List.of();
         } catch (IOException e) {
             throw new IllegalStateException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return List.of();
         }
+    }
+
+    /// As `use_learned` in `bin/terrane`.
+    private static List<String> using(Path cache) {
+        var options = new ArrayList<>(List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off"));
+        if (Runtime.version().feature() == 25) {
+            options.add("-XX:+UnlockDiagnosticVMOptions");
+            options.add("-XX:Tier0ProfileDelayFactor=1");
+        }
+        return options;
     }
 
     /// Starts a whole cluster in one process, uses it once, and ends it in order.
