@@ -78,8 +78,8 @@ public final class Dictionary {
             int length = offsets[i + 1] - offsets[i];
             long first = word(values, offsets[i], length);
             long second = word(values, offsets[i] + 8, length - 8);
-            int place =
-                    (int) ((first * MULTIPLIER + second) * MULTIPLIER >>> 48) & (seen.length - 1);
+            long hash = (first * MULTIPLIER + second) * MULTIPLIER;
+            int place = (int) (hash >>> 48) & (seen.length - 1);
             int earlier = seen[place] - 1;
             if (earlier >= 0
                     && length <= 16
@@ -98,7 +98,7 @@ public final class Dictionary {
     /// Eight bytes, of which all behind the first `length` are zero.
     private static long word(byte[] values, int from, int length) {
         int halfBits = 4 * Math.max(0, Math.min(8, length)); // a shift by 64 does nothing
-        return (long) LONG.get(values, from) & ~(-1L << halfBits << halfBits);
+        return (long) LONG.get(values, from) & ~((-1L << halfBits) << halfBits);
     }
 
     /// @return the code of a value; -1 if it has none
