@@ -72,7 +72,7 @@ class SampleScanTest {
             check(scanner, region, TimeRange.ALL);
             for (int i = 0; i < 20; i++) {
                 long from = random.nextLong(SCRAPES * INTERVAL / 2);
-                check(scanner, region, new TimeRange(from, from + (i + 1) * 9 * INTERVAL));
+                check(scanner, region, new TimeRange(from, from + (i + 1) * 9L * INTERVAL));
             }
         }
     }
