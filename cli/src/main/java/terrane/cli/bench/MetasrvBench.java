@@ -30,7 +30,7 @@ final class MetasrvBench {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     /// How precisely the length of a change is measured.
-    private static final Duration LEASE_CHECK_INTERVAL = Duration.ofMillis(10);
+    private static final Duration LEASE_CHECK_INTERVAL = Duration.ofMillis(40);
 
     private final Load load;
     private final Consumer<String> progress;

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.IntToDoubleFunction;
 
 /// What each datanode has to do, while a plan is made: [#apply] moves a region.
 ///
@@ -54,7 +54,10 @@ final class NodeLoads {
     private final int[] leaders;
 
     /// The regions that each datanode leads at the beginning, in the order of their ids.
-    private final List<List<Integer>> led = new ArrayList<>();
+    private final int[][] led;
+
+    private final int[] processors;
+    private final boolean[] canLead;
 
     private final boolean[] hasMoved;
     private final double busiestPart;
@@ -77,9 +80,12 @@ final class NodeLoads {
         this.opens = policy.opens(view.now()).orElse(null);
         this.moving = view.runningMoves();
         this.refilledBytes = view.refilledBytes();
-        for (var node : view.nodes()) {
-            indexes.put(node.peer(), indexes.size());
-            led.add(new ArrayList<>());
+        processors = new int[view.nodes().size()];
+        canLead = new boolean[processors.length];
+        for (int node = 0; node < processors.length; node++) {
+            indexes.put(peer(node), node);
+            processors[node] = Math.max(1, view.nodes().get(node).processors());
+            canLead[node] = nodeObstacle(node) == null;
         }
         int regions = view.regions().size();
         leaders = new int[regions];
@@ -87,13 +93,12 @@ final class NodeLoads {
         double[][] averages = new double[2][regions];
         for (int region = 0; region < regions; region++) {
             var each = view.regions().get(region);
-            leaders[region] = each.leader().map(peer -> indexes.getOrDefault(peer, -1)).orElse(-1);
-            if (leaders[region] >= 0) {
-                led.get(leaders[region]).add(region);
-            }
+            var leader = each.leader().isPresent() ? indexes.get(each.leader().get()) : null;
+            leaders[region] = leader == null ? -1 : leader;
             averages[0][region] = each.load().recent();
             averages[1][region] = each.load().lasting();
         }
+        led = byLeader(leaders, processors.length);
         busiestPart = busiestPart(averages[0]);
         isIdle = busiestPart < IDLE_BELOW;
         regionLoads = isIdle ? new double[][] {ones(regions)} : averages;
@@ -109,6 +114,23 @@ final class NodeLoads {
         for (int node = 0; node < isFilling.length; node++) {
             isFilling[node] = canLead(node) && highest(node) < limitOfFilling(node);
         }
+    }
+
+    private static int[][] byLeader(int[] leaders, int nodes) {
+        int[] counts = new int[nodes];
+        for (int leader : leaders) {
+            if (leader >= 0) {
+                counts[leader]++;
+            }
+        }
+        int[][] led = new int[nodes][];
+        Arrays.setAll(led, node -> new int[counts[node]]);
+        for (int region = leaders.length - 1; region >= 0; region--) {
+            if (leaders[region] >= 0) {
+                led[leaders[region]][--counts[leaders[region]]] = region;
+            }
+        }
+        return led;
     }
 
     private static double[] ones(int count) {
@@ -163,11 +185,11 @@ final class NodeLoads {
     // ------------------------------------------------------------ loads of datanodes
 
     private int processors(int node) {
-        return Math.max(1, view.nodes().get(node).processors());
+        return processors[node];
     }
 
     private boolean canLead(int node) {
-        return nodeObstacle(node) == null;
+        return canLead[node];
     }
 
     private double load(int k, int node) {
@@ -195,7 +217,7 @@ final class NodeLoads {
     /// The load of the busiest datanode that can lead regions.
     double busiest() {
         double busiest = 0;
-        for (int node = 0; node < led.size(); node++) {
+        for (int node = 0; node < led.length; node++) {
             busiest = canLead(node) ? Math.max(busiest, lowest(node)) : busiest;
         }
         return busiest;
@@ -207,21 +229,23 @@ final class NodeLoads {
 
     /// The datanodes that can lead regions.
     List<Integer> busiestFirst() {
-        return sorted(Comparator.comparingDouble(node -> -lowest(node)));
+        return sorted(node -> -lowest(node));
     }
 
     private List<Integer> idlestFirst() {
-        return sorted(Comparator.comparingDouble(this::highest));
+        return sorted(this::highest);
     }
 
-    private List<Integer> sorted(Comparator<Integer> order) {
+    private List<Integer> sorted(IntToDoubleFunction key) {
+        double[] keys = new double[led.length];
+        Arrays.setAll(keys, key);
         var nodes = new ArrayList<Integer>();
-        for (int node = 0; node < led.size(); node++) {
+        for (int node = 0; node < led.length; node++) {
             if (canLead(node)) {
                 nodes.add(node);
             }
         }
-        nodes.sort(order);
+        nodes.sort((one, other) -> Double.compare(keys[one], keys[other]));
         return nodes;
     }
 
@@ -417,7 +441,7 @@ final class NodeLoads {
         int best = -1;
         int bestTarget = -1;
         double bestGain = 0;
-        for (int region : led.get(source)) {
+        for (int region : led[source]) {
             var allowed =
                     policy.pin(id(region))
                             .map(pin ->
@@ -486,7 +510,7 @@ final class NodeLoads {
         int source = Objects.requireNonNull(indexes.get(move.source()));
         int target = Objects.requireNonNull(indexes.get(move.target()));
         int region =
-                led.get(source).stream()
+                Arrays.stream(led[source])
                         .filter(each -> id(each).equals(move.region()))
                         .findFirst()
                         .orElseThrow();
@@ -504,7 +528,7 @@ final class NodeLoads {
     /// there is no region, or no other datanode.
     @Nullable Blocked explain(int source) {
         int busiest = -1;
-        for (int region : led.get(source)) {
+        for (int region : led[source]) {
             if (!hasMoved[region]
                     && (busiest < 0 || regionLoads[0][region] > regionLoads[0][busiest])) {
                 busiest = region;
