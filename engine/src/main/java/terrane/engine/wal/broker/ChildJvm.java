@@ -35,7 +35,8 @@ public record ChildJvm(
     /// On two cores, the serial collector pauses for less time than the default one (measured) and
     /// uses less memory. Classes take up to 64 MB. Without MetaspaceSize, loading classes would
     /// start a full collection, and would stop writes just when code runs for the first time, for
-    /// example in a failover.
+    /// example in a failover. Without SweeperThreshold, compiling would do the same: that stopped a
+    /// metasrv with 100,000 regions for a second, and the others elected a new leader.
     private static final List<String> FLAGS =
             List.of(
                     "-Xss512k",
@@ -43,6 +44,7 @@ public record ChildJvm(
                     "-XX:MinHeapFreeRatio=20",
                     "-XX:MaxHeapFreeRatio=40",
                     "-XX:MetaspaceSize=128m",
+                    "-XX:SweeperThreshold=100",
                     "-XX:+ExitOnOutOfMemoryError",
                     "--sun-misc-unsafe-memory-access=allow",
                     "--enable-native-access=ALL-UNNAMED");
