@@ -1,7 +1,11 @@
 package terrane.wire;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
@@ -10,7 +14,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
-import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -177,8 +180,20 @@ public final class TcpTransport implements Transport {
                                 Integer.BYTES,
                                 0,
                                 Integer.BYTES),
-                        new LengthFieldPrepender(Integer.BYTES),
+                        new FrameEncoder(),
                         channel.events());
+    }
+
+    /// Copies a message with its length into one buffer that the socket can take.
+    private static final class FrameEncoder extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void write(ChannelHandlerContext context, Object written, ChannelPromise promise) {
+            var message = (ByteBuf) written;
+            int length = message.readableBytes();
+            var frame = context.alloc().ioBuffer(Integer.BYTES + length);
+            frame.writeInt(length).writeBytes(message.array(), message.arrayOffset(), length);
+            var _ = context.write(frame, promise);
+        }
     }
 
     private void forget(TcpChannel channel) {
