@@ -44,11 +44,14 @@ final class DrainBench {
     record Load(int regions, int percent, int drains, Duration warmUp) {}
 
     /// @param ingestPercent rows in a second during the drain, compared with before
+    /// @param atMove for each move the longer of two writes: the last one that the source
+    ///   acknowledged, and the first one that the target did
     /// @param longest the longest write to each region during the drain
     /// @param longestBefore the same before the drain
     record Drain(
             double seconds,
             double ingestPercent,
+            LatencySummary atMove,
             LatencySummary longest,
             LatencySummary longestBefore) {}
 
@@ -63,12 +66,14 @@ final class DrainBench {
                 text.append(
                         String.format(
                                 Locale.ROOT,
-                                "%d regions in %.1f s, ingest %.0f %%; longest write to a region:"
-                                    + " p50 %.0f ms, p99 %.0f ms; before the drain: %.0f ms, %.0f"
-                                    + " ms%n",
+                                "%d regions in %.1f s, ingest %.0f %%; write at a move: p50 %.0f"
+                                    + " ms, p99 %.0f ms; longest write to a region: p50 %.0f ms,"
+                                    + " p99 %.0f ms; before the drain: %.0f ms, %.0f ms%n",
                                 regions,
                                 drain.seconds(),
                                 drain.ingestPercent(),
+                                drain.atMove().p50(),
+                                drain.atMove().p99(),
                                 drain.longest().p50(),
                                 drain.longest().p99(),
                                 drain.longestBefore().p50(),
@@ -184,6 +189,7 @@ final class DrainBench {
         return new Drain(
                 (drain.endedNanos() - drain.beganNanos()) / 1e9,
                 100 * rate(drain, writers) / rate(before, writers),
+                atMove(drain, writers, hosts),
                 longest(drain, writers, hosts),
                 longest(before, writers, hosts));
     }
@@ -195,6 +201,23 @@ final class DrainBench {
                                         - each.firstAfter(span.beganNanos()))
                         .sum()
                 / (span.endedNanos() - span.beganNanos());
+    }
+
+    /// A writer writes to its regions in turn. The first write after a move may follow the drain.
+    private static LatencySummary atMove(
+            Span span, List<AckTimeline> writers, List<List<TsbsCpuData>> hosts) {
+        var all = new ArrayList<Long>();
+        for (int number = 0; number < writers.size(); number++) {
+            var writer = writers.get(number);
+            int regions = hosts.get(number).size();
+            int end = Math.min(writer.size(), writer.firstAfter(span.endedNanos()) + regions);
+            for (int i = Math.max(regions, writer.firstAfter(span.beganNanos())); i < end; i++) {
+                if (writer.epoch(i) != writer.epoch(i - regions)) {
+                    all.add(Math.max(writer.latencyNanos(i), writer.latencyNanos(i - regions)));
+                }
+            }
+        }
+        return LatencySummary.of(all);
     }
 
     /// The request that is on its way at the end counts too.

@@ -67,8 +67,9 @@ final class DrainDriver {
     /// So many regions take all of [#SPREAD], and fewer take a part of it.
     private static final int SPREAD_REGIONS = 64;
 
-    /// Into how many groups the moves of these are divided.
-    private static final int SPREAD_GROUPS = 16;
+    /// Into how many groups the moves of these are divided. The moves of a group share entries of
+    /// the catalog's log, and the reading of their partition.
+    private static final int SPREAD_GROUPS = 8;
 
     private final CatalogStore store;
     private final Mailbox mailbox;
@@ -162,11 +163,12 @@ final class DrainDriver {
     /// down has no time for that.
     private List<Move> nextGroup(Drain drain, List<Move> moves) {
         int regions = Math.max(SPREAD_REGIONS, drain.regions().size());
-        int count = regions / SPREAD_GROUPS;
-        if (drain.phase() == Drain.Phase.LEAVING || moves.size() <= count) {
+        if (drain.phase() == Drain.Phase.LEAVING || moves.isEmpty()) {
             return moves;
         }
-        nextMovesNanos.put(drain.peer(), clock.nanosAfter(SPREAD.dividedBy(SPREAD_GROUPS)));
+        int count = Math.min(moves.size(), regions / SPREAD_GROUPS);
+        nextMovesNanos.put(
+                drain.peer(), clock.nanosAfter(SPREAD.multipliedBy(count).dividedBy(regions)));
         return moves.subList(0, count);
     }
 

@@ -32,6 +32,15 @@ final class GroupCommit implements AutoCloseable {
     /// The largest size of an entry with more than one change: as much as the largest change.
     static final int ENTRY_BYTES_MAX = 512 << 10;
 
+    /// The longest that a change waits for others.
+    private static final Duration LINGER_MAX = Duration.ofMillis(15);
+
+    /// Changes wait for others for this long after an entry was shared.
+    private static final Duration SHARING_TIMEOUT = Duration.ofMillis(300);
+
+    /// So many changes do not wait for more.
+    private static final int CHANGES_ENOUGH = 16;
+
     private static final System.Logger LOG = System.getLogger(GroupCommit.class.getName());
 
     private final Log log;
@@ -40,6 +49,10 @@ final class GroupCommit implements AutoCloseable {
     private final ArrayBlockingQueue<PendingChange> pending = new ArrayBlockingQueue<>(PENDING_MAX);
     private final Thread thread;
     private volatile boolean closed;
+
+    // When the last entry with several changes ended, and how long it took, up to LINGER_MAX.
+    private long sharedNanos;
+    private Duration linger = Duration.ZERO;
 
     /// Appends entries to the Raft log.
     @FunctionalInterface
@@ -109,13 +122,31 @@ final class GroupCommit implements AutoCloseable {
     private void run() {
         try {
             while (true) {
-                append(takeBatch(pending.take()));
+                var first = pending.take();
+                awaitOthers();
+                var batch = takeBatch(first);
+                long began = clock.nanos();
+                append(batch);
+                if (batch.size() > 1) {
+                    sharedNanos = clock.nanos();
+                    linger = Duration.ofNanos(Math.min(sharedNanos - began, LINGER_MAX.toNanos()));
+                }
             }
         } catch (InterruptedException e) {
             LOG.log(System.Logger.Level.DEBUG, "stops: no more changes are committed");
         } finally {
             closed = true;
             failPending();
+        }
+    }
+
+    /// Procedures that began together drift apart, until each of their steps has an entry of its
+    /// own. So while changes share entries, the first change of an entry waits for others, as long
+    /// as the last shared entry took. A caller that is alone never waits.
+    private void awaitOthers() throws InterruptedException {
+        boolean isShared = !clock.passed(sharedNanos + SHARING_TIMEOUT.toNanos());
+        if (isShared && linger.isPositive() && pending.size() < CHANGES_ENOUGH) {
+            clock.sleep(linger);
         }
     }
 
