@@ -13,12 +13,12 @@ public record LeaseTerms(Duration duration) {
 
     /// How long after its reply the metasrv considers the lease expired.
     public Duration honoured() {
-        return duration.plus(duration.multipliedBy(DRIFT_PERCENT).dividedBy(100))
+        return duration.plus(Duration.ofNanos(duration.toNanos() * DRIFT_PERCENT / 100))
                 .plus(DRIFT_CONSTANT);
     }
 
     /// A sixth of the lease, so that five heartbeats may fail before it expires.
     public Duration heartbeatInterval() {
-        return duration.dividedBy(6);
+        return Duration.ofNanos(duration.toNanos() / 6);
     }
 }

@@ -1,10 +1,11 @@
 package terrane.datanode.heartbeat;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.Epoch;
 import terrane.core.ErrorCode;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
-import terrane.core.lease.RegionLease;
 import terrane.core.time.Clock;
 import terrane.wire.message.DatanodeRequest.HeartbeatReply;
 import terrane.wire.message.DatanodeRequest.RegionEpoch;
@@ -36,7 +37,7 @@ public final class LeaseTable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Map<RegionId, Epoch> requested = new TreeMap<>();
-    private final Map<RegionId, RegionLease> held = new ConcurrentHashMap<>();
+    private final Map<RegionId, Held> held = new ConcurrentHashMap<>();
     private final Set<RegionEpoch> finals = new LinkedHashSet<>();
     private final LinkedHashMap<RegionId, Epoch> finished = new LinkedHashMap<>();
     private Set<RegionEpoch> refused = Set.of();
@@ -45,6 +46,27 @@ public final class LeaseTable {
     private long version;
     private Runnable nudge = () -> {};
     private boolean hasLeft;
+
+    /// Of the leases of `confirmedVersion`, if one reply has granted them all; otherwise null.
+    private @Nullable Deadline ofAll;
+
+    /// The right to acknowledge writes to one region, until a deadline. A replica can use it only
+    /// after it has read the epoch's fence and no higher one.
+    private record Held(Epoch epoch, Deadline deadline) {}
+
+    /// Shared by the leases that one reply has granted, so that the next reply renews them at once.
+    /// It is on the scale of [Clock#nanos], and counts from when the heartbeat was sent.
+    private static final class Deadline {
+        private volatile long nanos;
+
+        Deadline(long nanos) {
+            this.nanos = nanos;
+        }
+
+        boolean isAfter(long otherNanos) {
+            return nanos - otherNanos > 0; // a difference, so that it survives wrap-around
+        }
+    }
 
     public LeaseTable(Clock clock) {
         this.clock = clock;
@@ -137,7 +159,9 @@ public final class LeaseTable {
     /// this method was called.
     public boolean isHeld(RegionId region, Epoch epoch) {
         var lease = held.get(region);
-        return lease != null && lease.epoch().equals(epoch) && lease.heldAt(clock.nanos());
+        return lease != null
+                && lease.epoch().equals(epoch)
+                && lease.deadline().isAfter(clock.nanos());
     }
 
     /// Whether this datanode does not hold the lease and will not get it again, because it has
@@ -158,7 +182,7 @@ public final class LeaseTable {
     public Duration remaining(RegionId region, Epoch epoch) {
         var lease = held.get(region);
         return lease != null && lease.epoch().equals(epoch)
-                ? clock.until(lease.deadlineNanos())
+                ? clock.until(lease.deadline().nanos)
                 : Duration.ZERO;
     }
 
@@ -196,6 +220,10 @@ public final class LeaseTable {
     Draft draft() {
         lock.lock();
         try {
+            if (version == confirmedVersion) {
+                return new Draft(
+                        version, version, confirmed, List.of(), List.of(), List.copyOf(finals));
+            }
             var added = new ArrayList<RegionEpoch>();
             var removed = new ArrayList<RegionEpoch>();
             requested.forEach((region, epoch) -> {
@@ -231,34 +259,49 @@ public final class LeaseTable {
                 forgetConfirmed();
                 return;
             }
-            confirmed = draft.set();
-            confirmedVersion = draft.setVersion();
-            refused = Set.copyOf(reply.refused());
-            long deadline = sentNanos + lease.toNanos();
-            draft.set()
-                    .forEach((region, epoch) -> {
-                        if (!refused.contains(new RegionEpoch(region, epoch))) {
-                            renew(new RegionLease(region, epoch, deadline));
-                        }
-                    });
+            var deadline = new Deadline(sentNanos + lease.toNanos());
+            var all = ofAll;
+            if (all != null
+                    && draft.setVersion() == confirmedVersion
+                    && reply.refused().isEmpty()) {
+                all.nanos = deadline.isAfter(all.nanos) ? deadline.nanos : all.nanos;
+            } else {
+                renewEach(draft, reply, deadline);
+            }
             changed.signalAll();
         } finally {
             lock.unlock();
         }
     }
 
-    /// The caller holds the lock. The reply to an earlier heartbeat may come late. It does not
-    /// shorten a lease, and does not bring back one that is no longer requested.
-    private void renew(RegionLease lease) {
-        if (!lease.epoch().equals(requested.get(lease.region()))) {
-            return;
+    /// The caller holds the lock.
+    private void renewEach(Draft draft, HeartbeatReply reply, Deadline deadline) {
+        confirmed = draft.set();
+        confirmedVersion = draft.setVersion();
+        refused = Set.copyOf(reply.refused());
+        boolean isAll = true;
+        for (var lease : draft.set().entrySet()) {
+            isAll &=
+                    !refused.contains(new RegionEpoch(lease.getKey(), lease.getValue()))
+                            && renew(lease.getKey(), lease.getValue(), deadline);
         }
-        var now = held.get(lease.region());
-        if (now == null
-                || !now.epoch().equals(lease.epoch())
-                || lease.deadlineNanos() - now.deadlineNanos() > 0) {
-            held.put(lease.region(), lease);
+        ofAll = isAll ? deadline : null;
+    }
+
+    /// The reply to an earlier heartbeat may come late. It does not shorten a lease, and does not
+    /// bring back one that is no longer requested.
+    ///
+    /// @return whether the lease has this deadline now
+    private boolean renew(RegionId region, Epoch epoch, Deadline deadline) {
+        var now = held.get(region);
+        if (!epoch.equals(requested.get(region))
+                || (now != null
+                        && now.epoch().equals(epoch)
+                        && now.deadline().isAfter(deadline.nanos))) {
+            return false;
         }
+        held.put(region, new Held(epoch, deadline));
+        return true;
     }
 
     /// The datanode has registered again, perhaps with another metasrv. The former metasrv leader
@@ -294,6 +337,7 @@ public final class LeaseTable {
         try {
             confirmed = Map.of();
             confirmedVersion = 0;
+            ofAll = null;
             version++;
         } finally {
             lock.unlock();

@@ -45,6 +45,38 @@ class LeaseTableTest {
     }
 
     @Test
+    void renewalsLeaveOutALeaseFromWhenItIsRefused() {
+        var other = new RegionId(8);
+        leases.request(REGION, FIRST);
+        leases.request(other, FIRST);
+        long longAgo = clock.nanos() - LEASE.toNanos() - 1;
+        var draft = leases.draft();
+        leases.applyReply(draft, granted(draft), longAgo, LEASE);
+
+        draft = leases.draft();
+        var refused = List.of(new RegionEpoch(REGION, FIRST));
+        var reply = new HeartbeatReply(2, draft.setVersion(), true, refused);
+        leases.applyReply(draft, reply, clock.nanos(), LEASE);
+
+        assertThat(leases.isHeld(REGION, FIRST)).isFalse();
+        assertThat(leases.isHeld(other, FIRST)).isTrue();
+
+        leases.applyReply(draft, granted(draft), clock.nanos(), LEASE);
+        assertThat(leases.isHeld(REGION, FIRST)).as("granted again").isTrue();
+    }
+
+    @Test
+    void lateReplyDoesNotShortenLeases() {
+        leases.request(REGION, FIRST);
+        var draft = leases.draft();
+        leases.applyReply(draft, granted(draft), clock.nanos(), LEASE);
+
+        leases.applyReply(draft, granted(draft), clock.nanos() - LEASE.toNanos() - 1, LEASE);
+
+        assertThat(leases.isHeld(REGION, FIRST)).isTrue();
+    }
+
+    @Test
     void aRefusedLeaseIsNotHeld() {
         leases.request(REGION, FIRST);
         var draft = leases.draft();
