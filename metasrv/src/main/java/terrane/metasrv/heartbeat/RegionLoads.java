@@ -26,10 +26,10 @@ public final class RegionLoads {
 
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /// The latest measurement of each datanode.
-    private final TreeMap<PeerId, NodeMeasurement> nodes = new TreeMap<>();
+    /// The latest measurement of each datanode, without its regions.
+    private final Map<PeerId, NodeMeasurement> nodes = new HashMap<>();
 
-    private final Map<RegionId, RegionLoad> regions = new HashMap<>();
+    private final Map<RegionId, Numbers> regions = new HashMap<>();
 
     /// The work of each datanode in a second, by its process.
     private final Map<ProcessName, Map<PeerId, Double>> processes = new HashMap<>();
@@ -38,9 +38,19 @@ public final class RegionLoads {
     public record NodeMeasurement(Node node, String host, Measurement measurement) {
         private double workPerSecond() {
             double seconds = seconds(measurement);
-            return seconds == 0
-                    ? 0
-                    : measurement.regions().stream().mapToDouble(RegionLoads::work).sum() / seconds;
+            double sum = 0;
+            for (var region : measurement.regions()) {
+                sum += work(region);
+            }
+            return seconds == 0 ? 0 : sum / seconds;
+        }
+
+        private NodeMeasurement withoutRegions() {
+            var m = measurement;
+            return new NodeMeasurement(
+                    node,
+                    host,
+                    new Measurement(m.period(), m.cpu(), m.freeMemoryBytes(), List.of()));
         }
 
         private ProcessName process() {
@@ -53,6 +63,52 @@ public final class RegionLoads {
     /// @param latest from the datanode that led the region then
     public record RegionLoad(AverageLoad average, RegionWork latest) {}
 
+    /// A [RegionLoad] that changes in place. With new objects for each measurement, the garbage
+    /// collector would copy those of all regions again and again.
+    private static final class Numbers {
+        private double recent;
+        private double lasting;
+        private double measuredSeconds;
+        private long writtenRows;
+        private long scannedRows;
+        private long writtenBytes;
+        private long rowCount;
+        private long memoryBytes;
+        private int fileCount;
+        private long cachedBytes;
+
+        private AverageLoad average() {
+            return new AverageLoad(recent, lasting, measuredSeconds);
+        }
+
+        private void set(AverageLoad average, RegionWork latest) {
+            recent = average.recent();
+            lasting = average.lasting();
+            measuredSeconds = average.measuredSeconds();
+            writtenRows = latest.writtenRows();
+            scannedRows = latest.scannedRows();
+            writtenBytes = latest.writtenBytes();
+            rowCount = latest.rowCount();
+            memoryBytes = latest.memoryBytes();
+            fileCount = latest.fileCount();
+            cachedBytes = latest.cachedBytes();
+        }
+
+        private RegionLoad load(RegionId region) {
+            return new RegionLoad(
+                    average(),
+                    new RegionWork(
+                            region,
+                            writtenRows,
+                            scannedRows,
+                            writtenBytes,
+                            rowCount,
+                            memoryBytes,
+                            fileCount,
+                            cachedBytes));
+        }
+    }
+
     private static double seconds(Measurement measurement) {
         return measurement.period().toNanos() / NANOS_PER_SECOND;
     }
@@ -63,7 +119,7 @@ public final class RegionLoads {
 
     synchronized void add(NodeMeasurement latest) {
         var peer = latest.node().peer();
-        var earlier = nodes.put(peer, latest);
+        var earlier = nodes.put(peer, latest.withoutRegions());
         if (earlier != null) {
             processes.computeIfPresent(
                     earlier.process(),
@@ -80,14 +136,11 @@ public final class RegionLoads {
         double work = processWork(latest) * seconds;
         double busy = measurement.cpu().busy().toNanos() / NANOS_PER_SECOND;
         for (var region : measurement.regions()) {
-            var before = regions.get(region.region());
-            var average = before == null ? AverageLoad.UNKNOWN : before.average();
+            var numbers = regions.computeIfAbsent(region.region(), _ -> new Numbers());
+            var average = numbers.average();
             double processors =
                     work == 0 || seconds == 0 ? 0 : busy / seconds * work(region) / work;
-            regions.put(
-                    region.region(),
-                    new RegionLoad(
-                            seconds == 0 ? average : average.and(processors, seconds), region));
+            numbers.set(seconds == 0 ? average : average.and(processors, seconds), region);
         }
     }
 
@@ -99,7 +152,8 @@ public final class RegionLoads {
                 .sum();
     }
 
-    /// Empty if this incarnation has not reported to this leader.
+    /// The latest measurement, without its regions; empty if this incarnation has not reported to
+    /// this leader.
     public synchronized Optional<Measurement> node(Node node) {
         return Optional.ofNullable(nodes.get(node.peer()))
                 .filter(latest -> latest.node().equals(node))
@@ -108,12 +162,13 @@ public final class RegionLoads {
 
     /// Empty if no datanode has reported the region to this leader.
     public synchronized Optional<RegionLoad> region(RegionId region) {
-        return Optional.ofNullable(regions.get(region));
+        return Optional.ofNullable(regions.get(region)).map(numbers -> numbers.load(region));
     }
 
     /// In the order of their ids.
     public synchronized List<RegionLoad> all() {
-        return regions.values().stream()
+        return regions.entrySet().stream()
+                .map(entry -> entry.getValue().load(entry.getKey()))
                 .sorted(Comparator.comparing(load -> load.latest().region()))
                 .toList();
     }

@@ -12,7 +12,11 @@ import terrane.wire.message.DatanodeRequest.Measurement;
 import terrane.wire.message.DatanodeRequest.UnreadableRecord;
 
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,10 +36,10 @@ public final class RegionStats {
     private final Clock clock;
 
     /// The latest report about each region: at most one for each region of the cluster.
-    private final TreeMap<RegionId, FlushedRegion> flushed = new TreeMap<>();
+    private final Map<RegionId, FlushedRegion> flushed = new HashMap<>();
 
     /// Those whose flushed offset may not be in the catalog yet.
-    private final TreeMap<RegionId, FlushedRegion> uncommitted = new TreeMap<>();
+    private final Map<RegionId, FlushedRegion> uncommitted = new LinkedHashMap<>();
 
     /// [Catalog#leadershipsVersion] when the reports of dropped regions were forgotten.
     private long forgottenUnder = -1;
@@ -87,7 +91,11 @@ public final class RegionStats {
     }
 
     /// The latest report about every region, in the order of their ids.
-    public synchronized List<FlushedRegion> allFlushed() {
+    public List<FlushedRegion> allFlushed() {
+        return reports().stream().sorted(Comparator.comparing(FlushedRegion::region)).toList();
+    }
+
+    private synchronized List<FlushedRegion> reports() {
         return List.copyOf(flushed.values());
     }
 
@@ -127,7 +135,7 @@ public final class RegionStats {
             return; // no table was dropped
         }
         forgottenUnder = leaderships;
-        var reports = allFlushed();
+        var reports = reports();
         var dropped =
                 store.read(catalog ->
                         reports.stream()

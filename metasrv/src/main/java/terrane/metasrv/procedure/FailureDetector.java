@@ -7,6 +7,7 @@ import terrane.core.lease.PhiAccrualFailureDetector;
 import terrane.core.time.Clock;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -28,7 +29,7 @@ final class FailureDetector {
     private final Clock clock;
 
     /// At most one for each datanode of the cluster.
-    private final Map<PeerId, Observed> nodes = new TreeMap<>();
+    private final Map<PeerId, Observed> nodes = new HashMap<>();
 
     private long lastTickNanos;
 

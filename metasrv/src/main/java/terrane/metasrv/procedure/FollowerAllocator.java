@@ -54,6 +54,9 @@ public final class FollowerAllocator {
     /// The last report about the follower of each region that has one.
     private final ConcurrentHashMap<RegionId, Report> reports = new ConcurrentHashMap<>();
 
+    /// The last version of the catalog that had neither followers nor drains.
+    private long idleVersion = -1;
+
     private record Report(Node node, Instruction.Progress progress, long nanos) {}
 
     /// A follower according to its last report.
@@ -77,6 +80,10 @@ public final class FollowerAllocator {
     }
 
     void checkOnce() throws InterruptedException {
+        if (store.read(this::hasNothingToDo)) {
+            reports.clear();
+            return;
+        }
         var nodes =
                 store.read(NodeHealth::placeableNodes).stream()
                         .filter(node -> nodeHealth.lossReason(node).isEmpty())
@@ -92,6 +99,15 @@ public final class FollowerAllocator {
                 tasks.execute(() -> requestFollowers(entry.getKey(), entry.getValue()));
             }
         }
+    }
+
+    private boolean hasNothingToDo(Catalog catalog) {
+        if (catalog.version() != idleVersion
+                && catalog.drains().isEmpty()
+                && catalog.tables().stream().noneMatch(FollowerAllocator::hasFollowers)) {
+            idleVersion = catalog.version();
+        }
+        return catalog.version() == idleVersion;
     }
 
     private static List<Node> drainedNodes(Catalog catalog) {

@@ -82,6 +82,9 @@ final class RegionSupervisor implements DatanodeListener {
     /// loss of a datanode can leave a region without one.
     private Optional<Seen> seen = Optional.empty();
 
+    /// Until then the leases of all `leaders` last.
+    private long noLossUntilNanos;
+
     private record Seen(long catalogVersion, long giveUpCount) {}
 
     RegionSupervisor(
@@ -188,10 +191,10 @@ final class RegionSupervisor implements DatanodeListener {
     private List<LeaderlessRegion> leaderlessRegions() {
         // Read before the regions: what changes in between is seen by the next check.
         var now = new Seen(store.read(Catalog::version), nodeHealth.giveUpCount());
-        if (seen.equals(Optional.of(now))
-                && leaders.stream().allMatch(node -> nodeHealth.lossReason(node).isEmpty())) {
+        if (seen.equals(Optional.of(now)) && !isLeaderLost()) {
             return List.of();
         }
+        noLossUntilNanos = clock.nanos();
         var lossReasons = new HashMap<Node, Optional<String>>();
         var leaderless = new ArrayList<LeaderlessRegion>();
         for (var region : store.read(RegionSupervisor::regionsWithoutProcedure)) {
@@ -208,6 +211,27 @@ final class RegionSupervisor implements DatanodeListener {
         seen = leaderless.isEmpty() ? Optional.of(now) : Optional.empty();
         leaderless.sort(BY_PARTITION);
         return leaderless;
+    }
+
+    /// While the catalog stays the same, a leader is lost only after its leases have expired. So
+    /// this looks at the leaders again when the first leases would expire without a renewal.
+    private boolean isLeaderLost() {
+        if (!clock.passed(noLossUntilNanos)) {
+            return false;
+        }
+        long now = clock.nanos();
+        var least = Optional.<Duration>empty();
+        for (var node : leaders) {
+            var until = nodeHealth.untilLeasesExpire(node);
+            if (until.isZero() && nodeHealth.lossReason(node).isPresent()) {
+                return true;
+            }
+            if (least.isEmpty() || until.compareTo(least.get()) < 0) {
+                least = Optional.of(until);
+            }
+        }
+        noLossUntilNanos = now + least.orElse(Duration.ZERO).toNanos();
+        return false;
     }
 
     private static List<RegionRecord> regionsWithoutProcedure(Catalog catalog) {
