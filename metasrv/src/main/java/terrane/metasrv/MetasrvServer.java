@@ -58,6 +58,7 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
     private final MetasrvLeader.Dependencies leaderDependencies;
     private final Clock clock;
     private final Randomness randomness;
+    private final ElectionWait electionWait;
     private final Transport.Listener listener;
     private final Thread leadershipThread;
     private final ArrayBlockingQueue<Boolean> leadershipChanges;
@@ -117,6 +118,7 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
                         dependencies.storage(),
                         dependencies.topics(),
                         new ClusterInfo.ThisMetasrv(config.self(), config.version(), clock.now()));
+        this.electionWait = new ElectionWait(store, config.leases().duration(), clock);
         this.listener = dependencies.transport().listen(config.bindRpc(), this::serve);
         this.leadershipThread = Threads.virtual("leadership", this::followLeadership);
     }
@@ -165,6 +167,14 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
     }
 
     private Reply answer(Request<?> request, RpcPeer from) throws InterruptedException {
+        if (request instanceof DatanodeRequest.Register register
+                && leading().isEmpty()
+                && store.read(catalog -> catalog.fit(register.node()))) {
+            var other = electionWait.await();
+            if (other.isPresent()) {
+                throw notLeader(other);
+            }
+        }
         var leading = leading().orElseThrow(this::notLeader);
         return switch (request) {
             case DatanodeRequest<?> r -> leading.datanodeService().answer(r, from);
@@ -174,10 +184,13 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
     }
 
     private TerraneException.NotLeader notLeader() {
-        var leader =
+        return notLeader(
                 store.leader()
                         .filter(member -> !member.id().equals(config.self()))
-                        .map(Member::rpc);
+                        .map(Member::rpc));
+    }
+
+    private static TerraneException.NotLeader notLeader(Optional<Address> leader) {
         return new TerraneException.NotLeader(
                 ErrorCode.NO_METASRV_LEADER,
                 leader.map(address -> "this metasrv does not lead: leader=" + address)
@@ -204,6 +217,7 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
     private void updateLeaderOrLog() throws InterruptedException {
         try {
             updateLeader();
+            electionWait.check(leader != null);
         } catch (RuntimeException e) {
             LOG.log(Level.ERROR, "cannot begin or end a leadership; tries again", e);
         }

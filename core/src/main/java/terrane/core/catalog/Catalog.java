@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,11 @@ public final class Catalog {
     BalancePolicy balancePolicy = BalancePolicy.DEFAULT;
     final TreeMap<TableId, TableRecord> tables = new TreeMap<>();
     final TreeMap<TableName, TableId> names = new TreeMap<>();
-    final TreeMap<RegionId, RegionRecord> regions = new TreeMap<>();
+
+    /// In order of their ids, because table ids only grow. A new leader looks up every region at
+    /// once, which takes several times as long in a tree.
+    final LinkedHashMap<RegionId, RegionRecord> regions = new LinkedHashMap<>();
+
     final TreeMap<PeerId, NodeRecord> nodes = new TreeMap<>();
     final LinkedHashMap<ProcedureId, Procedure> procedures = new LinkedHashMap<>();
     final LinkedHashMap<String, ProcedureId> requests = new LinkedHashMap<>();
@@ -78,6 +83,11 @@ public final class Catalog {
     /// The version in which a region last got another leader, was created or dropped. Each member
     /// computes it; after a restart it is the version that was loaded.
     long leadershipsVersion;
+
+    /// For each datanode, the version in which it last lost the right to a lease. Each member
+    /// computes it; after a restart it is empty. At most one for each peer id that has led a
+    /// region.
+    private final Map<PeerId, Long> leaseLossVersions = new HashMap<>();
 
     /// Applies a change.
     public ChangeResult apply(Change change) {
@@ -159,6 +169,12 @@ public final class Catalog {
     /// changed.
     public long leadershipsVersion() {
         return leadershipsVersion;
+    }
+
+    /// As long as this has not changed, every region that the datanode could get a lease for has
+    /// had the same [Leadership]. Moves between other datanodes do not change it.
+    public long leaseLossVersion(PeerId peer) {
+        return leaseLossVersions.getOrDefault(peer, 0L);
     }
 
     /// The longest lease that any leader may have granted.
@@ -412,9 +428,21 @@ public final class Catalog {
         table(id).ifPresent(record -> touch(record.table(), true));
     }
 
+    /// Notes that a region no longer has this leadership. Call it after the version has grown.
+    void ended(Leadership leadership) {
+        var holder =
+                switch (leadership) {
+                    case Leadership.Led led -> led.leader();
+                    case Leadership.HandingOver h -> h.target();
+                    case Leadership.Reclaiming r -> r.claimant();
+                };
+        leaseLossVersions.put(holder.peer(), version);
+    }
+
     void forgetTable(Table table) {
         version++;
         leadershipsVersion = version;
+        regions(table.id()).forEach(region -> ended(region.leadership()));
         tables.remove(table.id());
         names.remove(table.name());
         keptTables.remove(table.id());

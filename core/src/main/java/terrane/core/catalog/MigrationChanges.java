@@ -248,6 +248,7 @@ final class MigrationChanges {
                         region.flushed()));
         if (!leadership.equals(region.leadership())) {
             catalog.touchRoute(region.id().table());
+            catalog.ended(region.leadership());
         }
     }
 

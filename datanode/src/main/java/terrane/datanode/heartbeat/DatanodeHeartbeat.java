@@ -38,7 +38,11 @@ public final class DatanodeHeartbeat implements AutoCloseable {
     /// Reports about files in one heartbeat, or a tenth of the regions if that is more.
     private static final int REPORTS_MAX = 16;
 
+    /// The same in the first lease with a metasrv leader.
     private static final int FIRST_REPORTS_MAX = 4;
+
+    /// The datanode closes the connection after waiting so often for one reply: for two leases.
+    private static final int REPLY_WAITS_MAX = 6;
 
     private final MetasrvSession session;
     private final LeaseTable leases;
@@ -54,6 +58,9 @@ public final class DatanodeHeartbeat implements AutoCloseable {
 
     /// Which registration `reported` belongs to.
     private long registration;
+
+    /// Until then the metasrv leader may be new, and busy with all datanodes.
+    private long settledNanos;
 
     private @Nullable ErrorCode lastLogged;
     private Duration retryDelay = RETRY_DELAY;
@@ -86,6 +93,7 @@ public final class DatanodeHeartbeat implements AutoCloseable {
         this.report = report;
         this.clock = clock;
         this.terms = terms;
+        this.settledNanos = clock.nanos();
     }
 
     public void start(PlatformThreads threads) {
@@ -109,10 +117,15 @@ public final class DatanodeHeartbeat implements AutoCloseable {
             if (!session.isOpen()) {
                 session.connect();
             }
+            // After a late reply the leases have little time left, so the next heartbeat goes
+            // early.
+            long latest = clock.nanosAfter(replyTimeout());
             sendHeartbeat();
             lastLogged = null;
             retryDelay = RETRY_DELAY;
-            clock.poll(nudges, terms.heartbeatInterval());
+            var left = clock.until(latest);
+            var interval = terms.heartbeatInterval();
+            clock.poll(nudges, left.compareTo(interval) < 0 ? left : interval);
         } catch (TerraneException.Rejected e) {
             session.disconnect();
             if (e.code() == ErrorCode.PEER_UNFIT) {
@@ -173,18 +186,24 @@ public final class DatanodeHeartbeat implements AutoCloseable {
             registration = session.registrations();
             leases.newSession();
             reported.clear();
+            settledNanos = clock.nanosAfter(terms.duration());
         }
         var draft = leases.draft();
         var leading = report.regions();
-        reported.keySet()
-                .retainAll(leading.stream().map(FlushedRegion::region).collect(Collectors.toSet()));
+        if (reported.size() > leading.size()) {
+            reported.keySet()
+                    .retainAll(
+                            leading.stream()
+                                    .map(FlushedRegion::region)
+                                    .collect(Collectors.toSet()));
+        }
         // A new metasrv leader gets the first heartbeats of all datanodes at once, and their leases
         // are about to expire. Reports can wait.
         var flushed =
                 leading.stream()
                         .filter(this::isUnreported)
                         .limit(
-                                isFirst
+                                !clock.passed(settledNanos)
                                         ? FIRST_REPORTS_MAX
                                         : Math.max(REPORTS_MAX, leading.size() / 10))
                         .toList();
@@ -202,13 +221,19 @@ public final class DatanodeHeartbeat implements AutoCloseable {
                         report.load());
         long sentNanos = clock.nanos(); // a lease counts from here
         try (var reply = session.callAsync(heartbeat, replyTimeout())) {
-            if (!reply.await(replyTimeout()) && session.tryOtherMetasrvs()) {
-                nudges.offer(true); // the first heartbeat to another leader goes at once
-                return;
+            int waits = 1;
+            for (; waits < REPLY_WAITS_MAX && !reply.await(replyTimeout()); waits++) {
+                if (session.tryOtherMetasrvs()) {
+                    nudges.offer(true); // the first heartbeat to another leader goes at once
+                    return;
+                }
             }
             var granted = reply.get(replyTimeout());
             leases.applyReply(draft, granted, sentNanos, terms.duration());
             flushed.forEach(f -> reported.put(f.region(), f));
+            if (waits == 1 && !isFirst) {
+                session.closeAsked(); // the leader is well again
+            }
             if (!granted.matched()) {
                 nudges.offer(true);
             }
@@ -217,9 +242,9 @@ public final class DatanodeHeartbeat implements AutoCloseable {
 
     /// If the metasrv does not reply for a third of a lease, this datanode looks for another
     /// leader, and still accepts the reply. A slow metasrv would become slower if every datanode
-    /// registered again. After two thirds the datanode closes the connection.
+    /// registered again.
     private Duration replyTimeout() {
-        return terms.duration().dividedBy(3);
+        return terms.heartbeatInterval().multipliedBy(2);
     }
 
     private boolean isUnreported(FlushedRegion now) {

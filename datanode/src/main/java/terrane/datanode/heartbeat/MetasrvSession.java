@@ -18,6 +18,7 @@ import terrane.wire.rpc.RpcPeer;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,12 +29,15 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class MetasrvSession implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MetasrvSession.class.getName());
 
-    /// Three metasrvs that do not reply take less than a second, a third of a lease.
-    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(300);
+    /// For the metasrv that led last. Its machine may be gone, and the leases are running out.
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofMillis(300);
+
+    /// For the others, to which all datanodes may connect at the same time.
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(750);
 
     /// The metasrv may delay the first registration until the leases of an earlier incarnation have
-    /// expired. Later registrations, with other leaders, must be done while this datanode's leases
-    /// last.
+    /// expired. Later registrations may wait half a lease for an election, and must be done while
+    /// this datanode's leases last.
     private static final Duration FIRST_REGISTER_TIMEOUT = Duration.ofSeconds(30);
 
     private final Transport transport;
@@ -101,14 +105,21 @@ public final class MetasrvSession implements AutoCloseable {
         disconnect();
         var candidates = new ArrayList<Address>();
         leader.ifPresent(candidates::add);
-        metasrvs.stream().filter(asked::containsKey).forEach(candidates::add);
-        metasrvs.stream().filter(address -> !candidates.contains(address)).forEach(candidates::add);
+        candidates.addAll(others());
         try {
             return registerWithOneOf(candidates, Optional.empty());
         } catch (TerraneException.Unavailable e) {
             leader = Optional.empty();
             throw e;
         }
+    }
+
+    /// All metasrvs but the last leader. Datanodes begin with different ones, to share the work.
+    private List<Address> others() {
+        var others = new ArrayList<>(metasrvs);
+        leader.ifPresent(others::remove);
+        Collections.rotate(others, Long.hashCode(identity.node().peer().value()));
+        return others;
     }
 
     /// Looks for another leader, while the connected metasrv does not reply. Sends nothing to that
@@ -118,16 +129,13 @@ public final class MetasrvSession implements AutoCloseable {
     ///   changed
     boolean tryOtherMetasrvs() throws InterruptedException {
         var silent = peer;
-        var others = new ArrayList<>(metasrvs);
-        leader.ifPresent(others::remove);
         try {
-            registerWithOneOf(others, leader);
+            registerWithOneOf(others(), leader);
         } catch (TerraneException.Unavailable e) {
             LOG.log(
                     Level.INFO,
                     "the metasrv does not reply, and no other one leads: {0}",
                     e.getMessage());
-            closeAsked();
             return false;
         }
         if (silent != null) {
@@ -136,7 +144,8 @@ public final class MetasrvSession implements AutoCloseable {
         return true;
     }
 
-    /// @param candidates the leaders that these metasrvs name are added
+    /// @param candidates a leader that one of them names is tried next
+    /// @param avoid if a metasrv names this one as the leader, there is no other
     private DatanodeRequest.Registered registerWithOneOf(
             List<Address> candidates, Optional<Address> avoid) throws InterruptedException {
         TerraneException last = null;
@@ -146,10 +155,11 @@ public final class MetasrvSession implements AutoCloseable {
                 return register(candidates.get(i));
             } catch (TerraneException.NotLeader e) {
                 last = e;
-                e.metasrv()
-                        .filter(address -> !candidates.contains(address))
-                        .filter(address -> !avoid.equals(Optional.of(address)))
-                        .ifPresent(candidates::add);
+                if (avoid.isPresent() && e.metasrv().equals(avoid)) {
+                    break;
+                }
+                int current = i;
+                e.metasrv().ifPresent(named -> putNext(candidates, current, named));
             } catch (TerraneException.Unavailable e) {
                 last = e;
                 // Only a leader replies with these codes, so this says more than the other replies.
@@ -169,17 +179,24 @@ public final class MetasrvSession implements AutoCloseable {
                 last);
     }
 
+    private static void putNext(List<Address> candidates, int current, Address named) {
+        if (!candidates.subList(0, current + 1).contains(named)) {
+            candidates.remove(named);
+            candidates.add(current + 1, named);
+        }
+    }
+
     private static boolean isFromLeader(ErrorCode code) {
         return code == ErrorCode.NOT_READY || code == ErrorCode.STORAGE_UNAVAILABLE;
     }
 
     private DatanodeRequest.Registered register(Address address) throws InterruptedException {
         var known = asked.remove(address);
+        var timeout = leader.equals(Optional.of(address)) ? RECONNECT_TIMEOUT : CONNECT_TIMEOUT;
         var candidate =
                 known != null && known.isOpen()
                         ? known
-                        : RpcPeer.start(
-                                transport.dial(address, CONNECT_TIMEOUT), instructions, clock);
+                        : RpcPeer.start(transport.dial(address, timeout), instructions, clock);
         try {
             var registered =
                     candidate.call(
@@ -190,12 +207,11 @@ public final class MetasrvSession implements AutoCloseable {
                                     identity.version()),
                             registerTimeout);
             prove(candidate, registered);
-            registerTimeout = registered.lease().dividedBy(2);
+            registerTimeout = registered.lease().multipliedBy(5).dividedBy(6);
             peer = candidate;
             leader = Optional.of(address);
             registrations++;
             LOG.log(Level.INFO, "registered: node={0} metasrv={1}", identity.node(), address);
-            closeAsked();
             return registered;
         } catch (TerraneException.NotLeader e) {
             asked.put(address, candidate);
@@ -252,7 +268,8 @@ public final class MetasrvSession implements AutoCloseable {
         closeAsked();
     }
 
-    private void closeAsked() {
+    /// Closes the connections to metasrvs that did not lead.
+    void closeAsked() {
         asked.values().forEach(RpcPeer::close);
         asked.clear();
     }

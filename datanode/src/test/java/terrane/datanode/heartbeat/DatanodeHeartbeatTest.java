@@ -96,6 +96,19 @@ class DatanodeHeartbeatTest {
     }
 
     @Test
+    void aVeryLateReplyCausesNeitherRegistrationsNorConnections() throws InterruptedException {
+        first.leads();
+        first.delaysRepliesUntil(second.askedTimes(3)); // after a whole lease
+        leases.request(REGION, EPOCH);
+
+        datanodeHeartbeat.start(PlatformThreads.system());
+
+        assertThat(held()).isTrue();
+        assertThat(first.registrations()).isEqualTo(1);
+        assertThat(second.connections()).isEqualTo(1);
+    }
+
+    @Test
     void theDatanodeFindsAnotherLeaderWhileTheOldOneDoesNotReply() throws InterruptedException {
         first.leads();
         leases.request(REGION, EPOCH);

@@ -30,6 +30,7 @@ final class FakeMetasrv implements AutoCloseable {
     private volatile CountDownLatch asked = new CountDownLatch(1);
     private volatile CountDownLatch held = new CountDownLatch(0);
     private volatile boolean leads;
+    private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger refusals = new AtomicInteger();
     private volatile Optional<TerraneException> refusal = Optional.empty();
 
@@ -76,8 +77,16 @@ final class FakeMetasrv implements AutoCloseable {
 
     /// Opens when a datanode tries to register after this call.
     CountDownLatch asked() {
-        asked = new CountDownLatch(1);
+        return askedTimes(1);
+    }
+
+    CountDownLatch askedTimes(int times) {
+        asked = new CountDownLatch(times);
         return asked;
+    }
+
+    int connections() {
+        return connections.get();
     }
 
     /// Waits until a datanode has tried to register.
@@ -99,6 +108,7 @@ final class FakeMetasrv implements AutoCloseable {
     }
 
     private void accepted(Transport.Channel channel) {
+        connections.incrementAndGet();
         try (var peer = RpcPeer.start(channel, this::answer, clock)) {
             peer.awaitClosed();
         } catch (InterruptedException e) {

@@ -74,7 +74,11 @@ public final class DatanodeRegistry implements Mailbox {
             throws InterruptedException {
         var node = request.node();
         long deadline = clock.nanosAfter(REGISTER_TIMEOUT);
-        while (!tryRegister(request)) {
+        // After a change of the leader all datanodes register again, and the catalog has them all.
+        // They need neither a commit nor the storage, which may be slow or unreachable. If this
+        // metasrv no longer leads, the quorum round of the first heartbeat fails.
+        boolean isKnown = store.read(catalog -> catalog.fit(node));
+        while (!isKnown && !tryRegister(request)) {
             if (clock.passed(deadline)) {
                 throw TerraneException.unavailable(
                         ErrorCode.NOT_READY,
@@ -88,11 +92,12 @@ public final class DatanodeRegistry implements Mailbox {
                 new DatanodeRequest.Registered(
                         store.read(catalog -> catalog.cluster().orElseThrow()),
                         ledger.terms().duration(),
-                        storageProbe(node));
+                        isKnown ? "" : storageCheck.objectName());
         var session = new DatanodeSession(node, connection, clock.nanos(), clock.now());
-        sessions.put(node.peer(), session);
+        var before = sessions.put(node.peer(), session);
         connection.onClosed(() -> disconnected(session));
-        LOG.log(Level.INFO, "datanode has registered: node={0} rpc={1}", node, request.rpc());
+        var level = isKnown && before == null ? Level.DEBUG : Level.INFO;
+        LOG.log(level, "datanode has registered: node={0} rpc={1}", node, request.rpc());
         listener.registered(node);
         return registered;
     }
@@ -101,12 +106,6 @@ public final class DatanodeRegistry implements Mailbox {
     private String address(PeerId peer) {
         return store.read(catalog -> catalog.node(peer).map(record -> ", at " + record.rpc()))
                 .orElse("");
-    }
-
-    /// Empty for an incarnation that has passed the check before. So a new metasrv leader does not
-    /// need the storage, which may be slow or unreachable, before it can renew leases.
-    private String storageProbe(Node node) throws InterruptedException {
-        return store.read(catalog -> catalog.fit(node)) ? "" : storageCheck.objectName();
     }
 
     private boolean tryRegister(DatanodeRequest.Register request) throws InterruptedException {

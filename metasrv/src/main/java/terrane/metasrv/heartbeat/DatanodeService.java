@@ -77,7 +77,7 @@ public final class DatanodeService {
                 .measured()
                 .ifPresent(measured -> regionStats.addMeasurement(heartbeat.node(), measured));
         regionStats.setUnreadable(heartbeat.node(), heartbeat.unreadable());
-        quorumRounds.awaitRound();
+        quorumRounds.awaitRound(heartbeat.baseVersion() != heartbeat.setVersion());
         // Grants leases under the store's lock: a procedure that commits another leader for one of
         // these regions afterwards finds the leases in the ledger.
         var reply = store.read(catalog -> grantLeases(catalog, session, heartbeat));
@@ -98,7 +98,7 @@ public final class DatanodeService {
         }
         ledger.recordReply(heartbeat.node(), now);
         var refused =
-                session.renew(ledger, catalog.leadershipsVersion(), now)
+                session.renew(ledger, catalog.leaseLossVersion(session.node().peer()), now)
                         ? List.<RegionEpoch>of()
                         : grantEach(catalog, session, now);
         return new HeartbeatReply(heartbeat.number(), heartbeat.setVersion(), true, refused);
@@ -117,7 +117,7 @@ public final class DatanodeService {
         }
         var group = ledger.grant(granted, now);
         if (refused.isEmpty()) {
-            session.setGranted(group, catalog.leadershipsVersion());
+            session.setGranted(group, catalog.leaseLossVersion(session.node().peer()));
         }
         return List.copyOf(refused);
     }

@@ -33,7 +33,7 @@ final class DatanodeSession {
     /// The leases of the last reply, if the datanode got all that it wants; otherwise null.
     private @Nullable LeaseGroup granted;
 
-    /// [terrane.core.catalog.Catalog#leadershipsVersion] at that time.
+    /// [terrane.core.catalog.Catalog#leaseLossVersion] at that time.
     private long grantedUnder;
 
     private long lastNumber;
@@ -91,20 +91,21 @@ final class DatanodeSession {
     }
 
     /// Renews all leases at once. They may be granted again if the datanode wants the same ones as
-    /// at its last heartbeat, no region has got another leader since, and no epoch is final.
+    /// at its last heartbeat, none of its regions has got another leader since, and no epoch is
+    /// final.
     ///
-    /// @param leadershipsVersion the present one
+    /// @param leaseLossVersion the present one
     /// @return false if the leases have to be decided one by one
-    synchronized boolean renew(LeaseLedger ledger, long leadershipsVersion, long nowNanos) {
+    synchronized boolean renew(LeaseLedger ledger, long leaseLossVersion, long nowNanos) {
         return granted != null
-                && grantedUnder == leadershipsVersion
+                && grantedUnder == leaseLossVersion
                 && ledger.renew(granted, nowNanos);
     }
 
     /// @param all all leases that the datanode wants
-    synchronized void setGranted(LeaseGroup all, long leadershipsVersion) {
+    synchronized void setGranted(LeaseGroup all, long leaseLossVersion) {
         granted = all;
-        grantedUnder = leadershipsVersion;
+        grantedUnder = leaseLossVersion;
     }
 
     synchronized void setSeen(long nanos, Instant now) {

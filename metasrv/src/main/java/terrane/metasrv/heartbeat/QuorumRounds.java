@@ -17,19 +17,25 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Each round is an entry in the log of every metasrv. So while many datanodes send heartbeats,
 /// rounds begin at an interval, and more heartbeats share each.
 final class QuorumRounds {
-    /// A tenth of a second with so many calls is a busy one: 250 datanodes send them. A few
-    /// datanodes whose regions move send fewer.
-    private static final int BUSY_CALLS = 50;
+    /// A second with so many calls is a busy one: 250 datanodes send them. A few datanodes whose
+    /// regions move send fewer.
+    private static final int BUSY_CALLS = 500;
 
-    private static final Duration COUNT_PERIOD = Duration.ofMillis(100);
+    private static final Duration COUNT_PERIOD = Duration.ofSeconds(1);
 
-    /// A thirtieth of a lease.
-    private static final Duration BUSY_INTERVAL = Duration.ofMillis(100);
+    /// For heartbeats that only renew leases. Datanodes get their replies together, so that their
+    /// next heartbeats come together too, shortly before the third round after.
+    private static final Duration RENEWAL_INTERVAL = Duration.ofMillis(200);
+
+    /// If a heartbeat waits that a migration or a new leader needs.
+    private static final Duration URGENT_INTERVAL = Duration.ofMillis(30);
 
     private final CatalogStore store;
     private final Clock clock;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition ended = lock.newCondition();
+    private final Condition becameUrgent = lock.newCondition();
+    private boolean isUrgent; // the next round
     private long begun;
     private long finished;
     private boolean running;
@@ -48,11 +54,16 @@ final class QuorumRounds {
 
     /// Returns after a round that began during this call.
     ///
+    /// @param urgent whether anything waits for the caller
     /// @throws TerraneException if the round failed: this metasrv may no longer be the leader
-    void awaitRound() throws InterruptedException {
+    void awaitRound(boolean urgent) throws InterruptedException {
         lock.lockInterruptibly();
         try {
             countCall();
+            if (urgent && !isUrgent) {
+                isUrgent = true;
+                becameUrgent.signal();
+            }
             long needed = begun + 1;
             while (finished < needed) {
                 if (running) {
@@ -79,6 +90,7 @@ final class QuorumRounds {
             calls = 0;
         }
         calls++;
+        isBusy |= calls >= BUSY_CALLS;
     }
 
     private void run() throws InterruptedException {
@@ -89,6 +101,7 @@ final class QuorumRounds {
         try {
             awaitInterval();
             begun++;
+            isUrgent = false;
             begunNanos = clock.nanos();
             hasBegun = true;
             lock.unlock();
@@ -113,15 +126,13 @@ final class QuorumRounds {
     /// The caller holds the lock, and has it again afterwards. Those who come meanwhile share the
     /// round, which has not begun.
     private void awaitInterval() throws InterruptedException {
-        var wait = clock.until(begunNanos + BUSY_INTERVAL.toNanos());
-        if (!isBusy || wait.isZero()) {
-            return;
-        }
-        lock.unlock();
-        try {
-            clock.sleep(wait);
-        } finally {
-            lock.lock();
+        while (isBusy) {
+            var interval = isUrgent ? URGENT_INTERVAL : RENEWAL_INTERVAL;
+            var left = clock.until(begunNanos + interval.toNanos());
+            if (left.isZero()) {
+                return;
+            }
+            clock.await(becameUrgent, left);
         }
     }
 }

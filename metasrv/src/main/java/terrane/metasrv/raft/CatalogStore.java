@@ -45,6 +45,11 @@ public interface CatalogStore extends AutoCloseable {
     /// not heard from the leader for longer than the election timeout.
     Optional<Member> leader();
 
+    /// The leader, if it is another member and has sent this one a message within that time.
+    default Optional<Member> leaderHeardWithin(Duration time) {
+        return leadingTerm().isPresent() ? Optional.empty() : leader();
+    }
+
     /// Whether this member follows or leads, and has applied every change that it knows to be
     /// committed.
     default boolean isUpToDate() {

@@ -301,9 +301,24 @@ public final class RaftCatalogStore implements CatalogStore {
     @Override
     public Optional<Member> leader() {
         var division = division();
-        if (!division.isLeader() && !hasRecentLeader(division)) {
-            return Optional.empty();
-        }
+        // After the election timeout the leader may have failed, and nobody should be sent to it.
+        return division.isLeader()
+                ? leader(division)
+                : leaderHeardWithin(Duration.ofMillis(RaftSettings.ELECTION_MILLIS_MAX));
+    }
+
+    @Override
+    public Optional<Member> leaderHeardWithin(Duration time) {
+        var division = division();
+        var role = division.getRoleInfoProto();
+        boolean isHeard =
+                role.hasFollowerInfo()
+                        && role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs()
+                                <= time.toMillis();
+        return isHeard ? leader(division) : Optional.empty();
+    }
+
+    private Optional<Member> leader(DivisionInfo division) {
         var id = division.getLeaderId();
         return members().stream()
                 .filter(member -> id != null && member.id().equals(id.toString()))
@@ -319,15 +334,6 @@ public final class RaftCatalogStore implements CatalogStore {
         } catch (IOException e) {
             throw new UncheckedIOException("the Raft server has no group", e);
         }
-    }
-
-    /// Whether this follower has heard from the leader within the election timeout. If it has not,
-    /// the leader may have failed, and clients should not be sent to it.
-    private static boolean hasRecentLeader(DivisionInfo division) {
-        var role = division.getRoleInfoProto();
-        return role.hasFollowerInfo()
-                && role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs()
-                        <= RaftSettings.ELECTION_MILLIS_MAX;
     }
 
     @Override

@@ -12,6 +12,7 @@ import static terrane.metasrv.heartbeat.HeartbeatFixture.lease;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.Epoch;
+import terrane.core.Node;
 import terrane.core.PeerId;
 import terrane.core.ProcedureId;
 import terrane.core.TerraneException;
@@ -98,6 +99,43 @@ class DatanodeServiceTest {
                         fixture.ledger.hasExpired(
                                 REGION, new Epoch(2), renewed + TERMS.honoured().toNanos()))
                 .isTrue();
+    }
+
+    @Test
+    void moveMakesOnlyItsOwnDatanodesLeasesBeDecidedAgain() {
+        submit();
+        long ofAlice = leaseLossVersion(ALICE);
+        long ofBob = leaseLossVersion(BOB);
+
+        fixture.save(MOVE, 2, new HandingOver(ALICE, BOB, new Epoch(2)));
+
+        assertThat(leaseLossVersion(ALICE)).isGreaterThan(ofAlice);
+        assertThat(leaseLossVersion(BOB)).isEqualTo(ofBob);
+    }
+
+    private long leaseLossVersion(Node node) {
+        return fixture.store.read(catalog -> catalog.leaseLossVersion(node.peer()));
+    }
+
+    @Test
+    void unchangedHeartbeatRenewsNothingOfAHandoverThatHasFailed() throws Exception {
+        submit();
+        fixture.save(MOVE, 2, new HandingOver(ALICE, BOB, new Epoch(2)));
+        assertThat(fixture.beat(BOB, 1, lease(2)).refused()).isEmpty();
+
+        fixture.save(MOVE, 3, new Reclaiming(ALICE, new Epoch(3)));
+
+        assertThat(fixture.beat(BOB, 2, 1, 1, List.of(), List.of()).refused())
+                .containsExactly(lease(2));
+    }
+
+    @Test
+    void knownDatanodeRegistersAgainWithoutACommit() throws Exception {
+        int before = fixture.store.changes().size();
+
+        assertThat(fixture.register(ALICE).storageProbe()).isEmpty();
+
+        assertThat(fixture.store.changes()).hasSize(before);
     }
 
     @Test

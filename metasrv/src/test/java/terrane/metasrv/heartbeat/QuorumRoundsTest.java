@@ -21,7 +21,7 @@ class QuorumRoundsTest {
         long waited = 0;
         for (int i = 0; i < calls; i++) {
             long before = clock.nanos();
-            rounds.awaitRound();
+            rounds.awaitRound(false);
             waited += clock.nanos() - before;
             clock.pass(pause);
         }
@@ -34,11 +34,29 @@ class QuorumRoundsTest {
         assertThat(store.changes()).filteredOn(Change.Noop.class::isInstance).hasSize(50);
     }
 
+    /// Makes as many calls as a large cluster does in a moment.
+    private void becomeBusy() throws InterruptedException {
+        assertThat(call(499, Duration.ZERO)).isZero();
+    }
+
     @Test
     void roundsHaveAnIntervalWhileManyCall() throws InterruptedException {
-        assertThat(call(200, Duration.ofMillis(1))).isPositive();
-        assertThat(call(50, Duration.ofMillis(20)))
-                .as("only the first calls afterwards may wait")
-                .isLessThan(Duration.ofMillis(100));
+        becomeBusy();
+
+        assertThat(call(2, Duration.ZERO)).isEqualTo(Duration.ofMillis(400));
+
+        call(20, Duration.ofMillis(20));
+        assertThat(call(50, Duration.ofMillis(20))).as("after the calls became few").isZero();
+    }
+
+    @Test
+    void urgentCallWaitsLessWhileManyCall() throws InterruptedException {
+        becomeBusy();
+        long before = clock.nanos();
+
+        rounds.awaitRound(true);
+
+        assertThat(Duration.ofNanos(clock.nanos() - before)).isEqualTo(Duration.ofMillis(30));
+        assertThat(call(1, Duration.ZERO)).as("the next call").isEqualTo(Duration.ofMillis(200));
     }
 }

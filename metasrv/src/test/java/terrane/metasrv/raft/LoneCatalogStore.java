@@ -26,6 +26,7 @@ public final class LoneCatalogStore implements CatalogStore {
     private final List<Change> changes = new ArrayList<>();
     private final Clock clock;
     private boolean leads = true;
+    private volatile Optional<Member> followed = Optional.empty();
 
     public LoneCatalogStore(Clock clock) {
         this.clock = clock;
@@ -39,6 +40,11 @@ public final class LoneCatalogStore implements CatalogStore {
         } finally {
             lock.unlock();
         }
+    }
+
+    /// From now on it names that member as the leader.
+    public void follows(Member leader) {
+        followed = Optional.of(leader);
     }
 
     /// All changes so far.
@@ -110,7 +116,7 @@ public final class LoneCatalogStore implements CatalogStore {
 
     @Override
     public Optional<Member> leader() {
-        return Optional.empty();
+        return followed;
     }
 
     @Override
