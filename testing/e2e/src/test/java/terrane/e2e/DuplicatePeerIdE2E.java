@@ -3,6 +3,7 @@ package terrane.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import terrane.e2e.cluster.StorageChoice;
@@ -14,6 +15,7 @@ import java.time.Duration;
 /// Starts a second datanode with a peer id that is in use, once while the first is stopped and once
 /// while it runs. The two never both lead, one of them says why it does not, and no row is lost or
 /// doubled.
+@Tag("soak")
 class DuplicatePeerIdE2E {
     private static final int PEER = 1;
 

@@ -2,6 +2,7 @@ package terrane.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import terrane.e2e.cluster.ClusterPlan;
@@ -12,6 +13,7 @@ import terrane.e2e.load.Mover;
 
 /// With `datanode.ack=readback`, no acknowledged row is lost or doubled while regions move, a
 /// leader is killed, and another is stopped for longer than its lease.
+@Tag("soak")
 class ReadbackE2E {
     private static final int MIGRATIONS = 10;
 

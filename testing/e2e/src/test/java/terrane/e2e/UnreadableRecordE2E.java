@@ -10,6 +10,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.RegionId;
@@ -30,6 +31,7 @@ import java.util.function.Predicate;
 /// An unreadable record in Kafka stops the region that it names, and the cluster reports that.
 /// Another region of the same log continues. After an operator has given up exactly that record,
 /// all other rows are there, for this leader and the next.
+@Tag("soak")
 class UnreadableRecordE2E {
     private static final Duration POLL_MAX = Duration.ofSeconds(5);
     private static final Duration SHOWN_MAX = Duration.ofSeconds(10);

@@ -14,12 +14,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// Searches, guided by coverage, for an input that is neither read nor refused, takes too much
-/// memory, or changes when it is written again. Every build tries the same 40,000 inputs on all
-/// targets together, because Jazzer takes longer to start than to try them. With `--soak` it
-/// searches each target for 3 minutes. Then every input that reached new code is read again without
-/// Jazzer's agent, within the exact memory limit.
+/// memory, or changes when it is written again. A short search tries the same 40,000 inputs on all
+/// targets together, and a long one searches each target for 3 minutes. Then every input that
+/// reached new code is read again without Jazzer's agent, within the exact memory limit.
 ///
 /// Add a finding to `testing/fuzz/inputs` together with its fix; every build reads it from then on.
+@Tag("soak")
 class SearchIT {
     /// A number of inputs, so that a busy machine takes longer but searches as much.
     private static final int RUNS = 40_000;
@@ -45,7 +45,6 @@ class SearchIT {
         }
     }
 
-    @Tag("soak")
     @ParameterizedTest
     @EnumSource(FuzzTarget.class)
     void longSearchOfOneTargetFindsNothing(FuzzTarget target) throws Exception {
