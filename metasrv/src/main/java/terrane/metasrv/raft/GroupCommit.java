@@ -123,7 +123,7 @@ final class GroupCommit implements AutoCloseable {
         try {
             while (true) {
                 var first = pending.take();
-                awaitOthers();
+                awaitOthers(first);
                 var batch = takeBatch(first);
                 long began = clock.nanos();
                 append(batch);
@@ -142,11 +142,17 @@ final class GroupCommit implements AutoCloseable {
 
     /// Procedures that began together drift apart, until each of their steps has an entry of its
     /// own. So while changes share entries, the first change of an entry waits for others, as long
-    /// as the last shared entry took. A caller that is alone never waits.
-    private void awaitOthers() throws InterruptedException {
+    /// as the last shared entry took. While they do not, nobody waits.
+    private void awaitOthers(PendingChange first) throws InterruptedException {
         boolean isShared = !clock.passed(sharedNanos + SHARING_TIMEOUT.toNanos());
-        if (isShared && linger.isPositive() && pending.size() < CHANGES_ENOUGH) {
+        if (!isShared || !linger.isPositive() || pending.size() >= CHANGES_ENOUGH) {
+            return;
+        }
+        try {
             clock.sleep(linger);
+        } catch (InterruptedException e) {
+            fail(List.of(first), e);
+            throw e;
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -15,16 +16,23 @@ import terrane.core.catalog.Change;
 import terrane.core.catalog.ChangeCodec;
 import terrane.core.catalog.ChangeResult;
 import terrane.core.catalog.EntryCodec;
+import terrane.core.time.Clock;
 import terrane.core.time.SystemClock;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
 import java.util.stream.IntStream;
 
 /// Shows which changes share an entry, and which result each of them gets. The test stands in for
@@ -40,8 +48,47 @@ class GroupCommitTest {
     private final Semaphore permits = new Semaphore(0);
 
     private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
-    private final GroupCommit groupCommit =
-            new GroupCommit(this::append, new SystemClock(), TIMEOUT);
+    private final StoppingClock clock = new StoppingClock();
+    private final GroupCommit groupCommit = new GroupCommit(this::append, clock, TIMEOUT);
+
+    /// Moves by a microsecond whenever it is read. A sleep lasts until the test ends it.
+    private static final class StoppingClock implements Clock {
+        private final Clock system = new SystemClock();
+        private final AtomicLong nanos = new AtomicLong();
+        private final Semaphore wakeUps = new Semaphore(0);
+
+        @Override
+        public long nanos() {
+            return nanos.addAndGet(1_000);
+        }
+
+        @Override
+        public Instant now() {
+            return system.now();
+        }
+
+        @Override
+        public void sleep(Duration duration) throws InterruptedException {
+            wakeUps.acquire();
+        }
+
+        @Override
+        public boolean await(Condition condition, Duration duration) throws InterruptedException {
+            return system.await(condition, duration);
+        }
+
+        @Override
+        public <T> @Nullable T poll(BlockingQueue<T> queue, Duration duration)
+                throws InterruptedException {
+            return system.poll(queue, duration);
+        }
+
+        @Override
+        public <T> T get(Future<T> future, Duration duration)
+                throws InterruptedException, ExecutionException, TimeoutException {
+            return system.get(future, duration);
+        }
+    }
 
     @AfterEach
     void close() {
@@ -108,6 +155,42 @@ class GroupCommitTest {
         assertThat(arrived).containsExactly(64);
     }
 
+    /// Commits a shared entry, and returns a change that waits for others afterwards.
+    private Future<ChangeResult> commitAfterASharedEntry() throws Exception {
+        var shared = commitWithPending(2);
+        permits.release(100);
+        assertThat(arrived.take()).isEqualTo(2);
+        shared.getLast().get();
+        var waiting = commit(5);
+        await().until(clock.wakeUps::hasQueuedThreads);
+        return waiting;
+    }
+
+    @Test
+    void changeWaitsForOthersOnlyShortlyAfterASharedEntry() throws Exception {
+        var first = commitAfterASharedEntry();
+        var _ = commit(6);
+        await().until(() -> groupCommit.pendingCount() == 1);
+        clock.wakeUps.release();
+        assertThat(first.get()).isEqualTo(new ChangeResult.Done(5));
+        assertThat(arrived.take()).isEqualTo(2);
+
+        clock.wakeUps.release(); // for one more
+        commit(7).get();
+        clock.nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+
+        assertThat(commit(8).get()).isEqualTo(new ChangeResult.Done(8));
+    }
+
+    @Test
+    void closingFailsAChangeThatWaitsForOthers() throws Exception {
+        var waiting = commitAfterASharedEntry();
+
+        groupCommit.close();
+
+        assertThatThrownBy(waiting::get).hasRootCauseInstanceOf(InterruptedException.class);
+    }
+
     @Test
     void changeJoinsNoEntryThatWasSentBefore() throws Exception {
         var outcomes = commitWithPending(1);
@@ -135,6 +218,7 @@ class GroupCommitTest {
         }
         await().until(() -> groupCommit.pendingCount() == 3);
         permits.release(3);
+        clock.wakeUps.release();
         for (var each : outcomes) {
             each.get();
         }
