@@ -51,8 +51,8 @@ public final class Catalog {
     final TreeMap<TableId, TableRecord> tables = new TreeMap<>();
     final TreeMap<TableName, TableId> names = new TreeMap<>();
 
-    /// In order of their ids, because table ids only grow. A new leader looks up every region at
-    /// once, which takes several times as long in a tree.
+    /// In order of their ids, because table ids only grow. It is a hash map because a new leader
+    /// looks up every region at once.
     final LinkedHashMap<RegionId, RegionRecord> regions = new LinkedHashMap<>();
 
     final TreeMap<PeerId, NodeRecord> nodes = new TreeMap<>();
@@ -430,13 +430,7 @@ public final class Catalog {
 
     /// Notes that a region no longer has this leadership. Call it after the version has grown.
     void ended(Leadership leadership) {
-        var holder =
-                switch (leadership) {
-                    case Leadership.Led led -> led.leader();
-                    case Leadership.HandingOver h -> h.target();
-                    case Leadership.Reclaiming r -> r.claimant();
-                };
-        leaseLossVersions.put(holder.peer(), version);
+        leaseLossVersions.put(leadership.leaseHolder().peer(), version);
     }
 
     void forgetTable(Table table) {

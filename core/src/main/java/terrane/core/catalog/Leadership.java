@@ -6,6 +6,15 @@ import terrane.core.Node;
 /// Which datanode may hold a lease for a region. It changes in the same Raft entry as the state of
 /// the procedure that changes it.
 public sealed interface Leadership {
+    /// The only datanode that may get a lease: it leads the region, or is about to.
+    default Node leaseHolder() {
+        return switch (this) {
+            case Led led -> led.leader();
+            case HandingOver h -> h.target();
+            case Reclaiming r -> r.claimant();
+        };
+    }
+
     /// `leader` leads under `epoch`. The metasrv renews its lease on request.
     record Led(Node leader, Epoch epoch) implements Leadership {}
 

@@ -49,12 +49,7 @@ final class Restoration {
     /// suspended since and would resume with a lease.
     private static RegionRecord leaderless(RegionRecord region) {
         var epoch = new Epoch(region.lastEpoch().value() + EPOCHS);
-        var peer =
-                switch (region.leadership()) {
-                    case Leadership.Led led -> led.leader().peer();
-                    case Leadership.HandingOver h -> h.target().peer();
-                    case Leadership.Reclaiming r -> r.claimant().peer();
-                };
+        var peer = region.leadership().leaseHolder().peer();
         return new RegionRecord(
                 region.id(),
                 region.wal(),

@@ -405,11 +405,6 @@ final class DrainDriver {
                                 procedure instanceof Procedure.Migrating migrating
                                         ? Optional.of(migrating.plan().target())
                                         : Optional.empty());
-        return target.orElseGet(() ->
-                switch (region.leadership()) {
-                    case Leadership.Led led -> led.leader().peer();
-                    case Leadership.HandingOver h -> h.target().peer();
-                    case Leadership.Reclaiming r -> r.claimant().peer();
-                });
+        return target.orElseGet(() -> region.leadership().leaseHolder().peer());
     }
 }

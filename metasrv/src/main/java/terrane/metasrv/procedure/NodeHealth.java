@@ -185,13 +185,7 @@ final class NodeHealth {
     private static Map<Node, Integer> countRegions(Catalog catalog) {
         var regions = new HashMap<Node, Integer>();
         for (var region : catalog.regions()) {
-            var leader =
-                    switch (region.leadership()) {
-                        case Leadership.Led led -> led.leader();
-                        case Leadership.HandingOver h -> h.target();
-                        case Leadership.Reclaiming r -> r.claimant();
-                    };
-            regions.merge(leader, 1, Integer::sum);
+            regions.merge(region.leadership().leaseHolder(), 1, Integer::sum);
         }
         return regions;
     }
