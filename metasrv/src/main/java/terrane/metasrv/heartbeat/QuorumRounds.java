@@ -23,11 +23,11 @@ final class QuorumRounds {
 
     private static final Duration COUNT_PERIOD = Duration.ofSeconds(1);
 
-    /// For heartbeats that only renew leases. Datanodes get their replies together, so that their
-    /// next heartbeats come together too, shortly before the third round after.
+    /// Between rounds while all waiting heartbeats only renew leases. At the default lease, a
+    /// datanode's next heartbeat then comes shortly before a round begins.
     private static final Duration RENEWAL_INTERVAL = Duration.ofMillis(200);
 
-    /// If a heartbeat waits that a migration or a new leader needs.
+    /// Between rounds while a heartbeat asks for new leases, as in a migration.
     private static final Duration URGENT_INTERVAL = Duration.ofMillis(30);
 
     private final CatalogStore store;
@@ -54,7 +54,7 @@ final class QuorumRounds {
 
     /// Returns after a round that began during this call.
     ///
-    /// @param urgent whether anything waits for the caller
+    /// @param urgent whether the caller asks for other leases than before
     /// @throws TerraneException if the round failed: this metasrv may no longer be the leader
     void awaitRound(boolean urgent) throws InterruptedException {
         lock.lockInterruptibly();
