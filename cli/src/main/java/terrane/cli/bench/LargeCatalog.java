@@ -57,7 +57,9 @@ record LargeCatalog(Catalog catalog, Map<Node, List<RegionId>> regions) {
     private static final String HOST = "host";
 
     /// @param regions rounded up to whole tables
-    static LargeCatalog create(int datanodes, int regions, Instant now, Randomness randomness) {
+    /// @param http where the metasrv reads `/metrics` of every datanode
+    static LargeCatalog create(
+            int datanodes, int regions, Address http, Instant now, Randomness randomness) {
         var catalog = new Catalog();
         apply(catalog, new Change.Initialize(ClusterId.random(randomness)));
         apply(catalog, new Change.RaiseLongestLease(LONGEST_LEASE));
@@ -71,8 +73,7 @@ record LargeCatalog(Catalog catalog, Map<Node, List<RegionId>> regions) {
         for (int peer = 0; peer < datanodes; peer++) {
             var node = new Node(new PeerId(peer), Incarnation.random(randomness));
             var change =
-                    new Change.RegisterNode(
-                            node, rpc(peer), rpc(peer), "bench", now, Optional.empty());
+                    new Change.RegisterNode(node, rpc(peer), http, "bench", now, Optional.empty());
             apply(catalog, change);
             apply(catalog, new Change.StorageProven(node));
             led.put(node, new ArrayList<>());

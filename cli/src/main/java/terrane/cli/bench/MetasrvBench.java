@@ -39,12 +39,14 @@ final class MetasrvBench {
     private final Duration lease;
 
     /// @param regions of all datanodes together
+    /// @param freezes whether the leader falls silent, instead of being killed
     record Load(
             int datanodes,
             int regions,
             Duration warmUp,
             Duration duration,
             Duration lease,
+            boolean freezes,
             int portOffset) {}
 
     MetasrvBench(Load load, Consumer<String> progress) {
@@ -57,13 +59,24 @@ final class MetasrvBench {
         progress.accept("planning the balance of such a cluster");
         var plan = PlanBench.run(load.datanodes(), load.regions(), clock);
         progress.accept("a plan takes %.1f ms".formatted(plan.p50()));
+        try (var status = new SimulatedStatus(clock)) {
+            return run(folder, plan, status);
+        }
+    }
+
+    private MetasrvReport run(Path folder, LatencySummary plan, SimulatedStatus status)
+            throws InterruptedException {
         progress.accept("creating the catalog");
         var catalog =
-                LargeCatalog.create(load.datanodes(), load.regions(), clock.now(), randomness);
+                LargeCatalog.create(
+                        load.datanodes(),
+                        load.regions(),
+                        status.address(),
+                        clock.now(),
+                        randomness);
         var datanodes = new ArrayList<SimulatedDatanode>();
         progress.accept("starting three metasrvs and a broker");
-        try (var status = new SimulatedStatus(clock);
-                var transport = new TcpTransport(clock);
+        try (var transport = new TcpTransport(clock);
                 var group =
                         MetasrvGroup.start(
                                 folder,
@@ -75,7 +88,10 @@ final class MetasrvBench {
                                 progress)) {
             try {
                 start(catalog, status.address(), transport, group.rpcs(), datanodes);
-                return measure(plan, group, datanodes);
+                var report = measure(plan, group, datanodes);
+                progress.accept(
+                        "the metasrvs read /metrics %d times".formatted(status.readCount()));
+                return report;
             } finally {
                 datanodes.forEach(SimulatedDatanode::close);
             }
@@ -152,7 +168,7 @@ final class MetasrvBench {
             followers += i == leader ? 0 : part(before.get(i), after.get(i), elapsed);
         }
         double leading = part(before.get(leader), after.get(leader), elapsed);
-        progress.accept("killing the leader");
+        progress.accept(load.freezes() ? "freezing the leader" : "killing the leader");
         var change = change(group, leader, datanodes);
         return new MetasrvReport(
                 datanodes.size(),
@@ -198,13 +214,26 @@ final class MetasrvBench {
         return OptionalInt.empty();
     }
 
-    /// Waits until every datanode has a lease that it requested after the leader was killed. Each
-    /// heartbeat renews all leases of its datanode, so one region shows how long they last.
     private MetasrvReport.LeaderChange change(
             MetasrvGroup group, int leader, List<SimulatedDatanode> datanodes)
             throws InterruptedException {
-        long killed = clock.nanos();
-        group.kill(leader);
+        if (!load.freezes()) {
+            group.kill(leader);
+            return awaitRenewal(datanodes);
+        }
+        try {
+            group.freeze(leader);
+            return awaitRenewal(datanodes);
+        } finally {
+            group.kill(leader);
+        }
+    }
+
+    /// Waits until every datanode has a lease that it has requested from now on. Each heartbeat
+    /// renews all leases of its datanode, so one region shows how long they last.
+    private MetasrvReport.LeaderChange awaitRenewal(List<SimulatedDatanode> datanodes)
+            throws InterruptedException {
+        long failed = clock.nanos();
         long deadline = clock.nanosAfter(CHANGE_TIMEOUT);
         boolean[] hasLost = new boolean[datanodes.size()];
         var leastLeft = lease;
@@ -217,10 +246,10 @@ final class MetasrvBench {
                 var left = datanodes.get(i).leaseLeft(0);
                 hasLost[i] |= left.isZero();
                 leastLeft = left.compareTo(leastLeft) < 0 ? left : leastLeft;
-                renewed += left.isPositive() && now + left.minus(lease).toNanos() > killed ? 1 : 0;
+                renewed += left.isPositive() && now + left.minus(lease).toNanos() > failed ? 1 : 0;
             }
         }
-        var length = Duration.ofNanos(clock.nanos() - killed);
+        var length = Duration.ofNanos(clock.nanos() - failed);
         int lost = 0;
         for (boolean each : hasLost) {
             lost += each ? 1 : 0;

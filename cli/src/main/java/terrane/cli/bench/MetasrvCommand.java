@@ -66,6 +66,11 @@ final class MetasrvCommand implements Callable<Integer> {
     private String lease = Durations.format(Settings.defaults().lease());
 
     @Option(
+            names = "--freeze",
+            description = "freeze the leader instead of killing it, as if its machine had failed")
+    private boolean freezes;
+
+    @Option(
             names = "--data",
             paramLabel = "DIR",
             description = "keep the metasrvs' files and logs in this folder, which must be empty")
@@ -91,6 +96,7 @@ final class MetasrvCommand implements Callable<Integer> {
                         Durations.parse("--warm-up", warmUp),
                         Durations.parse("--duration", duration),
                         Durations.parse("--lease", lease),
+                        freezes,
                         portOffset);
         var given = data;
         var folder =

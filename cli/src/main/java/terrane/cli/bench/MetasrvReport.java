@@ -18,7 +18,7 @@ record MetasrvReport(
         LatencySummary plan) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /// What happened after the leader was killed.
+    /// What happened after the leader was killed or frozen.
     ///
     /// @param millis until every datanode had renewed its leases with the next leader
     /// @param leastLeaseMillis the least time that was left on a lease

@@ -60,6 +60,11 @@ final class SimulatedStatus implements HostPlatform.NodeStatus, AutoCloseable {
         return text.toString();
     }
 
+    /// How often a metasrv has read the metrics.
+    long readCount() {
+        return rows.get();
+    }
+
     Address address() {
         return new Address(HOST, port.port());
     }

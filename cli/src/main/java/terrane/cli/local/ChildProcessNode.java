@@ -4,11 +4,14 @@ import terrane.cli.client.Health;
 import terrane.cli.config.Settings;
 import terrane.core.Address;
 import terrane.core.ErrorCode;
+import terrane.core.Invariant;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.engine.wal.broker.ChildJvm;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -147,6 +150,16 @@ final class ChildProcessNode implements LocalNode {
     /// The processor time that the present process has used; empty if it has ended.
     Optional<Duration> cpuTime() {
         return process.info().totalCpuDuration();
+    }
+
+    /// Stops the process with `SIGSTOP`. It closes no connection, as if its machine had failed.
+    void freeze() throws InterruptedException {
+        try {
+            var kill = new ProcessBuilder("/bin/sh", "-c", "kill -STOP " + process.pid()).start();
+            Invariant.check(kill.waitFor() == 0, "cannot freeze %s", program.name());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

@@ -124,6 +124,11 @@ public final class MetasrvGroup implements AutoCloseable {
                                 ErrorCode.NOT_READY, "metasrv %d has ended", metasrv));
     }
 
+    /// Stops a metasrv without closing its connections. The caller must kill it later.
+    public void freeze(int metasrv) throws InterruptedException {
+        nodes.get(metasrv).freeze();
+    }
+
     /// Kills a metasrv as `kill -9` does. It is not restarted.
     public void kill(int metasrv) {
         nodes.get(metasrv).kill();
