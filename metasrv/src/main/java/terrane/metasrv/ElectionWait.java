@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.Address;
 import terrane.core.time.Clock;
+import terrane.core.time.Threads;
 import terrane.metasrv.raft.CatalogStore;
 import terrane.metasrv.raft.CatalogStore.Member;
 
@@ -15,6 +16,9 @@ import java.util.concurrent.TimeoutException;
 
 /// Lets datanodes that have lost their metasrv leader wait for the next one. A thousand datanodes
 /// that asked again and again would delay the election, and depose the winner.
+///
+/// The first datanode that waits is a sign that the leader may have ended, so the store checks
+/// that.
 ///
 /// Thread-safe.
 final class ElectionWait {
@@ -59,8 +63,17 @@ final class ElectionWait {
     private synchronized @Nullable Waiting join(long now) {
         if (waiting == null && now - mayWaitFromNanos >= 0) {
             waiting = new Waiting(now, new CompletableFuture<>());
+            Threads.virtual("early-election", this::electIfLeaderHasEnded);
         }
         return waiting;
+    }
+
+    private void electIfLeaderHasEnded() {
+        try {
+            store.electIfLeaderHasEnded();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /// Ends the waiting if the leader is known. One thread calls this, whenever the leader may have

@@ -43,6 +43,7 @@ class ElectionWaitTest {
         var wait = new ElectionWait(store, LONG_LEASE, clock);
         var first = waitAt(wait);
         var second = waitAt(wait);
+        await("one check of the leader for both").until(() -> store.leaderChecks() == 1);
 
         store.follows(OTHER);
         wait.check(false);

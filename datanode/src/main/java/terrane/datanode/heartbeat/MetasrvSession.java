@@ -114,11 +114,11 @@ public final class MetasrvSession implements AutoCloseable {
         }
     }
 
-    /// All metasrvs but the last leader. Datanodes begin with different ones, to share the work.
+    /// All metasrvs but the last leader. If its process has ended, the first of these mostly leads
+    /// next.
     private List<Address> others() {
         var others = new ArrayList<>(metasrvs);
         leader.ifPresent(others::remove);
-        Collections.rotate(others, Long.hashCode(identity.node().peer().value()));
         return others;
     }
 
@@ -129,8 +129,11 @@ public final class MetasrvSession implements AutoCloseable {
     ///   changed
     boolean tryOtherMetasrvs() throws InterruptedException {
         var silent = peer;
+        var candidates = others();
+        // Any of them may win the election. Datanodes begin with different ones, to share the work.
+        Collections.rotate(candidates, Long.hashCode(identity.node().peer().value()));
         try {
-            registerWithOneOf(others(), leader);
+            registerWithOneOf(candidates, leader);
         } catch (TerraneException.Unavailable e) {
             LOG.log(
                     Level.INFO,

@@ -50,6 +50,10 @@ public interface CatalogStore extends AutoCloseable {
         return leadingTerm().isPresent() ? Optional.empty() : leader();
     }
 
+    /// Starts an election without the usual timeout if the process of the leader has ended. Call it
+    /// when there is a sign of that. Blocks for a fraction of a second.
+    default void electIfLeaderHasEnded() throws InterruptedException {}
+
     /// Whether this member follows or leads, and has applied every change that it knows to be
     /// committed.
     default boolean isUpToDate() {

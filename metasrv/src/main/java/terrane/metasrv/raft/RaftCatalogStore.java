@@ -326,6 +326,21 @@ public final class RaftCatalogStore implements CatalogStore {
     }
 
     @Override
+    public void electIfLeaderHasEnded() throws InterruptedException {
+        var division = division();
+        var leader = leader(division);
+        if (division.isFollower() && leader.isPresent()) {
+            var _ = electIfEnded(leader.get());
+        }
+    }
+
+    /// @return whether this member has started an election
+    boolean electIfEnded(Member leader) throws InterruptedException {
+        long term = division().getCurrentTerm();
+        return new EarlyElection(server, clock).startIfEnded(leader, term, members());
+    }
+
+    @Override
     public boolean isUpToDate() {
         try {
             var division = server.getDivision(GROUP);

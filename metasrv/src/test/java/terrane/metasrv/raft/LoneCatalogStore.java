@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -25,6 +26,7 @@ public final class LoneCatalogStore implements CatalogStore {
     private final Catalog catalog = new Catalog();
     private final List<Change> changes = new ArrayList<>();
     private final Clock clock;
+    private final AtomicInteger leaderChecks = new AtomicInteger();
     private boolean leads = true;
     private volatile Optional<Member> followed = Optional.empty();
 
@@ -45,6 +47,16 @@ public final class LoneCatalogStore implements CatalogStore {
     /// From now on it names that member as the leader.
     public void follows(Member leader) {
         followed = Optional.of(leader);
+    }
+
+    @Override
+    public void electIfLeaderHasEnded() {
+        leaderChecks.incrementAndGet();
+    }
+
+    /// How often [#electIfLeaderHasEnded] was called.
+    public int leaderChecks() {
+        return leaderChecks.get();
     }
 
     /// All changes so far.

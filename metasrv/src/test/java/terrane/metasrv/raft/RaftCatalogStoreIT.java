@@ -93,6 +93,30 @@ class RaftCatalogStoreIT {
         }
     }
 
+    /// The leader stays alive, so that Raft's own timeout cannot be what starts the election.
+    @Test
+    void followerStartsAnElectionOnlyIfTheLeadersPortIsClosed() throws Exception {
+        try (var cluster = new RaftCluster(3, directory)) {
+            var leader = cluster.leadingMember();
+            long term = cluster.leader().leadingTerm().orElseThrow();
+            var follower =
+                    cluster.all().stream()
+                            .filter(store -> store.leadingTerm().isEmpty())
+                            .findFirst()
+                            .orElseThrow();
+            await().until(() -> follower.leader().isPresent());
+            var closedPort = RaftCluster.member(9).raft();
+            var ended =
+                    new CatalogStore.Member(leader.id(), leader.rpc(), leader.http(), closedPort);
+
+            assertThat(follower.electIfEnded(leader)).isFalse();
+            assertThat(follower.electIfEnded(ended)).isTrue();
+
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> cluster.leader().leadingTerm().orElse(0) > term);
+        }
+    }
+
     @Test
     void quorumRoundFailsWithoutAMajority() throws Exception {
         try (var cluster = new RaftCluster(3, directory)) {
