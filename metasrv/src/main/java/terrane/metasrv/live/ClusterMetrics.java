@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.PriorityQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -37,8 +38,37 @@ final class ClusterMetrics implements AutoCloseable {
     static final Duration READ_INTERVAL = Duration.ofSeconds(2);
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
 
-    /// The metasrv leader has other things to do. Each of 1,000 datanodes is read every 40 s.
-    static final int NODES_AT_ONCE_MAX = 50;
+    /// The metasrv leader has other things to do. Each of 1,000 datanodes is read every 100 s.
+    static final int NODES_AT_ONCE_MAX = 20;
+
+    /// The history has the busiest regions.
+    private static final int REGIONS_MAX = 10_000;
+
+    private static final String WRITTEN_ROWS = "terrane_frontend_rows_written_total";
+    private static final String WRITE_FAILURES = "terrane_frontend_write_failures_total";
+    private static final String WRITE_SECONDS = "terrane_frontend_write_seconds";
+    private static final String QUERY_SECONDS = "terrane_frontend_query_seconds";
+    private static final String MEMTABLE_BYTES = "terrane_datanode_memtable_bytes";
+    private static final String DATA_FILES = "terrane_datanode_data_files";
+    private static final String DATA_BYTES = "terrane_datanode_data_bytes";
+    private static final String FLUSHED_BYTES = "terrane_datanode_flushed_bytes_total";
+    private static final String SCANNED_ROWS = "terrane_datanode_scanned_rows_total";
+    private static final String HEAP_BYTES = "jvm_memory_used_bytes{area=\"heap\"";
+
+    /// All other metrics are left out at once.
+    private static final List<String> WANTED =
+            List.of(
+                    NodeMetrics.REGION_ROWS,
+                    WRITTEN_ROWS,
+                    WRITE_FAILURES,
+                    WRITE_SECONDS,
+                    QUERY_SECONDS,
+                    MEMTABLE_BYTES,
+                    DATA_FILES,
+                    DATA_BYTES,
+                    FLUSHED_BYTES,
+                    SCANNED_ROWS,
+                    HEAP_BYTES);
 
     /// A node with 10,000 regions has 700 KB.
     private static final long REPLY_BYTES_MAX = 8 << 20;
@@ -97,7 +127,7 @@ final class ClusterMetrics implements AutoCloseable {
             try {
                 var text = clock.get(reply.getValue(), clock.until(deadline)).body();
                 var node = nodes.computeIfAbsent(reply.getKey(), _ -> new NodeMetrics());
-                node.add(clock.nanos(), MetricsText.parse(text));
+                node.add(clock.nanos(), MetricsText.parse(text, WANTED));
                 regionRates.putAll(node.regionRates());
             } catch (ExecutionException | TimeoutException e) {
                 LOG.log(Level.DEBUG, "a node does not report its metrics: " + reply.getKey(), e);
@@ -137,22 +167,42 @@ final class ClusterMetrics implements AutoCloseable {
                 BodyHandlers.limiting(BodyHandlers.ofString(), REPLY_BYTES_MAX));
     }
 
+    /// The nodes come first, because a history that is full takes no further series.
     private Map<String, Double> point() {
-        var point = new HashMap<String, Double>();
+        var point = new LinkedHashMap<String, Double>();
         nodes.forEach((name, node) -> {
-            node.regionRates().forEach((region, rate) -> point.put("region " + region, rate));
-            put(point, name, "rows", node.rate("terrane_frontend_rows_written_total"));
-            put(point, name, "failures", node.rate("terrane_frontend_write_failures_total"));
-            latency(point, name, "write", node, "terrane_frontend_write_seconds");
-            latency(point, name, "query", node, "terrane_frontend_query_seconds");
-            put(point, name, "memtable", node.value("terrane_datanode_memtable_bytes"));
-            put(point, name, "files", node.value("terrane_datanode_data_files"));
-            put(point, name, "stored", node.value("terrane_datanode_data_bytes"));
-            put(point, name, "flushed", node.rate("terrane_datanode_flushed_bytes_total"));
-            put(point, name, "scanned", node.rate("terrane_datanode_scanned_rows_total"));
-            put(point, name, "heap", node.sum("jvm_memory_used_bytes{area=\"heap\""));
+            put(point, name, "rows", node.rate(WRITTEN_ROWS));
+            put(point, name, "failures", node.rate(WRITE_FAILURES));
+            latency(point, name, "write", node, WRITE_SECONDS);
+            latency(point, name, "query", node, QUERY_SECONDS);
+            put(point, name, "memtable", node.value(MEMTABLE_BYTES));
+            put(point, name, "files", node.value(DATA_FILES));
+            put(point, name, "stored", node.value(DATA_BYTES));
+            put(point, name, "flushed", node.rate(FLUSHED_BYTES));
+            put(point, name, "scanned", node.rate(SCANNED_ROWS));
+            put(point, name, "heap", node.sum(HEAP_BYTES));
         });
+        var rates = nodes.values().stream().map(NodeMetrics::regionRates).toList();
+        busiest(rates, REGIONS_MAX).forEach((region, rate) -> point.put("region " + region, rate));
         return point;
+    }
+
+    /// @param rates of the regions of each node
+    static Map<RegionId, Double> busiest(List<Map<RegionId, Double>> rates, int count) {
+        var kept = new PriorityQueue<>(Map.Entry.<RegionId, Double>comparingByValue());
+        for (var ofNode : rates) {
+            for (var region : ofNode.entrySet()) {
+                if (kept.size() < count) {
+                    kept.add(region);
+                } else if (region.getValue() > kept.element().getValue()) {
+                    kept.remove();
+                    kept.add(region);
+                }
+            }
+        }
+        var busiest = new HashMap<RegionId, Double>();
+        kept.forEach(region -> busiest.merge(region.getKey(), region.getValue(), Math::max));
+        return busiest;
     }
 
     private static void latency(

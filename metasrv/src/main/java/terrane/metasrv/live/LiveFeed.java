@@ -70,10 +70,14 @@ public final class LiveFeed implements AutoCloseable {
 
     private void readMetrics() {
         try {
+            boolean hasLed = false;
             while (true) {
                 clock.sleep(ClusterMetrics.READ_INTERVAL);
                 try {
-                    metrics.read(cluster.nodes());
+                    var nodes = cluster.nodes();
+                    // A new leader first has to renew the leases of all datanodes.
+                    metrics.read(hasLed ? nodes : List.of());
+                    hasLed = !nodes.isEmpty();
                 } catch (RuntimeException e) {
                     LOG.log(Level.WARNING, "cannot read the metrics of the nodes; tries again", e);
                 }

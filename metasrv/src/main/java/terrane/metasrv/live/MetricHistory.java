@@ -15,9 +15,9 @@ final class MetricHistory {
     static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final int POINTS_MAX = 360;
 
-    /// With 1.4 KB for each, 20 MB. Further ones are left out until others have been gone for an
+    /// With 1.4 KB for each, 28 MB. Further ones are left out until others have been gone for an
     /// hour.
-    private static final int SERIES_MAX = 14_000;
+    private static final int SERIES_MAX = 20_000;
 
     private final long[] times = new long[POINTS_MAX];
 

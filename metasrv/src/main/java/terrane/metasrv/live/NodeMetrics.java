@@ -17,7 +17,7 @@ import java.util.TreeMap;
 final class NodeMetrics {
     static final Duration WINDOW = Duration.ofSeconds(10);
 
-    private static final String REGION_ROWS = "terrane_region_written_rows_total{region_id=\"";
+    static final String REGION_ROWS = "terrane_region_written_rows_total{region_id=\"";
     private static final double NANOS_PER_SECOND = 1e9;
 
     /// The oldest first. As many as are read in [#WINDOW], and one more.

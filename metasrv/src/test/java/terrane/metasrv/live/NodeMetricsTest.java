@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.within;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.RegionId;
+import terrane.core.TableId;
 
+import java.util.List;
 import java.util.Map;
 
 class NodeMetricsTest {
@@ -15,7 +17,7 @@ class NodeMetricsTest {
     private final NodeMetrics node = new NodeMetrics();
 
     private void add(long seconds, String text) {
-        node.add(seconds * SECOND, MetricsText.parse(text));
+        node.add(seconds * SECOND, MetricsText.parse(text, List.of("")));
     }
 
     @Test
@@ -27,8 +29,10 @@ class NodeMetricsTest {
                 b{area="heap",id="G1 Eden Space"} 7.0
                 c_bucket{le="+Inf"} +Inf
                 broken line
+                blank_is_missing
+                unwanted_total 3
                 """;
-        assertThat(MetricsText.parse(text))
+        assertThat(MetricsText.parse(text, List.of("a_", "b", "c_")))
                 .isEqualTo(
                         Map.of(
                                 "a_total", 12.5,
@@ -62,6 +66,18 @@ class NodeMetricsTest {
         add(8, "terrane_region_written_rows_total{region_id=\"4398046511104\"} 100");
         add(10, "terrane_region_written_rows_total{region_id=\"4398046511104\"} 500");
         assertThat(node.regionRates()).isEqualTo(Map.of(new RegionId(4_398_046_511_104L), 200.0));
+    }
+
+    @Test
+    void historyGetsTheBusiestRegionsOfAllNodes() {
+        var table = TableId.FIRST;
+        var rates =
+                List.of(
+                        Map.of(table.region(0), 1.0, table.region(1), 7.0),
+                        Map.of(table.region(2), 2.0, table.region(3), 9.0));
+
+        assertThat(ClusterMetrics.busiest(rates, 2))
+                .isEqualTo(Map.of(table.region(1), 7.0, table.region(3), 9.0));
     }
 
     @Test
