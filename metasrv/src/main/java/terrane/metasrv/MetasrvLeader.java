@@ -120,6 +120,7 @@ public final class MetasrvLeader implements AutoCloseable {
     private List<Thread> start(
             RegionStats regionStats, SnapshotManager snapshots, WalPruner walPruner) {
         return List.of(
+                start("heartbeats", datanodeService::run),
                 start("flushed-offsets", regionStats::run),
                 start("snapshots", snapshots::run),
                 start("dropped-tables", frontendService.droppedTables()::run),
@@ -210,6 +211,7 @@ public final class MetasrvLeader implements AutoCloseable {
     @Override
     public void close() {
         retryLoop.stop();
+        datanodeService.close();
         procedures.close();
         threads.forEach(Thread::interrupt);
     }

@@ -30,6 +30,7 @@ import terrane.wire.message.DatanodeRequest;
 import terrane.wire.message.FrontendRequest;
 import terrane.wire.message.NodeReport;
 import terrane.wire.rpc.RequestHandler;
+import terrane.wire.rpc.RequestQueue;
 import terrane.wire.rpc.RpcPeer;
 
 import java.lang.System.Logger.Level;
@@ -159,11 +160,19 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
     }
 
     private void serve(Transport.Channel channel) {
-        try (var peer = RpcPeer.start(channel, this::answer, clock)) {
+        try (var peer = RpcPeer.start(channel, this::answer, Optional.of(this::offer), clock)) {
             peer.awaitClosed();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// The leader answers the heartbeats of all datanodes together.
+    private boolean offer(Request<?> request, RequestQueue.Replier replier) {
+        return request instanceof DatanodeRequest.Heartbeat heartbeat
+                && leading()
+                        .filter(now -> now.datanodeService().offer(heartbeat, replier))
+                        .isPresent();
     }
 
     private Reply answer(Request<?> request, RpcPeer from) throws InterruptedException {

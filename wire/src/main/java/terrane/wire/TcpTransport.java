@@ -17,6 +17,7 @@ import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ResourceLeakDetector;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 
@@ -65,6 +66,11 @@ public final class TcpTransport implements Transport {
     private static final int FLUSH_MESSAGES_MAX = 64;
 
     private static final System.Logger LOG = System.getLogger(TcpTransport.class.getName());
+
+    static {
+        // For the whole process. Netty would record a stack trace for every 128th buffer.
+        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
+    }
 
     private final Clock clock;
     private final Duration keepaliveTimeout;

@@ -1,16 +1,20 @@
 package terrane.metasrv.heartbeat;
 
 import terrane.core.Epoch;
+import terrane.core.ErrorCode;
 import terrane.core.RegionId;
+import terrane.core.TerraneException;
 import terrane.core.catalog.Catalog;
 import terrane.core.lease.LeaseLedger;
 import terrane.core.time.Clock;
+import terrane.metasrv.heartbeat.HeartbeatQueue.Waiting;
 import terrane.metasrv.raft.CatalogStore;
 import terrane.wire.Reply;
 import terrane.wire.message.DatanodeRequest;
 import terrane.wire.message.DatanodeRequest.Heartbeat;
 import terrane.wire.message.DatanodeRequest.HeartbeatReply;
 import terrane.wire.message.DatanodeRequest.RegionEpoch;
+import terrane.wire.rpc.RequestQueue.Replier;
 import terrane.wire.rpc.RpcPeer;
 
 import java.util.ArrayList;
@@ -27,7 +31,7 @@ public final class DatanodeService {
     private final DrainService drains;
     private final DatanodeListener listener;
     private final Clock clock;
-    private final QuorumRounds quorumRounds;
+    private final HeartbeatQueue heartbeats;
 
     public DatanodeService(
             CatalogStore store,
@@ -44,14 +48,15 @@ public final class DatanodeService {
         this.drains = drains;
         this.listener = listener;
         this.clock = clock;
-        this.quorumRounds = new QuorumRounds(store, clock);
+        this.heartbeats = new HeartbeatQueue(clock);
     }
 
     public Reply answer(DatanodeRequest<?> request, RpcPeer from) throws InterruptedException {
         return switch (request) {
             case DatanodeRequest.Register r -> registry.register(r, from);
             case DatanodeRequest.ProveStorage r -> registry.checkStorage(r);
-            case DatanodeRequest.Heartbeat r -> heartbeat(r);
+            // It came before or after this leadership; all others come by `offer`.
+            case DatanodeRequest.Heartbeat r -> throw DatanodeRegistry.notRegistered(r.node());
             case DatanodeRequest.GiveUpRegion r -> registry.giveUp(r);
             case DatanodeRequest.Drain r -> {
                 registry.session(r.node());
@@ -65,10 +70,69 @@ public final class DatanodeService {
         };
     }
 
-    /// The order matters. The epochs that the datanode has given up are in the ledger before any
-    /// lease is granted. The quorum round begins after the heartbeat has arrived. The granted
+    /// Takes a heartbeat that has arrived during this leadership. Never blocks.
+    ///
+    /// @return false if the leadership has ended
+    public boolean offer(Heartbeat heartbeat, Replier replier) {
+        return heartbeats.offer(heartbeat, replier);
+    }
+
+    /// Answers heartbeats until the thread is interrupted.
+    public void run() throws InterruptedException {
+        while (true) {
+            answerHeartbeats(heartbeats.take());
+        }
+    }
+
+    /// Refuses the heartbeats that wait, and takes no more.
+    public void close() {
+        heartbeats.close().forEach(waiting -> refuse(waiting, leadershipEnded()));
+    }
+
+    /// The order matters. The epochs that a datanode has given up are in the ledger before any
+    /// lease is granted. The quorum round begins after the heartbeats have arrived. The granted
     /// leases are in the ledger before the reply is sent.
-    HeartbeatReply heartbeat(Heartbeat heartbeat) throws InterruptedException {
+    void answerHeartbeats(List<Waiting> all) throws InterruptedException {
+        var accepted = new ArrayList<Accepted>(all.size());
+        for (var waiting : all) {
+            try {
+                accepted.add(new Accepted(waiting, accept(waiting.heartbeat())));
+            } catch (RuntimeException e) {
+                refuse(waiting, e);
+            }
+        }
+        if (accepted.isEmpty()) {
+            return;
+        }
+        try {
+            store.quorumRound();
+        } catch (RuntimeException e) {
+            accepted.forEach(each -> refuse(each.waiting(), e));
+            return;
+        } catch (InterruptedException e) {
+            accepted.forEach(each -> refuse(each.waiting(), leadershipEnded()));
+            throw e;
+        }
+        for (var each : accepted) {
+            each.waiting().replier().reply(() -> reply(each.session(), each.waiting().heartbeat()));
+        }
+    }
+
+    private record Accepted(Waiting waiting, DatanodeSession session) {}
+
+    private static void refuse(Waiting waiting, RuntimeException error) {
+        waiting.replier()
+                .reply(() -> {
+                    throw error;
+                });
+    }
+
+    private static TerraneException leadershipEnded() {
+        return new TerraneException.NotLeader(
+                ErrorCode.NO_METASRV_LEADER, "this metasrv no longer leads", null, null);
+    }
+
+    private DatanodeSession accept(Heartbeat heartbeat) {
         var session = registry.session(heartbeat.node());
         heartbeat.finals().forEach(lease -> ledger.markFinal(lease.region(), lease.epoch()));
         regionStats.addFlushed(heartbeat.flushed());
@@ -77,9 +141,12 @@ public final class DatanodeService {
                 .measured()
                 .ifPresent(measured -> regionStats.addMeasurement(heartbeat.node(), measured));
         regionStats.setUnreadable(heartbeat.node(), heartbeat.unreadable());
-        quorumRounds.awaitRound(heartbeat.baseVersion() != heartbeat.setVersion());
-        // Grants leases under the store's lock: a procedure that commits another leader for one of
-        // these regions afterwards finds the leases in the ledger.
+        return session;
+    }
+
+    /// Grants leases under the store's lock: a procedure that commits another leader for one of
+    /// these regions afterwards finds the leases in the ledger.
+    private HeartbeatReply reply(DatanodeSession session, Heartbeat heartbeat) {
         var reply = store.read(catalog -> grantLeases(catalog, session, heartbeat));
         listener.heartbeat(heartbeat.node(), session.seenNanos());
         return reply;

@@ -22,6 +22,7 @@ import terrane.core.migration.MigrationState.CatchingUp;
 import terrane.core.migration.MigrationState.HandingOver;
 import terrane.core.migration.MigrationState.Opening;
 import terrane.core.migration.MigrationState.Reclaiming;
+import terrane.metasrv.heartbeat.HeartbeatFixture.PendingReply;
 import terrane.wire.message.DatanodeRequest;
 
 import java.time.Duration;
@@ -67,6 +68,42 @@ class DatanodeServiceTest {
         fixture.store.leads(false);
         assertThatThrownBy(() -> fixture.beat(ALICE, 2, lease(1)))
                 .isInstanceOf(TerraneException.NotLeader.class);
+    }
+
+    private static HeartbeatQueue.Waiting waiting(Node node, PendingReply reply) {
+        return new HeartbeatQueue.Waiting(
+                HeartbeatFixture.heartbeat(node, 1, 0, 1, List.of(lease(1)), List.of()), reply);
+    }
+
+    @Test
+    void heartbeatsShareARoundAndEachGetsItsOwnAnswer() throws Exception {
+        var stranger = new PendingReply();
+        var alice = new PendingReply();
+        var bob = new PendingReply();
+        long before = rounds();
+
+        fixture.service.answerHeartbeats(
+                List.of(
+                        waiting(HeartbeatFixture.node(7, 7), stranger),
+                        waiting(ALICE, alice),
+                        waiting(BOB, bob)));
+
+        assertThat(rounds()).isEqualTo(before + 1);
+        assertThatThrownBy(stranger::get).hasMessageContaining("has not registered");
+        assertThat(alice.get().refused()).isEmpty();
+        assertThat(bob.get().refused()).containsExactly(lease(1));
+    }
+
+    @Test
+    void endOfTheLeadershipRefusesTheHeartbeatsThatWait() {
+        var reply = new PendingReply();
+        var heartbeat = waiting(ALICE, reply).heartbeat();
+        assertThat(fixture.service.offer(heartbeat, reply)).isTrue();
+
+        fixture.service.close();
+
+        assertThatThrownBy(reply::get).isInstanceOf(TerraneException.NotLeader.class);
+        assertThat(fixture.service.offer(heartbeat, new PendingReply())).isFalse();
     }
 
     private long rounds() {
@@ -127,6 +164,17 @@ class DatanodeServiceTest {
 
         assertThat(fixture.beat(BOB, 2, 1, 1, List.of(), List.of()).refused())
                 .containsExactly(lease(2));
+    }
+
+    @Test
+    void unchangedHeartbeatRenewsNothingOfADroppedTable() throws Exception {
+        fixture.beat(ALICE, 1, lease(1));
+        assertThat(fixture.beat(ALICE, 2, 1, 1, List.of(), List.of()).refused()).isEmpty();
+
+        fixture.commit(new Change.DropTable(MOVE, REGION.table(), fixture.clock.now()));
+
+        assertThat(fixture.beat(ALICE, 3, 1, 1, List.of(), List.of()).refused())
+                .containsExactly(lease(1));
     }
 
     @Test

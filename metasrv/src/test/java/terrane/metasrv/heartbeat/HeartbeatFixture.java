@@ -1,5 +1,7 @@
 package terrane.metasrv.heartbeat;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import terrane.core.Address;
 import terrane.core.ClusterId;
 import terrane.core.Epoch;
@@ -9,6 +11,7 @@ import terrane.core.PeerId;
 import terrane.core.ProcedureId;
 import terrane.core.RegionId;
 import terrane.core.TableId;
+import terrane.core.TerraneException;
 import terrane.core.WalPartition;
 import terrane.core.catalog.Change;
 import terrane.core.catalog.ChangeResult;
@@ -23,10 +26,12 @@ import terrane.core.table.PartitionRule;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.metasrv.raft.LoneCatalogStore;
+import terrane.wire.Reply;
 import terrane.wire.Transport;
 import terrane.wire.message.DatanodeRequest;
 import terrane.wire.message.DatanodeRequest.RegionEpoch;
 import terrane.wire.rpc.RequestHandler;
+import terrane.wire.rpc.RequestQueue;
 import terrane.wire.rpc.RpcPeer;
 
 import java.time.Duration;
@@ -35,7 +40,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 
 /// The heartbeat package of one metasrv leader, with two datanodes and a table of one region, which
 /// Alice leads under epoch 1.
@@ -122,18 +129,53 @@ final class HeartbeatFixture implements DatanodeListener {
             List<RegionEpoch> added,
             List<RegionEpoch> finals)
             throws InterruptedException {
-        return service.heartbeat(
-                new DatanodeRequest.Heartbeat(
-                        node,
-                        number,
-                        base,
-                        version,
-                        added,
-                        List.of(),
-                        finals,
-                        List.of(),
-                        List.of(),
-                        new DatanodeRequest.Load(0, 0, Optional.empty())));
+        var reply = new PendingReply();
+        var heartbeat = heartbeat(node, number, base, version, added, finals);
+        service.answerHeartbeats(List.of(new HeartbeatQueue.Waiting(heartbeat, reply)));
+        return reply.get();
+    }
+
+    static DatanodeRequest.Heartbeat heartbeat(
+            Node node,
+            long number,
+            long base,
+            long version,
+            List<RegionEpoch> added,
+            List<RegionEpoch> finals) {
+        return new DatanodeRequest.Heartbeat(
+                node,
+                number,
+                base,
+                version,
+                added,
+                List.of(),
+                finals,
+                List.of(),
+                List.of(),
+                new DatanodeRequest.Load(0, 0, Optional.empty()));
+    }
+
+    /// What a datanode gets for one heartbeat.
+    static final class PendingReply implements RequestQueue.Replier {
+        private final CompletableFuture<Reply> outcome = new CompletableFuture<>();
+
+        @Override
+        public void reply(Supplier<Reply> work) {
+            assertThat(outcome).as("answered before").isNotDone();
+            try {
+                outcome.complete(work.get());
+            } catch (TerraneException e) {
+                outcome.completeExceptionally(e);
+            }
+        }
+
+        /// @throws TerraneException that was sent instead of a reply
+        DatanodeRequest.HeartbeatReply get() {
+            if (outcome.isCompletedExceptionally()) {
+                throw (TerraneException) outcome.exceptionNow();
+            }
+            return (DatanodeRequest.HeartbeatReply) outcome.resultNow();
+        }
     }
 
     static RegionEpoch lease(long epoch) {

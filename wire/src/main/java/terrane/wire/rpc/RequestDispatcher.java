@@ -4,14 +4,19 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
 import terrane.core.time.Threads;
+import terrane.wire.Reply;
 import terrane.wire.Request;
 import terrane.wire.Transport;
 import terrane.wire.message.MessageCodec;
 
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
-/// Runs the handler for the requests of one peer, each on a virtual thread of its own.
+/// Runs the handler for the requests of one peer, each on a virtual thread of its own, unless a
+/// [RequestQueue] takes them.
 final class RequestDispatcher {
     /// A frontend with a thousand clients has one write of each in flight. At 64 KiB each, these
     /// take 64 MiB for one peer.
@@ -27,39 +32,78 @@ final class RequestDispatcher {
     private final RpcPeer peer;
     private final Transport.Channel channel;
     private final RequestHandler handler;
+    private final Optional<RequestQueue> queue;
     private final Semaphore slots = new Semaphore(IN_FLIGHT_MAX);
     private final Semaphore refusals = new Semaphore(REFUSALS_MAX);
     private final ConcurrentHashMap<Long, CreditedReplySink> sinks = new ConcurrentHashMap<>();
 
-    RequestDispatcher(RpcPeer peer, Transport.Channel channel, RequestHandler handler) {
+    RequestDispatcher(
+            RpcPeer peer,
+            Transport.Channel channel,
+            RequestHandler handler,
+            Optional<RequestQueue> queue) {
         this.peer = peer;
         this.channel = channel;
         this.handler = handler;
+        this.queue = queue;
     }
 
     void handle(Frame.UnaryRequest ask) {
-        begin(
-                ask.id(),
-                () -> Frame.unaryReply(ask.id(), handler.handle(request(ask.message()), peer)));
+        long id = ask.id();
+        if (!takeSlot(id)) {
+            return;
+        }
+        if (queue.isEmpty()) {
+            begin(id, () -> Frame.unaryReply(id, handler.handle(request(ask.message()), peer)));
+            return;
+        }
+        try {
+            var request = request(ask.message());
+            if (!queue.get().offer(request, work -> reply(id, work))) {
+                begin(id, () -> Frame.unaryReply(id, handler.handle(request, peer)));
+            }
+        } catch (RuntimeException e) {
+            begin(
+                    id,
+                    () -> {
+                        throw e;
+                    });
+        }
+    }
+
+    /// A peer that does not read must not delay the other replies of the queue's thread.
+    private void reply(long id, Supplier<Reply> work) {
+        byte[] frame = outcome(id, () -> Frame.unaryReply(id, work.get()));
+        try {
+            if (channel.send(frame, Duration.ZERO)) {
+                slots.release();
+                return;
+            }
+        } catch (TerraneException e) {
+            slots.release(); // the channel is closed
+            return;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        begin(id, () -> frame);
     }
 
     void handleStream(Frame.StreamRequest open) {
+        if (!takeSlot(open.id())) {
+            return;
+        }
         var sink = new CreditedReplySink(channel, open.id(), open.credit());
         sinks.put(open.id(), sink); // before the thread starts, so that a Cancel finds it
-        boolean begun =
-                begin(
-                        open.id(),
-                        () -> {
-                            try {
-                                handler.handleStream(request(open.message()), sink, peer);
-                                return Frame.streamEnd(open.id());
-                            } finally {
-                                sinks.remove(open.id());
-                            }
-                        });
-        if (!begun) {
-            sinks.remove(open.id());
-        }
+        begin(
+                open.id(),
+                () -> {
+                    try {
+                        handler.handleStream(request(open.message()), sink, peer);
+                        return Frame.streamEnd(open.id());
+                    } finally {
+                        sinks.remove(open.id());
+                    }
+                });
     }
 
     void credit(Frame.Credit credit) {
@@ -85,9 +129,14 @@ final class RequestDispatcher {
         byte[] run() throws InterruptedException;
     }
 
-    private boolean begin(long id, Work work) {
+    /// The caller has taken a slot, which the thread releases.
+    private void begin(long id, Work work) {
+        Threads.virtual("rpc-serve", () -> serve(id, work));
+    }
+
+    /// @return false if there is none; then the request is refused
+    private boolean takeSlot(long id) {
         if (slots.tryAcquire()) {
-            Threads.virtual("rpc-serve", () -> serve(id, work));
             return true;
         }
         if (!refusals.tryAcquire()) {

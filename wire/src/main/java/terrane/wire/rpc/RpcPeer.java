@@ -15,6 +15,7 @@ import terrane.wire.message.MessageCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,17 +43,30 @@ public final class RpcPeer implements AutoCloseable {
     private final List<Runnable> onClosed = new ArrayList<>(); // guarded by itself
     private volatile @Nullable TerraneException closed;
 
-    private RpcPeer(Transport.Channel channel, RequestHandler handler, Clock clock) {
+    private RpcPeer(
+            Transport.Channel channel,
+            RequestHandler handler,
+            Optional<RequestQueue> queue,
+            Clock clock) {
         this.channel = channel;
         this.clock = clock;
-        requestDispatcher = new RequestDispatcher(this, channel, handler);
+        requestDispatcher = new RequestDispatcher(this, channel, handler, queue);
     }
 
     /// Starts to receive from `channel`. From now on only this peer may use the channel.
     ///
     /// @param handler handles the requests of the peer
     public static RpcPeer start(Transport.Channel channel, RequestHandler handler, Clock clock) {
-        var peer = new RpcPeer(channel, handler, clock);
+        return start(channel, handler, Optional.empty(), clock);
+    }
+
+    /// @param queue is offered each request that has one reply, before the handler
+    public static RpcPeer start(
+            Transport.Channel channel,
+            RequestHandler handler,
+            Optional<RequestQueue> queue,
+            Clock clock) {
+        var peer = new RpcPeer(channel, handler, queue, clock);
         Threads.virtual("rpc-receive", peer::receive);
         return peer;
     }

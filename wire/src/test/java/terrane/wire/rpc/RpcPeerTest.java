@@ -19,6 +19,7 @@ import terrane.core.PeerId;
 import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
+import terrane.core.WalOffset;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.time.SystemClock;
@@ -65,10 +66,14 @@ class RpcPeerTest {
     }
 
     private Transport.Listener listen(RequestHandler serving) {
+        return listen(serving, Optional.empty());
+    }
+
+    private Transport.Listener listen(RequestHandler serving, Optional<RequestQueue> queue) {
         return serverTransport.listen(
                 new Address("127.0.0.1", 0),
                 channel -> {
-                    var client = RpcPeer.start(channel, serving, clock);
+                    var client = RpcPeer.start(channel, serving, queue, clock);
                     accepted.add(client);
                     try {
                         client.awaitClosed();
@@ -88,6 +93,33 @@ class RpcPeerTest {
     @Test
     void callIsAnswered() throws InterruptedException {
         assertThat(peer.call(describe(7), LONG).epoch()).isEqualTo(new Epoch(7));
+    }
+
+    /// More requests than a peer may have in flight, so each reply must make room for another.
+    @Test
+    void queueAnswersWhatItTakesAndTheHandlerTheRest() throws InterruptedException {
+        var waiting = new LinkedBlockingQueue<RequestQueue.Replier>();
+        RequestQueue queue =
+                (request, replier) -> request.equals(describe(1)) && waiting.add(replier);
+        var address = listen(server, Optional.of(queue)).address();
+        var client = RpcPeer.start(transport.dial(address, LONG), RequestHandler.none(), clock);
+        var described =
+                new RegionRequest.Described(new Epoch(42), true, WalOffset.ZERO, Optional.empty());
+
+        for (int i = 0; i <= RequestDispatcher.IN_FLIGHT_MAX; i++) {
+            try (var queued = client.callAsync(describe(1), LONG)) {
+                assertThat(client.call(describe(2), LONG).epoch()).isEqualTo(new Epoch(2));
+                waiting.take().reply(() -> described);
+                assertThat(queued.get(LONG)).isEqualTo(described);
+            }
+        }
+        try (var queued = client.callAsync(describe(1), LONG)) {
+            waiting.take()
+                    .reply(() -> {
+                        throw TerraneException.unavailable(ErrorCode.NOT_READY, "not yet");
+                    });
+            assertThatThrownBy(() -> queued.get(LONG)).hasMessageContaining("not yet");
+        }
     }
 
     @Test

@@ -94,8 +94,8 @@ record Mutation(String name, List<MethodPatch> cuts) {
                             "quorum-before-a-grant",
                             cut(
                                     "terrane.metasrv.heartbeat.DatanodeService",
-                                    "heartbeat",
-                                    "QuorumRounds.awaitRound",
+                                    "answerHeartbeats",
+                                    "CatalogStore.quorumRound",
                                     new Nothing())),
                     of(
                             "incarnation",
