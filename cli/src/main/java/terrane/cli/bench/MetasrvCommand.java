@@ -48,14 +48,14 @@ final class MetasrvCommand implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "TIME",
-            defaultValue = "30s",
+            defaultValue = "60s",
             description = "how long to wait before measuring; default ${DEFAULT-VALUE}")
     private String warmUp = "";
 
     @Option(
             names = "--duration",
             paramLabel = "TIME",
-            defaultValue = "20s",
+            defaultValue = "40s",
             description = "how long to measure; default ${DEFAULT-VALUE}")
     private String duration = "";
 

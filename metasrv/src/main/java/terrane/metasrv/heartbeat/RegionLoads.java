@@ -166,10 +166,16 @@ public final class RegionLoads {
     }
 
     /// In the order of their ids.
-    public synchronized List<RegionLoad> all() {
+    public List<RegionLoad> all() {
+        return copy().stream()
+                .sorted(Comparator.comparing(load -> load.latest().region()))
+                .toList();
+    }
+
+    /// All heartbeats wait while this runs.
+    private synchronized List<RegionLoad> copy() {
         return regions.entrySet().stream()
                 .map(entry -> entry.getValue().load(entry.getKey()))
-                .sorted(Comparator.comparing(load -> load.latest().region()))
                 .toList();
     }
 

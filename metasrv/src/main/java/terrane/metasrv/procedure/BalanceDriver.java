@@ -44,6 +44,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -246,7 +247,7 @@ public final class BalanceDriver {
                 .allMatch(move ->
                         catalog.region(move.region())
                                 .filter(region -> region.procedure().isEmpty())
-                                .flatMap(region -> leader(catalog, region))
+                                .flatMap(region -> leader(region, catalog::registered))
                                 .equals(Optional.of(move.source())));
     }
 
@@ -298,7 +299,6 @@ public final class BalanceDriver {
     private record CatalogPart(
             List<NodeRecord> nodes,
             List<RegionRecord> regions,
-            List<Optional<PeerId>> leaders,
             List<Migrating> migrations,
             SortedSet<PeerId> draining,
             Optional<String> maintenance) {
@@ -306,7 +306,6 @@ public final class BalanceDriver {
             return new CatalogPart(
                     List.copyOf(catalog.nodes()),
                     List.copyOf(catalog.regions()),
-                    catalog.regions().stream().map(region -> leader(catalog, region)).toList(),
                     catalog.procedures().stream()
                             .filter(Migrating.class::isInstance)
                             .map(Migrating.class::cast)
@@ -326,14 +325,14 @@ public final class BalanceDriver {
     }
 
     /// Empty if the leader was restarted and a failover is about to begin.
-    private static Optional<PeerId> leader(Catalog catalog, RegionRecord region) {
+    private static Optional<PeerId> leader(RegionRecord region, Predicate<Node> isRegistered) {
         var leader =
                 switch (region.leadership()) {
                     case Leadership.Led led -> Optional.of(led.leader());
                     case Leadership.HandingOver h -> Optional.of(h.source());
                     case Leadership.Reclaiming _ -> Optional.<Node>empty();
                 };
-        return leader.filter(catalog::registered).map(Node::peer);
+        return leader.filter(isRegistered).map(Node::peer);
     }
 
     private synchronized ClusterView view() {
@@ -342,10 +341,13 @@ public final class BalanceDriver {
         while (!refills.isEmpty() && isOver(refills.getFirst().nanos(), CACHE_PERIOD)) {
             refills.removeFirst();
         }
-        var regions = new ArrayList<RegionView>();
-        for (int i = 0; i < catalog.regions().size(); i++) {
-            regions.add(view(catalog.regions().get(i), catalog.leaders().get(i)));
-        }
+        Predicate<Node> isRegistered =
+                catalog.nodes().stream().map(NodeRecord::node).collect(Collectors.toSet())
+                        ::contains;
+        var regions =
+                catalog.regions().stream()
+                        .map(region -> view(region, leader(region, isRegistered)))
+                        .toList();
         return new ClusterView(
                 catalog.nodes().stream().map(this::view).toList(),
                 regions,
