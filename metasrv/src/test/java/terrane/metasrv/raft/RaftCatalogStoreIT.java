@@ -35,6 +35,17 @@ class RaftCatalogStoreIT {
         });
     }
 
+    /// Returns a follower when it knows the leader.
+    private static RaftCatalogStore follower(RaftCluster cluster) {
+        var follower =
+                cluster.all().stream()
+                        .filter(store -> store.leadingTerm().isEmpty())
+                        .findFirst()
+                        .orElseThrow();
+        await().until(() -> follower.leader().isPresent());
+        return follower;
+    }
+
     private static Change lease(long seconds) {
         return new Change.RaiseLongestLease(Duration.ofSeconds(seconds));
     }
@@ -79,12 +90,7 @@ class RaftCatalogStoreIT {
     void followerRefusesAndNamesTheLeader() throws Exception {
         try (var cluster = new RaftCluster(3, directory)) {
             var leader = cluster.leadingMember();
-            var follower =
-                    cluster.all().stream()
-                            .filter(store -> store.leadingTerm().isEmpty())
-                            .findFirst()
-                            .orElseThrow();
-            await().until(() -> follower.leader().isPresent());
+            var follower = follower(cluster);
             assertThat(follower.leader()).contains(leader);
             assertThatThrownBy(follower::quorumRound)
                     .isInstanceOfSatisfying(
@@ -99,12 +105,7 @@ class RaftCatalogStoreIT {
         try (var cluster = new RaftCluster(3, directory)) {
             var leader = cluster.leadingMember();
             long term = cluster.leader().leadingTerm().orElseThrow();
-            var follower =
-                    cluster.all().stream()
-                            .filter(store -> store.leadingTerm().isEmpty())
-                            .findFirst()
-                            .orElseThrow();
-            await().until(() -> follower.leader().isPresent());
+            var follower = follower(cluster);
             var closedPort = RaftCluster.member(9).raft();
             var ended =
                     new CatalogStore.Member(leader.id(), leader.rpc(), leader.http(), closedPort);
