@@ -47,6 +47,9 @@ public enum ErrorCode {
     STORAGE_UNAVAILABLE(51, "TRN-051"),
     WAL_UNFIT(52, "TRN-052"),
     WAL_DAMAGED(53, "TRN-053"),
+    STORAGE_UNFIT(54, "TRN-054"),
+    WAL_DENIED(55, "TRN-055"),
+    WAL_LOST(56, "TRN-056"),
     CORRUPT_RECORD(60, "TRN-060"),
     CORRUPT_MANIFEST(61, "TRN-061"),
     CORRUPT_FILE(62, "TRN-062"),
@@ -56,6 +59,10 @@ public enum ErrorCode {
     USER_NOT_FOUND(72, "TRN-072"),
     USER_EXISTS(73, "TRN-073"),
     NO_USERS(74, "TRN-074"),
+    FORMAT_TOO_OLD(80, "TRN-080"),
+    FORMAT_TOO_NEW(81, "TRN-081"),
+    FOREIGN_STORAGE(82, "TRN-082"),
+    CATALOG_LOST(83, "TRN-083"),
     INTERNAL(99, "TRN-099");
 
     private final int tag;

@@ -15,8 +15,18 @@ public enum SettingKey {
             "4",
             "how many Kafka topics, named terrane-wal-…, all regions share; only for a new"
                     + " cluster"),
+    WAL_TOPIC_PREFIX(
+            "wal.topic.prefix",
+            "",
+            "the topics are called PREFIX-0, PREFIX-1, … and may be made beforehand; if empty,"
+                    + " terrane-wal-<start of the cluster's id>; only for a new cluster"),
+    WAL_REPLICATION_FACTOR(
+            "wal.replication.factor",
+            "auto",
+            "how many brokers keep each new topic; auto is 3, or fewer if Kafka knows fewer"
+                    + " brokers, running or not, and kafka.bootstrap.servers names fewer"),
 
-    STORAGE_KIND("storage.kind", "local", "where files are kept: local (a folder) or s3"),
+    STORAGE_KIND("storage.kind", "local", "where files are kept: local (a folder), s3 or azblob"),
     STORAGE_FOLDER(
             "storage.local.folder", "", "a folder that all nodes see, for storage.kind=local"),
     S3_BUCKET("storage.s3.bucket", "", "the bucket, which must exist"),
@@ -38,6 +48,39 @@ public enum SettingKey {
             "storage.s3.timeout",
             "10s",
             "for a small request with its retries; a transfer gets a second more for each MiB"),
+    S3_SSE(
+            "storage.s3.sse",
+            "",
+            "the encryption that each write asks for: AES256, aws:kms or aws:kms:dsse; empty: the"
+                    + " bucket's default"),
+    S3_SSE_KMS_KEY_ID(
+            "storage.s3.sse.kms.key.id",
+            "",
+            "the KMS key for aws:kms, best as its ARN; empty: the key that AWS manages"),
+    S3_SSE_BUCKET_KEY(
+            "storage.s3.sse.bucket.key",
+            "false",
+            "true: ask for an S3 Bucket Key with aws:kms, which saves calls of KMS; false: the"
+                    + " bucket's default"),
+    AZBLOB_CONTAINER(
+            "storage.azblob.container",
+            "",
+            "the container on Azure Blob Storage, which must exist"),
+    AZBLOB_ROOT("storage.azblob.root", "", "put in front of every object's name"),
+    AZBLOB_ACCOUNT_NAME("storage.azblob.account.name", "", "the storage account"),
+    AZBLOB_ACCOUNT_KEY(
+            "storage.azblob.account.key",
+            "",
+            "a key of the account; set this or storage.azblob.sas.token",
+            true),
+    AZBLOB_SAS_TOKEN(
+            "storage.azblob.sas.token", "", "a shared access signature for the container", true),
+    AZBLOB_ENDPOINT(
+            "storage.azblob.endpoint", "", "a URL; empty: https://ACCOUNT.blob.core.windows.net"),
+    AZBLOB_TIMEOUT(
+            "storage.azblob.timeout",
+            "10s",
+            "for a small request with its retries; a transfer gets a second more for each MiB"),
 
     METASRV_MEMBERS(
             "metasrv.members",
@@ -50,6 +93,12 @@ public enum SettingKey {
             "metasrv.join",
             "false",
             "true for a metasrv whose folder is empty and that is to replace another one"),
+    METASRV_UPGRADE(
+            "metasrv.upgrade",
+            "manual",
+            "who raises the format level when all processes know a higher one: manual (terrane"
+                    + " upgrade) or automatic, as in terrane up. After that there is no way back to"
+                    + " the earlier release"),
     DROP_KEEP(
             "drop.keep",
             "24h",
@@ -131,6 +180,16 @@ public enum SettingKey {
                     + " at most 40s; it does not wait if no other datanode can take them"),
     DATANODE_REGION_FLUSH(
             "datanode.region.flush.size", "64MiB", "a region with more unflushed rows is flushed"),
+    DATANODE_REGION_FLUSH_AGE(
+            "datanode.region.flush.age",
+            "10m",
+            "rows are flushed before they are this old, which bounds what a lost Kafka takes; at"
+                    + " least 1s"),
+    DATANODE_REGION_FLUSH_RECORDS(
+            "datanode.region.flush.records",
+            "100000",
+            "a region is flushed before its partition of the log has this many records, of any"
+                    + " region, behind its unflushed ones; at least 1"),
     DATANODE_MEMTABLES(
             "datanode.memtable.size",
             "20%",

@@ -18,7 +18,7 @@ import java.util.Properties;
 
 /// The folder of a local cluster. One process at a time can use it.
 final class DataFolder implements AutoCloseable {
-    private static final String SHAPE = "cluster.properties";
+    static final String SHAPE = "cluster.properties";
     private static final String METASRVS = "metasrvs";
     private static final String DATANODES = "datanodes";
     private static final String PORT_OFFSET = "port-offset";

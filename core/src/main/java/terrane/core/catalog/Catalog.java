@@ -1,6 +1,7 @@
 package terrane.core.catalog;
 
 import terrane.core.ClusterId;
+import terrane.core.FormatLevel;
 import terrane.core.Node;
 import terrane.core.PeerId;
 import terrane.core.ProcedureId;
@@ -41,6 +42,7 @@ public final class Catalog {
 
     // Package-private for the classes that apply changes, such as TableChanges.
     Optional<ClusterId> cluster = Optional.empty();
+    FormatLevel formatLevel = FormatLevel.RELEASE_2;
     TableId nextTable = TableId.FIRST;
     long version;
     long droppedFloor;
@@ -99,6 +101,7 @@ public final class Catalog {
             case Change.NodeLeft c -> NodeChanges.left(this, c);
             case Change.StorageProven c -> NodeChanges.storageProven(this, c);
             case Change.RaiseLongestLease c -> NodeChanges.raiseLongestLease(this, c);
+            case Change.RaiseFormatLevel c -> NodeChanges.raiseFormatLevel(this, c);
             case Change.CreateTable c -> TableChanges.create(this, c);
             case Change.SubmitMigration c -> MigrationChanges.submit(this, c);
             case Change.SaveMigration c -> MigrationChanges.save(this, c);
@@ -158,6 +161,19 @@ public final class Catalog {
     /// Empty until the first metasrv leader has set it.
     public Optional<ClusterId> cluster() {
         return cluster;
+    }
+
+    /// The forms that the cluster may store and send. It only grows.
+    public FormatLevel formatLevel() {
+        return formatLevel;
+    }
+
+    /// The datanodes that may still run, and do not know this level.
+    public List<NodeRecord> nodesBelow(FormatLevel level) {
+        return nodes.values().stream()
+                .filter(node -> !node.left())
+                .filter(node -> !FormatLevel.ofProgram(node.version()).isAtLeast(level))
+                .toList();
     }
 
     /// Grows with every change of a table, a route, a node or a procedure.

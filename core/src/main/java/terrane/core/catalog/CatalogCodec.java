@@ -1,9 +1,12 @@
 package terrane.core.catalog;
 
 import terrane.core.ClusterId;
+import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.ProcedureId;
 import terrane.core.RegionId;
 import terrane.core.TableId;
+import terrane.core.TerraneException;
 import terrane.core.access.Access;
 import terrane.core.access.AccessCodec;
 import terrane.core.balance.BalancePolicy;
@@ -17,12 +20,20 @@ import java.util.TreeMap;
 
 /// Encodes the whole catalog for a snapshot.
 final class CatalogCodec {
-    private static final int FORM = 1;
+    /// The form of format level 2.
+    private static final int FORM_WITHOUT_LEVEL = 1;
+
+    /// The level follows, in this and every later release. Form 2 belongs to format level 1.
+    private static final int FORM_WITH_LEVEL = 3;
 
     private CatalogCodec() {}
 
     static void encode(Catalog catalog, ByteWriter out) {
-        out.u8(FORM);
+        if (catalog.formatLevel.equals(FormatLevel.RELEASE_2)) {
+            out.u8(FORM_WITHOUT_LEVEL);
+        } else {
+            out.u8(FORM_WITH_LEVEL).varint(catalog.formatLevel.number());
+        }
         out.optional(catalog.cluster, (o, id) -> o.uuid(id.value()));
         CoreTypeCodec.table(out, catalog.nextTable);
         out.varint(catalog.version).varint(catalog.droppedFloor);
@@ -59,9 +70,27 @@ final class CatalogCodec {
         out.varint(catalog.objectDroppedVersion);
     }
 
+    private static FormatLevel level(ByteReader in) {
+        int form = in.version(FORM_WITH_LEVEL, "catalog");
+        if (form == FORM_WITHOUT_LEVEL) {
+            return FormatLevel.RELEASE_2;
+        }
+        if (form != FORM_WITH_LEVEL) {
+            throw TerraneException.rejected(
+                    ErrorCode.FORMAT_TOO_OLD,
+                    "the catalog has format level 1; convert its cluster with 'terrane upgrade'");
+        }
+        var level = new FormatLevel(in.varint32());
+        if (FormatLevel.RELEASE_2.isAtLeast(level)) {
+            throw in.corrupt("format level " + level + " in a catalog of form " + form);
+        }
+        level.checkKnown("the catalog");
+        return level;
+    }
+
     static Catalog decode(ByteReader in) {
-        in.version(FORM, "catalog");
         var catalog = new Catalog();
+        catalog.formatLevel = level(in);
         catalog.cluster = in.optional(each -> new ClusterId(each.uuid()));
         catalog.nextTable = CoreTypeCodec.table(in);
         catalog.version = in.varint();

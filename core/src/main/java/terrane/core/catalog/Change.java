@@ -3,6 +3,7 @@ package terrane.core.catalog;
 import terrane.core.Address;
 import terrane.core.ClusterId;
 import terrane.core.Epoch;
+import terrane.core.FormatLevel;
 import terrane.core.Node;
 import terrane.core.PeerId;
 import terrane.core.ProcedureId;
@@ -65,6 +66,10 @@ public sealed interface Change {
     /// Allows leases of this length. The metasrv commits this before it grants the first such
     /// lease.
     record RaiseLongestLease(Duration lease) implements Change {}
+
+    /// Allows the forms of this level, and refuses older datanodes from then on. Every metasrv must
+    /// know the level before this is committed, because it has to read the entry.
+    record RaiseFormatLevel(FormatLevel level) implements Change {}
 
     /// @param placements one for each region, in order of their numbers
     record CreateTable(

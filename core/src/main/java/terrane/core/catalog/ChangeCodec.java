@@ -1,6 +1,7 @@
 package terrane.core.catalog;
 
 import terrane.core.ClusterId;
+import terrane.core.FormatLevel;
 import terrane.core.ProcedureId;
 import terrane.core.access.AccessCodec;
 import terrane.core.balance.BalancePolicy;
@@ -44,6 +45,7 @@ public final class ChangeCodec {
             case Change.NodeLeft c -> CoreTypeCodec.node(out.u8(5), c.node());
             case Change.StorageProven c -> CoreTypeCodec.node(out.u8(6), c.node());
             case Change.RaiseLongestLease c -> CoreTypeCodec.duration(out.u8(7), c.lease());
+            case Change.RaiseFormatLevel c -> out.u8(47).varint(c.level().number());
             case Change.CreateTable c -> create(out.u8(8), c);
             case Change.SubmitMigration c -> submit(out.u8(9), c);
             case Change.SaveMigration c -> save(out.u8(10), c);
@@ -163,6 +165,7 @@ public final class ChangeCodec {
             case 31 ->
                     new Change.SetBalancePolicy(BalancePolicy.decode(in), BalancePolicy.decode(in));
             case 32 -> new Change.ReplaceObjects(in.list(CatalogObjectCodec::replacement));
+            case 47 -> new Change.RaiseFormatLevel(new FormatLevel(in.varint32()));
             default -> throw in.corrupt("unknown change " + tag);
         };
     }

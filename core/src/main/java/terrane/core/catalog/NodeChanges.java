@@ -1,6 +1,7 @@
 package terrane.core.catalog;
 
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.Node;
 
 import java.util.List;
@@ -29,6 +30,11 @@ final class NodeChanges {
 
     static ChangeResult register(Catalog catalog, Change.RegisterNode change) {
         var node = change.node();
+        if (!FormatLevel.ofProgram(change.version()).isAtLeast(catalog.formatLevel)) {
+            return new ChangeResult.Refused(
+                    ErrorCode.FORMAT_TOO_NEW,
+                    catalog.formatLevel.refusalOf("datanode " + node.peer(), change.version()));
+        }
         var known = catalog.node(node.peer());
         if (known.isPresent() && known.get().node().equals(node)) {
             return known.get().left() ? refused(node, "has left; start it again") : catalog.done();
@@ -97,6 +103,22 @@ final class NodeChanges {
         if (change.lease().compareTo(catalog.longestLease) > 0) {
             catalog.longestLease = change.lease();
         }
+        return catalog.changed();
+    }
+
+    /// The leader has checked the datanodes too, but one may have registered since.
+    static ChangeResult raiseFormatLevel(Catalog catalog, Change.RaiseFormatLevel change) {
+        if (catalog.formatLevel.isAtLeast(change.level())) {
+            return catalog.done();
+        }
+        var older = catalog.nodesBelow(change.level());
+        if (!older.isEmpty()) {
+            return new ChangeResult.Refused(
+                    ErrorCode.FORMAT_TOO_OLD,
+                    "datanode %s does not know format level %s; start it with the new release"
+                            .formatted(older.getFirst().node().peer(), change.level()));
+        }
+        catalog.formatLevel = change.level();
         return catalog.changed();
     }
 

@@ -109,6 +109,7 @@ class ChangeCodecTest {
         var all = new ArrayList<>(oneOfEach());
         all.addAll(DrainChangesTest.oneOfEach());
         all.addAll(ObjectChangesTest.oneOfEach());
+        all.addAll(FormatLevelChangesTest.oneOfEach());
         assertThat(all.stream().map(Change::getClass).distinct())
                 .hasSize(Change.class.getPermittedSubclasses().length);
     }

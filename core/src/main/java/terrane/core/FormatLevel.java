@@ -1,0 +1,67 @@
+package terrane.core;
+
+import java.util.regex.Pattern;
+
+/// The set of stored and sent forms that a cluster may use. A program knows all levels up to
+/// [#CURRENT]. It writes a form only if the level in the catalog has it, so that programs of two
+/// releases can run side by side. `docs/formats/levels.md` lists the levels, and says how to add
+/// one.
+public record FormatLevel(int number) implements Comparable<FormatLevel> {
+    /// Only `terrane upgrade` reads it, and converts it.
+    public static final FormatLevel RELEASE_1 = new FormatLevel(1);
+
+    /// The level of every catalog that names none.
+    public static final FormatLevel RELEASE_2 = new FormatLevel(2);
+
+    /// The highest level that this program knows.
+    public static final FormatLevel CURRENT = new FormatLevel(3);
+
+    /// What this program tells others as its version. The level is a part of the text, because
+    /// every release takes any text there.
+    public static final String PROGRAM_VERSION = "0.2.0+format." + CURRENT.number;
+
+    private static final Pattern IN_VERSION = Pattern.compile("\\+format\\.([0-9]{1,6})$");
+
+    /// Returns the highest level that a program of this version knows.
+    public static FormatLevel ofProgram(String version) {
+        var level = IN_VERSION.matcher(version);
+        return level.find() ? new FormatLevel(Integer.parseInt(level.group(1))) : RELEASE_2;
+    }
+
+    public boolean isAtLeast(FormatLevel other) {
+        return number >= other.number;
+    }
+
+    /// @param what has this level, for people: `the shared storage`
+    /// @throws TerraneException.Rejected if this program does not know the level
+    public void checkKnown(String what) {
+        if (!CURRENT.isAtLeast(this)) {
+            throw TerraneException.rejected(
+                    ErrorCode.FORMAT_TOO_NEW,
+                    "%s has format level %d, and this program knows levels up to %d; run the"
+                            + " release that raised the level, or a later one",
+                    what,
+                    number,
+                    CURRENT.number);
+        }
+    }
+
+    /// Says why a cluster of this level refuses a process.
+    ///
+    /// @param process for people: `datanode 3`
+    public String refusalOf(String process, String version) {
+        return ("%s is too old for this cluster, which has format level %d; start it with the"
+                        + " release that the metasrvs run: version=%s level=%d")
+                .formatted(process, number, version, ofProgram(version).number);
+    }
+
+    @Override
+    public int compareTo(FormatLevel other) {
+        return Integer.compare(number, other.number);
+    }
+
+    @Override
+    public String toString() {
+        return Integer.toString(number);
+    }
+}
