@@ -4,6 +4,8 @@ import terrane.core.Epoch;
 import terrane.core.Incarnation;
 import terrane.core.Node;
 import terrane.core.TableId;
+import terrane.core.WalOffset;
+import terrane.core.WalPartition;
 
 import java.time.Instant;
 import java.util.List;
@@ -37,7 +39,9 @@ final class Restoration {
         catalog.nextTable = new TableId(catalog.nextTable.value() + TABLES);
         for (var region : List.copyOf(catalog.regions.values())) {
             MigrationChanges.cancel(catalog, region, "the metadata were restored", at);
-            catalog.regions.put(region.id(), leaderless(region));
+            var epoch = new Epoch(region.lastEpoch().value() + EPOCHS);
+            catalog.regions.put(
+                    region.id(), leaderless(region, epoch, region.wal(), region.flushed()));
         }
         for (var record : List.copyOf(catalog.tables.values())) {
             catalog.touch(record.table(), true);
@@ -47,15 +51,15 @@ final class Restoration {
     /// Makes an incarnation the leader that does not exist, so that a failover chooses a leader
     /// under a new epoch. The leader at the time of the backup must not stay: it may have been
     /// suspended since and would resume with a lease.
-    private static RegionRecord leaderless(RegionRecord region) {
-        var epoch = new Epoch(region.lastEpoch().value() + EPOCHS);
+    static RegionRecord leaderless(
+            RegionRecord region, Epoch epoch, WalPartition wal, WalOffset flushed) {
         var peer = region.leadership().leaseHolder().peer();
         return new RegionRecord(
                 region.id(),
-                region.wal(),
+                wal,
                 new Leadership.Led(new Node(peer, NOBODY), epoch),
                 epoch,
                 Optional.empty(),
-                region.flushed());
+                flushed);
     }
 }
