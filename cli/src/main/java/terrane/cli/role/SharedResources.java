@@ -10,6 +10,7 @@ import terrane.core.time.SystemClock;
 import terrane.datanode.HostPlatform;
 import terrane.datanode.region.JvmWarmUp;
 import terrane.engine.storage.ObjectStore;
+import terrane.engine.storage.S3Encryption;
 import terrane.engine.storage.StorageConfig;
 import terrane.engine.wal.KafkaWal;
 import terrane.engine.wal.KafkaWalConfig;
@@ -70,7 +71,11 @@ public record SharedResources(
                             prefix(settings.text(SettingKey.S3_PREFIX)),
                             settings.flag(SettingKey.S3_PATH_STYLE),
                             credentials(settings),
-                            settings.duration(SettingKey.S3_TIMEOUT));
+                            settings.duration(SettingKey.S3_TIMEOUT),
+                            new S3Encryption(
+                                    settings.text(SettingKey.S3_SSE),
+                                    settings.text(SettingKey.S3_SSE_KMS_KEY_ID),
+                                    settings.flag(SettingKey.S3_SSE_BUCKET_KEY)));
             default ->
                     throw TerraneException.rejected(
                             ErrorCode.INVALID_ARGUMENT,

@@ -1,17 +1,23 @@
 package terrane.engine.storage;
 
+import org.jspecify.annotations.Nullable;
+
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -19,11 +25,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32;
 
 /// Uploads large files to S3 in parts, so that a lost connection costs one part and not all. The
 /// parts take room in the bucket until the upload is completed or aborted.
+///
+/// AWS wants the three steps of an upload to agree: parts and the completion may carry checksums
+/// only if the beginning has named their algorithm, and then the completion must list them all. An
+/// upload names CRC32 in all three. A copy names none: its bytes do not leave the store, and MinIO
+/// refuses copied parts in an upload with checksums.
 final class MultipartUploader {
     /// A part is in memory while it is sent. At most two flushes or compactions upload at a time.
     static final int PART_BYTES = 16 << 20;
@@ -42,9 +55,13 @@ final class MultipartUploader {
 
     private final S3Client client;
     private final String bucket;
+    private final S3Encryption encryption;
     private final int partBytes;
     private final AwsRequestOverrideConfiguration partTimeout;
     private final AwsRequestOverrideConfiguration copyTimeout;
+
+    /// Null if the SDK's own setting turns checksums off, for a store that does not know them.
+    private final @Nullable ChecksumAlgorithm checksum;
 
     /// @param client repeats failed requests by itself
     /// @param partTimeout for one part with its retries
@@ -52,14 +69,21 @@ final class MultipartUploader {
     MultipartUploader(
             S3Client client,
             String bucket,
+            S3Encryption encryption,
             int partBytes,
             AwsRequestOverrideConfiguration partTimeout,
             AwsRequestOverrideConfiguration copyTimeout) {
         this.client = client;
         this.bucket = bucket;
+        this.encryption = encryption;
         this.partBytes = partBytes;
         this.partTimeout = partTimeout;
         this.copyTimeout = copyTimeout;
+        var calculation = client.serviceClientConfiguration().requestChecksumCalculation();
+        this.checksum =
+                calculation == RequestChecksumCalculation.WHEN_REQUIRED
+                        ? null
+                        : ChecksumAlgorithm.CRC32;
     }
 
     /// Uploads a file. If that fails, nothing is left of it.
@@ -67,35 +91,42 @@ final class MultipartUploader {
     /// @throws SdkException if the store does not take it
     /// @throws IOException if the file cannot be read
     void upload(String key, Path file) throws IOException {
-        var id = client.createMultipartUpload(r -> r.bucket(bucket).key(key)).uploadId();
+        var id = begin(key, checksum);
         try {
             var parts = uploadParts(key, id, file);
             complete(key, id, parts, Files.size(file));
         } catch (AbortedException e) {
             // The process ends. It must not wait for the store; another node aborts the upload.
             throw e;
-        } catch (SdkException | IOException e) {
+        } catch (RuntimeException | IOException e) {
             abort(key, id);
             throw e;
         }
     }
 
     /// Copies a large object within the bucket. If that fails, nothing is left of the copy.
-    void copy(String from, String to, long sizeBytes) {
-        var id = client.createMultipartUpload(r -> r.bucket(bucket).key(to)).uploadId();
+    void copy(String from, String to, long sizeBytes, long copyPartBytes) {
+        var id = begin(to, null);
         try {
             var parts = new ArrayList<CompletedPart>();
-            for (long at = 0; at < sizeBytes; at += COPY_PART_BYTES) {
-                long last = Math.min(sizeBytes, at + COPY_PART_BYTES) - 1;
+            for (long at = 0; at < sizeBytes; at += copyPartBytes) {
+                long last = Math.min(sizeBytes, at + copyPartBytes) - 1;
                 parts.add(copyPart(from, to, id, parts.size() + 1, "bytes=" + at + "-" + last));
             }
             complete(to, id, parts, sizeBytes);
         } catch (AbortedException e) {
             throw e;
-        } catch (SdkException e) {
+        } catch (RuntimeException e) {
             abort(to, id);
             throw e;
         }
+    }
+
+    /// @return the id of the upload
+    private String begin(String key, @Nullable ChecksumAlgorithm algorithm) {
+        return client.createMultipartUpload(r ->
+                        encryption.addTo(r).bucket(bucket).key(key).checksumAlgorithm(algorithm))
+                .uploadId();
     }
 
     private CompletedPart copyPart(String from, String to, String id, int number, String range) {
@@ -134,6 +165,8 @@ final class MultipartUploader {
                         () -> new ByteArrayInputStream(bytes, 0, length),
                         length,
                         "application/octet-stream");
+        // Computed here, because not every store repeats it in its reply.
+        var crc32 = checksum == null ? null : crc32(bytes, length);
         var part =
                 client.uploadPart(
                         r ->
@@ -141,13 +174,22 @@ final class MultipartUploader {
                                         .key(key)
                                         .uploadId(id)
                                         .partNumber(number)
+                                        .checksumCRC32(crc32)
                                         .overrideConfiguration(partTimeout),
                         body);
         return CompletedPart.builder()
                 .partNumber(number)
                 .eTag(part.eTag())
-                .checksumCRC32(part.checksumCRC32())
+                .checksumCRC32(crc32)
                 .build();
+    }
+
+    private static String crc32(byte[] bytes, int length) {
+        var crc = new CRC32();
+        crc.update(bytes, 0, length);
+        return Base64.getEncoder()
+                .encodeToString(
+                        ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array());
     }
 
     /// Makes the parts an object. The store may do that although the request fails: its reply was
@@ -162,8 +204,9 @@ final class MultipartUploader {
                             .overrideConfiguration(partTimeout));
         } catch (AbortedException e) {
             throw e;
-        } catch (SdkException e) {
-            if (!exists(key, sizeBytes)) {
+        } catch (RuntimeException e) {
+            boolean isDenied = e instanceof S3Exception reply && reply.statusCode() == 403;
+            if (isDenied || !exists(key, sizeBytes)) {
                 throw e;
             }
         }
@@ -182,7 +225,7 @@ final class MultipartUploader {
     private void abort(String key, String id) {
         try {
             client.abortMultipartUpload(r -> r.bucket(bucket).key(key).uploadId(id));
-        } catch (SdkException e) {
+        } catch (RuntimeException e) {
             LOG.log(
                     System.Logger.Level.INFO,
                     "parts of a failed upload stay in the store for some days: object={0}"

@@ -41,6 +41,18 @@ public final class ObjectNames {
         return prefix;
     }
 
+    /// @param prefix what a store puts before every name
+    /// @throws TerraneException.Rejected if it is neither empty nor a name with a slash at its end
+    static void checkStorePrefix(String prefix) {
+        checkPrefix(prefix);
+        if (!prefix.isEmpty() && !prefix.endsWith("/")) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "storage prefix must end with a slash: '%s'",
+                    prefix);
+        }
+    }
+
     private static TerraneException.Rejected rejected(String name) {
         return TerraneException.rejected(
                 ErrorCode.INVALID_ARGUMENT,

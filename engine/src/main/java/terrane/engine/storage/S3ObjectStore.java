@@ -13,11 +13,13 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.time.SystemClock;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// Stores objects in a bucket on S3, or on a store with the same API.
 ///
@@ -38,12 +41,6 @@ public final class S3ObjectStore implements ObjectStore {
     /// 156 GiB. Flushed and compacted files are far smaller.
     private static final long UPLOAD_BYTES_MAX =
             (long) MultipartUploader.PARTS_MAX * MultipartUploader.PART_BYTES;
-
-    private static final System.Logger LOG = System.getLogger(S3ObjectStore.class.getName());
-
-    /// One node runs at most this many requests at a time: downloads for 16 scans, flushes of 8
-    /// regions, and as many again for manifests.
-    private static final int CONNECTIONS_MAX = 48;
 
     /// The SDK pauses up to 100 ms, 200 ms and 400 ms between the attempts.
     private static final int ATTEMPTS_MAX = 4;
@@ -58,35 +55,62 @@ public final class S3ObjectStore implements ObjectStore {
     /// another node had won.
     private final S3Client singleAttemptClient;
 
+    private final AwsCredentialsProvider credentials;
+    private final RemoteRequests requests;
     private final MultipartUploader uploader;
+    private final S3Encryption encryption;
     private final int partBytes;
+    private final long copyPartBytes;
     private final String bucket;
     private final String prefix;
     private final Duration timeout;
 
     /// @param partBytes larger files are uploaded in parts of this size
     S3ObjectStore(StorageConfig.S3 config, int partBytes) {
+        this(
+                config,
+                credentials(config.credentials()),
+                partBytes,
+                MultipartUploader.COPY_PART_BYTES);
+    }
+
+    /// @param copyPartBytes larger objects are copied in parts of this size
+    S3ObjectStore(
+            StorageConfig.S3 config,
+            AwsCredentialsProvider credentials,
+            int partBytes,
+            long copyPartBytes) {
+        this.credentials = credentials;
         var attemptTimeout = config.timeout().dividedBy(2);
         this.http =
                 Apache5HttpClient.builder()
-                        .maxConnections(CONNECTIONS_MAX)
+                        .maxConnections(RemoteRequests.REQUESTS_MAX)
                         .connectionTimeout(attemptTimeout)
                         .connectionAcquisitionTimeout(config.timeout())
                         .socketTimeout(attemptTimeout)
                         .build();
-        this.retryingClient = client(config, http, ATTEMPTS_MAX, attemptTimeout);
-        this.singleAttemptClient = client(config, http, 1, config.timeout());
+        this.retryingClient = client(config, ATTEMPTS_MAX, attemptTimeout);
+        this.singleAttemptClient = client(config, 1, config.timeout());
         this.bucket = config.bucket();
         this.prefix = config.prefix();
         this.timeout = config.timeout();
         this.partBytes = partBytes;
+        this.copyPartBytes = copyPartBytes;
+        this.encryption = config.encryption();
+        this.requests =
+                new RemoteRequests(
+                        new AwsDialect(),
+                        "bucket=%s object=%s".formatted(bucket, prefix),
+                        timeout,
+                        new SystemClock());
         this.uploader =
                 new MultipartUploader(
                         retryingClient,
                         bucket,
+                        encryption,
                         partBytes,
                         transferTimeout(partBytes),
-                        transferTimeout(MultipartUploader.COPY_PART_BYTES));
+                        transferTimeout(copyPartBytes));
     }
 
     /// Sends no request yet.
@@ -94,24 +118,17 @@ public final class S3ObjectStore implements ObjectStore {
     /// @throws TerraneException.Rejected if the prefix is neither empty nor a name with a slash at
     ///   its end
     public static S3ObjectStore open(StorageConfig.S3 config) {
-        ObjectNames.checkPrefix(config.prefix());
-        if (!config.prefix().isEmpty() && !config.prefix().endsWith("/")) {
-            throw TerraneException.rejected(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "storage prefix must end with a slash: '%s'",
-                    config.prefix());
-        }
+        ObjectNames.checkStorePrefix(config.prefix());
         return new S3ObjectStore(config, MultipartUploader.PART_BYTES);
     }
 
-    private static S3Client client(
-            StorageConfig.S3 config, SdkHttpClient http, int attempts, Duration attemptTimeout) {
+    private S3Client client(StorageConfig.S3 config, int attempts, Duration attemptTimeout) {
         var builder =
                 S3Client.builder()
                         .httpClient(http)
                         .region(Region.of(config.region()))
                         .forcePathStyle(config.pathStyle())
-                        .credentialsProvider(credentials(config.credentials()))
+                        .credentialsProvider(credentials)
                         .overrideConfiguration(o ->
                                 o.apiCallTimeout(config.timeout())
                                         .apiCallAttemptTimeout(attemptTimeout)
@@ -134,92 +151,71 @@ public final class S3ObjectStore implements ObjectStore {
     public CreateResult create(String name, byte[] content) throws InterruptedException {
         String key = key(name);
         try {
-            singleAttemptClient.putObject(
-                    r -> r.bucket(bucket).key(key).ifNoneMatch("*"),
-                    RequestBody.fromBytes(content));
-            return CreateResult.CREATED;
-        } catch (S3Exception e) {
-            return resultOf(name, e);
-        } catch (SdkException e) {
-            rethrowInterrupt(e);
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "store did not say whether it created an object: object={0} error={1}",
-                    name,
-                    e.getMessage());
-            return CreateResult.UNKNOWN;
+            // Within the PUT, a failure to get credentials would look like a lost reply.
+            var _ = credentials.resolveCredentials();
+        } catch (RuntimeException e) {
+            throw requests.denied("create", name, e);
         }
-    }
-
-    private CreateResult resultOf(String name, S3Exception e) throws InterruptedException {
-        int status = e.statusCode();
-        if (status == 412) {
-            return CreateResult.REFUSED;
-        }
-        // After an error of its own the server may have stored the object. If it rejects the
-        // request with another 4xx, it has not.
-        if (status == 409 || status == 408 || status >= 500) {
-            LOG.log(
-                    System.Logger.Level.DEBUG,
-                    "store did not say whether it created an object: object={0} status={1}",
-                    name,
-                    status);
-            return CreateResult.UNKNOWN;
-        }
-        throw failed("create", name, e);
+        return requests.create(
+                name,
+                () -> {
+                    singleAttemptClient.putObject(
+                            r -> encryption.addTo(r).bucket(bucket).key(key).ifNoneMatch("*"),
+                            RequestBody.fromBytes(content));
+                    return CreateResult.CREATED;
+                });
     }
 
     @Override
     public void upload(String name, Path file) throws InterruptedException {
         String key = key(name);
-        long sizeBytes = sizeBytes(name, file);
-        try {
-            if (sizeBytes > partBytes) {
-                uploader.upload(key, file);
-            } else {
-                retryingClient.putObject(
-                        r ->
-                                r.bucket(bucket)
-                                        .key(key)
-                                        .overrideConfiguration(transferTimeout(sizeBytes)),
-                        RequestBody.fromFile(file));
-            }
-        } catch (SdkException e) {
-            throw failed("upload", name, e);
-        } catch (IOException e) {
-            throw localFailure("upload", name, e);
-        }
+        var _ = requests.run("upload", name, () -> upload(name, key, file));
     }
 
-    private static long sizeBytes(String name, Path file) {
-        try {
-            long sizeBytes = Files.size(file);
-            if (sizeBytes > UPLOAD_BYTES_MAX) {
-                throw TerraneException.rejected(
-                        ErrorCode.TOO_LARGE,
-                        "file is too large for shared storage: object=%s sizeBytes=%d maxBytes=%d",
-                        name,
-                        sizeBytes,
-                        UPLOAD_BYTES_MAX);
-            }
-            return sizeBytes;
-        } catch (IOException e) {
-            throw localFailure("upload", name, e);
+    /// @return the size of the file
+    private long upload(String name, String key, Path file) throws IOException {
+        long sizeBytes = Files.size(file);
+        if (sizeBytes > UPLOAD_BYTES_MAX) {
+            throw TerraneException.rejected(
+                    ErrorCode.TOO_LARGE,
+                    "file is too large for shared storage: object=%s sizeBytes=%d maxBytes=%d",
+                    name,
+                    sizeBytes,
+                    UPLOAD_BYTES_MAX);
         }
+        if (sizeBytes > partBytes) {
+            uploader.upload(key, file);
+        } else {
+            retryingClient.putObject(
+                    r ->
+                            encryption
+                                    .addTo(r)
+                                    .bucket(bucket)
+                                    .key(key)
+                                    .overrideConfiguration(transferTimeout(sizeBytes)),
+                    RequestBody.fromFile(file));
+        }
+        return sizeBytes;
     }
 
     @Override
     public boolean copy(String name, String copy) throws InterruptedException {
         String from = key(name);
         String to = key(copy);
+        return requests.run("copy", name, () -> copyKey(from, to));
+    }
+
+    private boolean copyKey(String from, String to) {
         try {
             long sizeBytes =
                     retryingClient.headObject(r -> r.bucket(bucket).key(from)).contentLength();
-            if (sizeBytes > MultipartUploader.COPY_PART_BYTES) {
-                uploader.copy(from, to, sizeBytes);
+            if (sizeBytes > copyPartBytes) {
+                uploader.copy(from, to, sizeBytes, copyPartBytes);
             } else {
                 retryingClient.copyObject(r ->
-                        r.sourceBucket(bucket)
+                        encryption
+                                .addTo(r)
+                                .sourceBucket(bucket)
                                 .sourceKey(from)
                                 .destinationBucket(bucket)
                                 .destinationKey(to)
@@ -228,56 +224,49 @@ public final class S3ObjectStore implements ObjectStore {
             return true;
         } catch (NoSuchKeyException e) {
             return false;
-        } catch (SdkException e) {
-            throw failed("copy", name, e);
         }
     }
 
     @Override
     public Optional<byte[]> read(String name) throws InterruptedException {
-        String key = key(name);
-        try {
-            var object =
-                    retryingClient.getObject(
-                            r -> r.bucket(bucket).key(key), ResponseTransformer.toBytes());
-            return Optional.of(object.asByteArray());
-        } catch (NoSuchKeyException e) {
-            return Optional.empty();
-        } catch (SdkException e) {
-            throw failed("read", name, e);
-        }
+        var request = GetObjectRequest.builder().bucket(bucket).key(key(name)).build();
+        return requests.run("read", name, () -> get(request));
     }
 
     @Override
     public Optional<byte[]> read(String name, long position, int length)
             throws InterruptedException {
-        String key = key(name);
-        String range = "bytes=%d-%d".formatted(position, position + length - 1);
+        var request =
+                GetObjectRequest.builder()
+                        .bucket(bucket)
+                        .key(key(name))
+                        .range("bytes=" + position + "-" + (position + length - 1))
+                        .overrideConfiguration(transferTimeout(length))
+                        .build();
+        return requests.run("read", name, () -> get(request));
+    }
+
+    private Optional<byte[]> get(GetObjectRequest request) {
         try {
-            var part =
-                    retryingClient.getObject(
-                            r ->
-                                    r.bucket(bucket)
-                                            .key(key)
-                                            .range(range)
-                                            .overrideConfiguration(transferTimeout(length)),
-                            ResponseTransformer.toBytes());
-            return Optional.of(part.asByteArray());
+            return Optional.of(
+                    retryingClient.getObject(request, ResponseTransformer.toBytes()).asByteArray());
         } catch (NoSuchKeyException e) {
             return Optional.empty();
         } catch (S3Exception e) {
             if (e.statusCode() == 416) { // the object ends before the position
                 return Optional.of(new byte[0]);
             }
-            throw failed("read", name, e);
-        } catch (SdkException e) {
-            throw failed("read", name, e);
+            throw e;
         }
     }
 
     @Override
     public boolean download(String name, Path file) throws InterruptedException {
         String key = key(name);
+        return requests.run("download", name, () -> downloadKey(key, file));
+    }
+
+    private boolean downloadKey(String key, Path file) throws IOException {
         var part = DurableFiles.partFile(file);
         try {
             Files.deleteIfExists(part);
@@ -291,29 +280,26 @@ public final class S3ObjectStore implements ObjectStore {
             return true;
         } catch (NoSuchKeyException e) {
             return false;
-        } catch (SdkException e) {
-            throw failed("download", name, e);
-        } catch (IOException e) {
-            throw localFailure("download", name, e);
         }
     }
 
     @Override
     public List<ObjectInfo> list(String namePrefix) throws InterruptedException {
         ObjectNames.checkPrefix(namePrefix);
+        return requests.run("list", namePrefix, () -> listKeys(prefix + namePrefix));
+    }
+
+    private List<ObjectInfo> listKeys(String keyPrefix) {
         var found = new ArrayList<ObjectInfo>();
-        try {
-            retryingClient
-                    .listObjectsV2Paginator(r -> r.bucket(bucket).prefix(prefix + namePrefix))
-                    .contents()
-                    .forEach(object ->
-                            found.add(
-                                    new ObjectInfo(
-                                            object.key().substring(prefix.length()),
-                                            object.size(),
-                                            object.lastModified())));
-        } catch (SdkException e) {
-            throw failed("list", namePrefix, e);
+        for (var object :
+                retryingClient
+                        .listObjectsV2Paginator(r -> r.bucket(bucket).prefix(keyPrefix))
+                        .contents()) {
+            found.add(
+                    new ObjectInfo(
+                            object.key().substring(prefix.length()),
+                            object.size(),
+                            object.lastModified()));
         }
         found.sort(Comparator.comparing(ObjectInfo::name)); // not every store sorts
         return found;
@@ -322,20 +308,19 @@ public final class S3ObjectStore implements ObjectStore {
     @Override
     public void delete(String name) throws InterruptedException {
         String key = key(name);
-        try {
-            retryingClient.deleteObject(r -> r.bucket(bucket).key(key));
-        } catch (SdkException e) {
-            throw failed("delete", name, e);
-        }
+        var _ =
+                requests.run(
+                        "delete",
+                        name,
+                        () -> retryingClient.deleteObject(r -> r.bucket(bucket).key(key)));
     }
 
     @Override
     public int deleteAbandonedUploads() throws InterruptedException {
-        try {
-            return uploader.abortAbandoned(prefix, MultipartUploader.ABANDONED_TIMEOUT);
-        } catch (SdkException e) {
-            throw failed("list unfinished uploads", "", e);
-        }
+        return requests.run(
+                "list unfinished uploads",
+                "",
+                () -> uploader.abortAbandoned(prefix, MultipartUploader.ABANDONED_TIMEOUT));
     }
 
     @Override
@@ -359,32 +344,27 @@ public final class S3ObjectStore implements ObjectStore {
                 .build();
     }
 
-    private TerraneException failed(String what, String name, SdkException e)
-            throws InterruptedException {
-        rethrowInterrupt(e);
-        return new TerraneException.Unavailable(
-                ErrorCode.STORAGE_UNAVAILABLE,
-                "object store cannot %s: bucket=%s object=%s%s error=%s"
-                        .formatted(what, bucket, prefix, name, e.getMessage()),
-                Duration.ofMillis(200),
-                e);
-    }
+    private static final class AwsDialect implements RemoteRequests.Dialect {
+        @Override
+        public OptionalInt status(RuntimeException e) {
+            return e instanceof S3Exception reply
+                    ? OptionalInt.of(reply.statusCode())
+                    : OptionalInt.empty();
+        }
 
-    private static TerraneException localFailure(String what, String name, IOException e) {
-        return new TerraneException.Unavailable(
-                ErrorCode.STORAGE_UNAVAILABLE,
-                "local file cannot be used for %s: object=%s error=%s".formatted(what, name, e),
-                Duration.ofMillis(200),
-                e);
-    }
+        @Override
+        public String reason(RuntimeException e) {
+            if (e instanceof S3Exception reply
+                    && reply.awsErrorDetails() != null
+                    && reply.awsErrorDetails().errorCode() != null) {
+                return reply.awsErrorDetails().errorCode() + ": " + e.getMessage();
+            }
+            return e instanceof SdkException ? String.valueOf(e.getMessage()) : e.toString();
+        }
 
-    private static void rethrowInterrupt(SdkException e) throws InterruptedException {
-        if (e instanceof AbortedException) {
-            // The new exception reports the interrupt; the flag would report it a second time.
-            Thread.interrupted();
-            var interrupted = new InterruptedException("interrupted during a request to S3");
-            interrupted.initCause(e);
-            throw interrupted;
+        @Override
+        public boolean isInterrupt(RuntimeException e) {
+            return e instanceof AbortedException;
         }
     }
 }

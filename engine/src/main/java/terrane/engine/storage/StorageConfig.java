@@ -26,8 +26,29 @@ public sealed interface StorageConfig {
             String prefix,
             boolean pathStyle,
             Credentials credentials,
-            Duration timeout)
-            implements StorageConfig {}
+            Duration timeout,
+            S3Encryption encryption)
+            implements StorageConfig {
+        /// Leaves encryption to the bucket.
+        public S3(
+                Optional<URI> endpoint,
+                String region,
+                String bucket,
+                String prefix,
+                boolean pathStyle,
+                Credentials credentials,
+                Duration timeout) {
+            this(
+                    endpoint,
+                    region,
+                    bucket,
+                    prefix,
+                    pathStyle,
+                    credentials,
+                    timeout,
+                    S3Encryption.BUCKET_DEFAULT);
+        }
+    }
 
     sealed interface Credentials {
         /// Credentials from the environment, searched in the order of the AWS SDK: system

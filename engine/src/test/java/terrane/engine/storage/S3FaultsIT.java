@@ -96,6 +96,15 @@ class S3FaultsIT {
                 .isLessThan(CALL_TIMEOUT.multipliedBy(3));
     }
 
+    /// More callers than connections, so that timeouts strike while they wait and while they send.
+    @Test
+    void overloadedStoreIsUnavailableAndRecovers() throws Exception {
+        var config = S3Server.config(proxy.endpoint(), prefix, Duration.ofMillis(300));
+        try (var impatient = S3ObjectStore.open(config)) {
+            Overload.check(impatient, proxy);
+        }
+    }
+
     @Test
     void createAtAStoreThatCannotBeReachedIsUnknown() throws InterruptedException {
         proxy.setMode(FaultyProxy.Mode.REFUSE);

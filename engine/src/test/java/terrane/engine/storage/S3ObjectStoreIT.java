@@ -136,7 +136,13 @@ class S3ObjectStoreIT extends ObjectStoreContract {
             }
             var timeout = AwsRequestOverrideConfiguration.builder().build();
             var uploader =
-                    new MultipartUploader(client, S3Server.BUCKET, PART_BYTES, timeout, timeout);
+                    new MultipartUploader(
+                            client,
+                            S3Server.BUCKET,
+                            S3Encryption.BUCKET_DEFAULT,
+                            PART_BYTES,
+                            timeout,
+                            timeout);
             assertThat(uploader.abortAbandoned(prefix, Duration.ofMinutes(1))).isZero();
             assertThat(uploader.abortAbandoned(prefix, Duration.ofMinutes(-1))).isOne();
             assertThat(uploader.abortAbandoned(prefix, Duration.ofMinutes(-1))).isZero();
