@@ -18,7 +18,7 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.
-    public static final String PROGRAM_VERSION = "0.2.0+format." + CURRENT.number;
+    public static final String PROGRAM_VERSION = "0.1.0+format." + CURRENT.number;
 
     private static final Pattern IN_VERSION = Pattern.compile("\\+format\\.([0-9]{1,6})$");
 

@@ -93,6 +93,11 @@ public enum SettingKey {
             "metasrv.join",
             "false",
             "true for a metasrv whose folder is empty and that is to replace another one"),
+    METASRV_CATALOG_COPY(
+            "metasrv.catalog.copy",
+            "all",
+            "what the leader keeps of the catalog on shared storage, for terrane recover catalog:"
+                + " all (with the verifiers of passwords), without-users or off"),
     METASRV_UPGRADE(
             "metasrv.upgrade",
             "manual",
