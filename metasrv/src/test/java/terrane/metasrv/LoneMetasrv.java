@@ -156,6 +156,11 @@ final class LoneMetasrv implements AutoCloseable {
         }
 
         @Override
+        public Optional<String> topicId(String topic) {
+            return Optional.of("id-of-" + topic);
+        }
+
+        @Override
         public void prune(SortedMap<WalPartition, WalOffset> floors) {}
 
         @Override

@@ -1,5 +1,8 @@
 package terrane.cli.process;
 
+import terrane.core.RepeatFilter;
+import terrane.core.time.SystemClock;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.FileHandler;
+import java.util.logging.Filter;
 import java.util.logging.Formatter;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -63,12 +67,22 @@ public final class Logs {
     private static void install(Handler handler) {
         handler.setFormatter(new LineFormatter());
         handler.setLevel(Level.ALL);
+        handler.setFilter(withoutKafkaRepeats());
         var root = Logger.getLogger("");
         removeHandlers(root);
         setLevel(root, Level.WARNING);
         root.addHandler(handler);
         setLevel(Logger.getLogger("terrane"), Level.INFO);
         NOISY.forEach(name -> setLevel(Logger.getLogger(name), Level.SEVERE));
+    }
+
+    /// Kafka's clients log a refused login or request at each attempt, many times a second.
+    private static Filter withoutKafkaRepeats() {
+        var repeats = new RepeatFilter();
+        var clock = new SystemClock();
+        return record ->
+                !String.valueOf(record.getLoggerName()).startsWith("org.apache.kafka.clients.")
+                        || repeats.admit(String.valueOf(record.getMessage()), clock.nanos());
     }
 
     private static void removeHandlers(Logger root) {

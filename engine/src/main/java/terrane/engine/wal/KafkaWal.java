@@ -1,6 +1,7 @@
 package terrane.engine.wal;
 
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -8,8 +9,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
@@ -19,10 +23,12 @@ import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.core.wal.WalErrors;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 
@@ -41,12 +47,21 @@ public final class KafkaWal implements Wal {
     private final ConcurrentHashMap<String, KafkaFuture<TopicDescription>> pendingDescriptions =
             new ConcurrentHashMap<>();
 
+    /// The topics that this node has asked for, which are the few that the catalog names.
+    private final Set<String> usedTopics = ConcurrentHashMap.newKeySet();
+
+    /// The id that each of them had when this node first saw it.
+    private final Map<String, Uuid> firstIds = new ConcurrentHashMap<>();
+
+    private final KafkaFailures failures;
+
     private @Nullable Admin admin; // created when first needed
     private boolean isClosed;
 
     public KafkaWal(KafkaWalConfig config, Clock clock) {
         this.config = config;
         this.clock = clock;
+        this.failures = new KafkaFailures(clock);
     }
 
     /// Waits a few seconds at most for the topic's metadata, so that no send has to wait for it.
@@ -58,7 +73,7 @@ public final class KafkaWal implements Wal {
         try {
             producer = new KafkaProducer<>(KafkaSettings.producer(config));
         } catch (KafkaException e) {
-            throw unavailable("cannot create a producer: partition=" + partition, e);
+            throw failures.logged(WalErrors.noClient(e));
         }
         try {
             awaitMetadata(producer, partition);
@@ -66,7 +81,7 @@ public final class KafkaWal implements Wal {
             Threads.virtual("wal-close", () -> producer.close(Duration.ZERO));
             throw e;
         }
-        return new KafkaWalProducer(producer, partition, nodeLimiter);
+        return new KafkaWalProducer(producer, partition, nodeLimiter, failures);
     }
 
     private void awaitMetadata(KafkaProducer<byte[], byte[]> producer, WalPartition partition) {
@@ -93,7 +108,9 @@ public final class KafkaWal implements Wal {
                 throw new TerraneException.Unavailable(
                         ErrorCode.SHUTTING_DOWN, "interrupted", Duration.ZERO, e);
             } catch (KafkaException e) {
-                throw unavailable("cannot create a producer: partition=" + partition, e);
+                throw failures.denial(e, "Write", partition.topic())
+                        .orElseGet(() ->
+                                unavailable("cannot create a producer: partition=" + partition, e));
             }
         }
     }
@@ -102,9 +119,9 @@ public final class KafkaWal implements Wal {
     public Reader reader(WalPartition partition, WalOffset from) {
         try {
             var consumer = new KafkaConsumer<byte[], byte[]>(KafkaSettings.consumer(config));
-            return new KafkaWalReader(consumer, partition, from);
+            return new KafkaWalReader(consumer, partition, from, failures);
         } catch (KafkaException e) {
-            throw unavailable("cannot create a reader: partition=" + partition, e);
+            throw failures.logged(WalErrors.noClient(e));
         }
     }
 
@@ -114,16 +131,19 @@ public final class KafkaWal implements Wal {
         var end =
                 admin().listOffsets(Map.of(kafkaPartition, OffsetSpec.latest()))
                         .partitionResult(kafkaPartition);
-        return new WalOffset(await(end, "the end of " + partition).offset());
+        return new WalOffset(await(end, "the end of " + partition, partition.topic()).offset());
     }
 
     /// Calls for the same topic at the same time share one request. During a failover all regions
     /// ask at once, and a reply takes about ten milliseconds.
     @Override
     public String topicId(String topic) throws InterruptedException {
+        usedTopics.add(topic);
         var description = pendingDescriptions.computeIfAbsent(topic, this::describe);
         try {
-            return await(description, "the id of " + topic).topicId().toString();
+            var id = awaitDescription(description, topic).topicId();
+            firstIds.putIfAbsent(topic, id);
+            return id.toString();
         } finally {
             pendingDescriptions.remove(topic, description);
         }
@@ -138,13 +158,79 @@ public final class KafkaWal implements Wal {
         return described;
     }
 
-    private <T> T await(KafkaFuture<T> future, String what) throws InterruptedException {
+    @Override
+    public void check() throws InterruptedException {
+        if (usedTopics.isEmpty()) {
+            await(admin().describeCluster().nodes(), "their addresses", "*");
+            return;
+        }
+        var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+        var replies = admin().describeTopics(List.copyOf(usedTopics), options).topicNameValues();
+        for (var reply : replies.entrySet()) {
+            try {
+                check(awaitDescription(reply.getValue(), reply.getKey()));
+            } catch (TerraneException.Unavailable e) {
+                if (e.code() != ErrorCode.WAL_LOST || !isReplaced(reply.getKey())) {
+                    throw e;
+                }
+                usedTopics.remove(reply.getKey());
+            }
+        }
+    }
+
+    /// Whether `terrane recover wal` has created a topic in the place of a lost one.
+    private boolean isReplaced(String topic) throws InterruptedException {
+        var lost = new WalPartition(topic, 0);
+        return await(admin().listTopics().names(), "their topics", topic).stream()
+                .anyMatch(name -> new WalPartition(name, 0).succeeds(lost));
+    }
+
+    private void check(TopicDescription topic) {
+        var name = topic.name();
+        if (!firstIds.computeIfAbsent(name, _ -> topic.topicId()).equals(topic.topicId())) {
+            throw failures.logged(WalErrors.lost(name, "it was deleted and created again"));
+        }
+        var allowed = topic.authorizedOperations();
+        // A broker that does not even list what it has just allowed does not report ACLs.
+        if (allowed != null && allowed.contains(AclOperation.DESCRIBE)) {
+            if (!allowed.contains(AclOperation.WRITE)) {
+                throw failures.logged(WalErrors.missingAcl("Write", "topic " + name, null));
+            }
+            if (!allowed.contains(AclOperation.READ)) {
+                throw failures.logged(WalErrors.missingAcl("Read", "topic " + name, null));
+            }
+        }
+        var leader = topic.partitions().getFirst().leader();
+        if (leader == null || leader.isEmpty()) {
+            throw TerraneException.unavailable(
+                    ErrorCode.WAL_UNAVAILABLE,
+                    "no broker leads a topic of the log; start the brokers that are down: topic=%s",
+                    name);
+        }
+    }
+
+    private TopicDescription awaitDescription(KafkaFuture<TopicDescription> future, String topic)
+            throws InterruptedException {
+        try {
+            return await(future, "the topic " + topic, topic);
+        } catch (TerraneException.Unavailable e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                throw failures.logged(WalErrors.lost(topic, "it does not exist"));
+            }
+            throw e;
+        }
+    }
+
+    /// @param topic on which the request needs the ACL Describe
+    private <T> T await(KafkaFuture<T> future, String what, String topic)
+            throws InterruptedException {
         try {
             return clock.get(future.toCompletionStage().toCompletableFuture(), REPLY_TIMEOUT);
         } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
-            throw unavailable(
-                    "no reply from the brokers when asked for " + what,
-                    e.getCause() == null ? e : e.getCause());
+            var cause = e.getCause() == null ? e : e.getCause();
+            throw failures.denial(cause, "Describe", topic)
+                    .orElseGet(() ->
+                            unavailable("no reply from the brokers when asked for " + what, cause));
         }
     }
 
@@ -157,7 +243,7 @@ public final class KafkaWal implements Wal {
             try {
                 current = Admin.create(KafkaSettings.admin(config, REPLY_TIMEOUT));
             } catch (KafkaException e) {
-                throw unavailable("cannot connect to the brokers", e);
+                throw failures.logged(WalErrors.noClient(e));
             }
             admin = current;
         }

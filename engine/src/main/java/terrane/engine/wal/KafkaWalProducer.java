@@ -54,6 +54,7 @@ final class KafkaWalProducer implements Wal.Producer {
     private final WalPartition partition;
     private final MemoryLimiter partitionLimiter;
     private final MemoryLimiter nodeLimiter;
+    private final KafkaFailures failures;
     private final ReentrantLock sendLock = new ReentrantLock();
     private final ConcurrentLinkedQueue<PendingRecord> pending = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isClosing = new AtomicBoolean();
@@ -62,7 +63,9 @@ final class KafkaWalProducer implements Wal.Producer {
     KafkaWalProducer(
             KafkaProducer<byte[], byte[]> kafka,
             WalPartition partition,
-            MemoryLimiter nodeLimiter) {
+            MemoryLimiter nodeLimiter,
+            KafkaFailures failures) {
+        this.failures = failures;
         this.kafka = kafka;
         this.partition = partition;
         this.partitionLimiter = new MemoryLimiter("appends to " + partition, IN_FLIGHT_BYTES_MAX);
@@ -144,8 +147,15 @@ final class KafkaWalProducer implements Wal.Producer {
         }
         if (refused != null && pending.remove(pendingRecord)) {
             releaseMemory(pendingRecord);
-            throw KafkaWal.unavailable("the record was not sent: partition=" + partition, refused);
+            throw notSent(refused);
         }
+    }
+
+    private TerraneException.Unavailable notSent(Exception refusal) {
+        return failures.denial(refusal, "Write", partition.topic())
+                .orElseGet(() ->
+                        KafkaWal.unavailable(
+                                "the record was not sent: partition=" + partition, refusal));
     }
 
     private void onCompletion(
@@ -173,11 +183,14 @@ final class KafkaWalProducer implements Wal.Producer {
                         : failure);
     }
 
-    private void fail(Exception reason) {
+    private void fail(Exception failure) {
+        var denial = failures.denial(failure, "Write", partition.topic());
+        Exception reason = denial.isPresent() ? denial.get() : failure;
         if (firstFailure == null) {
             firstFailure = reason;
+            boolean isExplained = isClosing.get() || denial.isPresent();
             LOG.log(
-                    isClosing.get() ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+                    isExplained ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
                     "append failed, a new producer will replace this one: partition={0} cause={1}",
                     partition,
                     reason.toString());

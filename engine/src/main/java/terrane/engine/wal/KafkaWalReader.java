@@ -30,11 +30,17 @@ import java.util.concurrent.locks.ReentrantLock;
 final class KafkaWalReader implements Wal.Reader {
     private final KafkaConsumer<byte[], byte[]> kafka;
     private final TopicPartition partition;
+    private final KafkaFailures failures;
     private final ReentrantLock consumerLock = new ReentrantLock();
     private volatile WalOffset position;
     private volatile boolean isClosed;
 
-    KafkaWalReader(KafkaConsumer<byte[], byte[]> kafka, WalPartition partition, WalOffset from) {
+    KafkaWalReader(
+            KafkaConsumer<byte[], byte[]> kafka,
+            WalPartition partition,
+            WalOffset from,
+            KafkaFailures failures) {
+        this.failures = failures;
         this.kafka = kafka;
         this.partition = new TopicPartition(partition.topic(), partition.partition());
         this.position = from;
@@ -60,7 +66,7 @@ final class KafkaWalReader implements Wal.Reader {
             throw new TerraneException.Unavailable(
                     ErrorCode.SHUTTING_DOWN, "interrupted", Duration.ZERO, e);
         } catch (KafkaException e) {
-            throw failed(e);
+            throw failures.denial(e, "Read", partition.topic()).orElseGet(() -> failed(e));
         } finally {
             consumerLock.unlock();
         }

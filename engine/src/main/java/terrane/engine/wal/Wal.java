@@ -30,6 +30,12 @@ public interface Wal extends AutoCloseable {
     /// @throws terrane.core.TerraneException.Unavailable if the log does not reply
     String topicId(String topic) throws InterruptedException;
 
+    /// Checks that the log replies, and that this node may read and write the topics that it has
+    /// used so far. Sends one small request. The default is for a log that refuses no node.
+    ///
+    /// @throws terrane.core.TerraneException.Unavailable with the reason
+    default void check() throws InterruptedException {}
+
     @Override
     void close();
 

@@ -1,14 +1,11 @@
 package terrane.metasrv.wal;
 
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.OffsetOutOfRangeException;
-import org.apache.kafka.common.errors.TopicExistsException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.jspecify.annotations.Nullable;
 
 import terrane.core.ClusterId;
 import terrane.core.ErrorCode;
@@ -16,179 +13,285 @@ import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 import terrane.core.time.Clock;
+import terrane.core.wal.WalErrors;
 
+import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.IntStream;
+import java.util.concurrent.ConcurrentHashMap;
 
-/// Manages the topics of the log on a Kafka cluster. They are called `terrane-wal-<first eight
-/// digits of the cluster id>-<n>` and have one partition each.
+/// Manages the topics of the log on a Kafka cluster. They have one partition each. Thread-safe.
 public final class KafkaWalTopics implements WalTopics {
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
+    private static final System.Logger LOG = System.getLogger(KafkaWalTopics.class.getName());
 
     /// For 5 s in all: until every broker knows a topic that was just created.
     private static final int CHECKS_MAX = 50;
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
-    private final Admin admin;
-    private final int count;
+    private final TopicAdmin admin;
+    private final TopicRecords records;
+    private final TopicOwnership ownership;
+    private final WalTopicConfig config;
+    private final int listedBrokers;
     private final Clock clock;
 
+    // Each of these has a few entries for each topic.
+
+    /// The id that each topic had when this process first checked it.
+    private final Map<String, Uuid> firstIds = new ConcurrentHashMap<>();
+
+    /// The topics whose records have shown that they are this cluster's.
+    private final Set<String> ownTopics = ConcurrentHashMap.newKeySet();
+
+    private final Set<String> loggedWarnings = ConcurrentHashMap.newKeySet();
+
+    /// Why the last attempt to prepare topics has failed.
+    private volatile @Nullable TerraneException obstacle;
+
     /// @param properties of the Kafka client: bootstrap servers, security
-    /// @param count how many topics the regions share
-    public KafkaWalTopics(Map<String, Object> properties, int count, Clock clock) {
-        this.admin = Admin.create(properties);
-        this.count = count;
+    /// @param records is closed with this object
+    public KafkaWalTopics(
+            Map<String, Object> properties,
+            WalTopicConfig config,
+            TopicRecords records,
+            Clock clock) {
+        this.admin = new TopicAdmin(properties, clock);
+        this.records = records;
+        this.ownership = new TopicOwnership(admin, records);
+        this.config = config;
+        var servers = String.valueOf(properties.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG));
+        this.listedBrokers =
+                (int) Arrays.stream(servers.strip().split("[\\s,]+")).distinct().count();
         this.clock = clock;
+    }
+
+    /// For topics that are named after their cluster, whose records the metasrv never touches.
+    public KafkaWalTopics(Map<String, Object> properties, int count, Clock clock) {
+        this(
+                properties,
+                new WalTopicConfig(count, "", java.util.OptionalInt.empty()),
+                new NoRecords(),
+                clock);
+    }
+
+    private static final class NoRecords implements TopicRecords {
+        @Override
+        public List<byte[]> read(WalPartition partition, WalOffset from) {
+            throw new IllegalStateException("the topic is not named after its cluster");
+        }
+
+        @Override
+        public void append(WalPartition partition, byte[] record) {
+            throw new IllegalStateException("the topic is not named after its cluster");
+        }
+
+        @Override
+        public void close() {}
     }
 
     @Override
     public List<WalPartition> prepare(ClusterId cluster) throws InterruptedException {
-        var names = names(cluster, count);
-        int brokers = await(admin.describeCluster().nodes()).size();
-        var missing = new ArrayList<>(names);
-        missing.removeAll(await(admin.listTopics().names()));
+        try {
+            var names = names(cluster);
+            create(cluster, names);
+            obstacle = null;
+            return names.stream().map(name -> new WalPartition(name, 0)).toList();
+        } catch (TerraneException e) {
+            obstacle = e;
+            throw e;
+        }
+    }
+
+    /// Like [#prepare], for topics of any name that are not in the catalog yet.
+    public void create(ClusterId cluster, List<String> names) throws InterruptedException {
+        int replicas =
+                config.replicationFactor().isPresent()
+                        ? config.replicationFactor().getAsInt()
+                        : WalTopicRules.automaticReplicas(admin.registeredBrokers(), listedBrokers);
+        var existing = admin.describe(names).keySet();
+        // Before anything is created beside the topics of another cluster.
+        for (var name : names) {
+            if (existing.contains(name)) {
+                take(cluster, name, replicas);
+            }
+        }
+        var missing = names.stream().filter(name -> !existing.contains(name)).toList();
         if (!missing.isEmpty()) {
-            create(missing, brokers);
+            new TopicCreator(admin).create(missing, replicas);
         }
-        for (var topic : names) {
-            check(topic, brokers);
+        for (var name : missing) {
+            take(cluster, name, replicas);
         }
-        return names.stream().map(name -> new WalPartition(name, 0)).toList();
     }
 
-    static List<String> names(ClusterId cluster, int count) {
-        String prefix = cluster.toString().substring(0, 8);
-        return IntStream.range(0, count).mapToObj(n -> "terrane-wal-" + prefix + "-" + n).toList();
+    /// The names of the topics that [#prepare] returns.
+    public List<String> names(ClusterId cluster) {
+        return config.names(cluster);
     }
 
-    private void create(List<String> names, int brokers) throws InterruptedException {
-        short replicas = (short) Math.min(3, brokers);
-        var topics =
-                names.stream()
-                        .map(name -> new NewTopic(name, 1, replicas).configs(settings(brokers)))
-                        .toList();
-        for (var created : admin.createTopics(topics).values().values()) {
-            try {
-                await(created);
-            } catch (TerraneException.Unavailable e) {
-                // Another metasrv leader has just created it. Its settings are checked later.
-                if (!(e.getCause() instanceof TopicExistsException)) {
-                    throw e;
-                }
+    @Override
+    public Optional<String> topicId(String topic) throws InterruptedException {
+        return Optional.ofNullable(admin.describe(List.of(topic)).get(topic))
+                .map(description -> description.topicId().toString());
+    }
+
+    private void take(ClusterId cluster, String topic, int replicas) throws InterruptedException {
+        int replicasMin = config.replicationFactor().orElse(Math.min(2, replicas));
+        for (int i = 1; !isKnownAndFit(topic, replicasMin); i++) {
+            if (i == CHECKS_MAX) {
+                throw TerraneException.unavailable(
+                        ErrorCode.WAL_UNAVAILABLE,
+                        "the brokers do not know a new topic yet: topic=%s",
+                        topic);
+            }
+            clock.sleep(CHECK_INTERVAL);
+        }
+        if (!WalTopicConfig.isNamedAfter(cluster, topic)) {
+            ownership.take(cluster, new WalPartition(topic, 0));
+        }
+    }
+
+    private boolean isKnownAndFit(String topic, int replicasMin) throws InterruptedException {
+        var description = admin.describe(List.of(topic)).get(topic);
+        if (description == null) {
+            return false;
+        }
+        var settings = admin.settings(List.of(topic)).getOrDefault(topic, Map.of());
+        checkSettings(description, settings, replicasMin);
+        return true;
+    }
+
+    private void checkSettings(
+            TopicDescription topic, Map<String, String> settings, int replicasMin) {
+        var replicas = topic.partitions().stream().map(each -> each.replicas().size()).toList();
+        WalTopicRules.check(topic.name(), settings, replicas, replicasMin)
+                .forEach(warning -> warnOnce(topic.name(), warning));
+        var allowed = topic.authorizedOperations();
+        // A broker that does not even list what it has just allowed does not report ACLs.
+        if (allowed != null
+                && allowed.contains(AclOperation.DESCRIBE)
+                && !allowed.contains(AclOperation.DELETE)) {
+            warnOnce(
+                    topic.name(),
+                    "it cannot be pruned, and will fill the disks of the brokers; give the"
+                            + " metasrv's Kafka user the ACL Delete on it (%s)"
+                                    .formatted(ErrorCode.WAL_DENIED.text()));
+        }
+    }
+
+    /// Names only the first topic to which a warning applies, because they are usually all alike.
+    private void warnOnce(String topic, String warning) {
+        if (loggedWarnings.add(warning)) {
+            LOG.log(Level.WARNING, "topic {0}, and maybe others of the log: {1}", topic, warning);
+        }
+    }
+
+    @Override
+    public void check(ClusterId cluster, SortedMap<WalPartition, WalOffset> flushed)
+            throws InterruptedException {
+        if (flushed.isEmpty()) {
+            var reason = obstacle;
+            if (reason != null) {
+                throw reason;
+            }
+            admin.runningBrokers();
+            throw TerraneException.unavailable(
+                    ErrorCode.NOT_READY,
+                    "the leading metasrv has not set up the Kafka topics yet; see its log");
+        }
+        var names = flushed.keySet().stream().map(WalPartition::topic).distinct().toList();
+        var topics = describeKnown(names);
+        var settings = admin.settings(names);
+        for (var topic : topics.values()) {
+            checkReplicas(topic, settings.getOrDefault(topic.name(), Map.of()));
+        }
+        // Before the settings: a broker creates a lost topic again with unfit ones if it may.
+        for (var end : admin.offsets(flushed.keySet(), OffsetSpec.latest()).entrySet()) {
+            var needed = flushed.getOrDefault(end.getKey(), WalOffset.ZERO);
+            if (end.getValue().isBelow(needed)) {
+                throw WalErrors.lost(
+                        end.getKey().topic(),
+                        "it ends at offset %s, but a region has flushed it up to %s"
+                                .formatted(end.getValue(), needed));
+            }
+            hasOwnRecords(cluster, end.getKey());
+        }
+        for (var topic : topics.values()) {
+            checkSettings(topic, settings.getOrDefault(topic.name(), Map.of()), 1);
+            int replicas = topic.partitions().getFirst().replicas().size();
+            if (replicas < config.replicationFactor().orElse(1)) {
+                warnOnce(
+                        topic.name(),
+                        "it has fewer replicas than wal.replication.factor, which is only for new"
+                                + " topics; add some with kafka-reassign-partitions.sh");
             }
         }
     }
 
-    /// The settings of the topics that the metasrv creates.
-    static Map<String, String> settings(int brokers) {
-        var settings = new TreeMap<String, String>();
-        settings.put("cleanup.policy", "delete");
-        settings.put("retention.ms", "-1");
-        settings.put("retention.bytes", "-1");
-        // Kafka deletes only whole segments.
-        settings.put("segment.bytes", Integer.toString(64 << 20));
-        // Twice the largest record, so that the broker accepts every batch.
-        settings.put("max.message.bytes", Integer.toString(WalTopicRules.MESSAGE_BYTES_MIN));
-        settings.put("unclean.leader.election.enable", "false");
-        if (brokers == 1) {
-            // A single broker has no replicas, so an acknowledged record must be on its disk.
-            settings.put("flush.messages", "1");
-            // A flush writes two index files too if they have a new entry. With one for every 64
-            // KiB
-            // an append of 75 KB took 12 % more CPU and 0.4 ms longer. With very few entries, each
-            // fetch of small records would search the log from the last entry on.
-            settings.put("index.interval.bytes", Integer.toString(1 << 20));
-            settings.put("segment.index.bytes", Integer.toString(64 << 10));
-        } else {
-            settings.put("min.insync.replicas", "2");
-        }
-        return settings;
-    }
-
-    private void check(String topic, int brokers) throws InterruptedException {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        var replicas = replicaCounts(topic);
-        var settings = new TreeMap<String, String>();
-        for (var config : await(admin.describeConfigs(List.of(resource)).all()).values()) {
-            for (var entry : config.entries()) {
-                Optional.ofNullable(entry.value())
-                        .ifPresent(value -> settings.put(entry.name(), value));
+    /// Describes topics that the catalog names.
+    private SortedMap<String, TopicDescription> describeKnown(List<String> names)
+            throws InterruptedException {
+        var topics = admin.describe(names);
+        for (var name : names) {
+            var topic = topics.get(name);
+            if (topic == null) {
+                throw WalErrors.lost(name, "it does not exist");
+            }
+            if (!firstIds.computeIfAbsent(name, _ -> topic.topicId()).equals(topic.topicId())) {
+                throw WalErrors.lost(name, "it was deleted and created again");
             }
         }
-        WalTopicRules.check(topic, settings, replicas, brokers);
+        return topics;
     }
 
-    /// The number of replicas of each partition.
-    private List<Integer> replicaCounts(String topic) throws InterruptedException {
-        for (int i = 1; ; i++) {
-            try {
-                return await(admin.describeTopics(List.of(topic)).allTopicNames()).values().stream()
-                        .flatMap(description -> description.partitions().stream())
-                        .map(partition -> partition.replicas().size())
-                        .toList();
-            } catch (TerraneException.Unavailable e) {
-                boolean unknown = e.getCause() instanceof UnknownTopicOrPartitionException;
-                if (!unknown || i == CHECKS_MAX) {
-                    throw e;
-                }
-                clock.sleep(CHECK_INTERVAL);
-            }
+    private static void checkReplicas(TopicDescription topic, Map<String, String> settings) {
+        var partition = topic.partitions().getFirst();
+        boolean hasLeader = partition.leader() != null && !partition.leader().isEmpty();
+        int inSync = hasLeader ? partition.isr().size() : 0;
+        long needed = WalTopicRules.inSyncMin(settings, partition.replicas().size());
+        if (inSync < needed) {
+            throw TerraneException.unavailable(
+                    ErrorCode.WAL_UNAVAILABLE,
+                    "too few replicas of a topic are in sync for writes; start the brokers that are"
+                            + " down: topic=%s inSync=%d needed=%d",
+                    topic.name(),
+                    inSync,
+                    needed);
         }
+    }
+
+    @Override
+    public boolean isOwn(ClusterId cluster, WalPartition partition) throws InterruptedException {
+        describeKnown(List.of(partition.topic()));
+        return hasOwnRecords(cluster, partition);
+    }
+
+    /// The caller has checked that the topic still has its first id.
+    private boolean hasOwnRecords(ClusterId cluster, WalPartition partition)
+            throws InterruptedException {
+        var topic = partition.topic();
+        if (!ownTopics.contains(topic)
+                && (WalTopicConfig.isNamedAfter(cluster, topic)
+                        || ownership.isOwn(cluster, partition))) {
+            ownTopics.add(topic);
+        }
+        return ownTopics.contains(topic);
     }
 
     @Override
     public void prune(SortedMap<WalPartition, WalOffset> floors) throws InterruptedException {
-        var deletions = new TreeMap<WalPartition, KafkaFuture<?>>();
-        floors.forEach((wal, floor) -> {
-            var partition = new TopicPartition(wal.topic(), wal.partition());
-            var below = RecordsToDelete.beforeOffset(floor.value());
-            deletions.put(
-                    wal,
-                    admin.deleteRecords(Map.of(partition, below)).lowWatermarks().get(partition));
-        });
-        for (var deletion : deletions.values()) {
-            try {
-                await(deletion);
-            } catch (TerraneException.Unavailable e) {
-                // An earlier leader has already deleted more.
-                if (!(e.getCause() instanceof OffsetOutOfRangeException)) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private <T> T await(KafkaFuture<T> future) throws InterruptedException {
-        try {
-            return clock.get(future, REPLY_TIMEOUT);
-        } catch (ExecutionException e) {
-            throw unavailable(e.getCause() == null ? e : e.getCause());
-        } catch (TimeoutException e) {
-            throw unavailable(e);
-        }
-    }
-
-    private static TerraneException.Unavailable unavailable(Throwable cause) {
-        return new TerraneException.Unavailable(
-                ErrorCode.WAL_UNAVAILABLE,
-                "Kafka did not carry out a request of the metasrv; check that its brokers run and"
-                        + " that the metasrv may manage topics: "
-                        + cause,
-                Duration.ofSeconds(1),
-                cause);
+        admin.deleteRecords(floors);
     }
 
     @Override
     public void close() {
-        admin.close(Duration.ofSeconds(1));
+        admin.close();
+        records.close();
     }
 }

@@ -1,12 +1,16 @@
 package terrane.metasrv.wal;
 
+import terrane.core.RepeatFilter;
+import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 import terrane.core.catalog.Catalog;
 import terrane.core.time.Clock;
 import terrane.metasrv.raft.CatalogStore;
 
+import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,12 +22,14 @@ import java.util.TreeMap;
 /// procedure reads the manifest, whose offset is not lower, only after it has set the pin. So no
 /// offset that was ever read here is above the one from which the procedure replays.
 public final class WalPruner {
+    private static final System.Logger LOG = System.getLogger(WalPruner.class.getName());
     private static final Duration PRUNE_INTERVAL = Duration.ofSeconds(30);
 
     private final CatalogStore store;
     private final WalTopics topics;
     private final Clock clock;
     private final TreeMap<WalPartition, WalOffset> pruned = new TreeMap<>();
+    private final RepeatFilter repeats = new RepeatFilter();
 
     public WalPruner(CatalogStore store, WalTopics topics, Clock clock) {
         this.store = store;
@@ -45,14 +51,32 @@ public final class WalPruner {
     private void prune() throws InterruptedException {
         var floors = store.read(WalPruner::floors);
         floors.entrySet().removeIf(floor -> floor.getValue().equals(pruned.get(floor.getKey())));
+        for (var partition : List.copyOf(floors.keySet())) {
+            if (!isOwn(partition)) {
+                floors.remove(partition);
+            }
+        }
         if (!floors.isEmpty()) {
             topics.prune(floors);
             pruned.putAll(floors);
         }
     }
 
+    /// Does not throw, so that one lost topic does not keep the others from being pruned.
+    private boolean isOwn(WalPartition partition) throws InterruptedException {
+        try {
+            return topics.isOwn(store.read(Catalog::cluster).orElseThrow(), partition);
+        } catch (TerraneException.Unavailable e) {
+            if (repeats.admit(e.text(), clock.nanos())) {
+                LOG.log(Level.WARNING, "cannot prune: {0} {1}", e.code().text(), e.text());
+            }
+            return false;
+        }
+    }
+
     private static SortedMap<WalPartition, WalOffset> floors(Catalog catalog) {
         var floors = new TreeMap<>(catalog.pruneFloors());
+        floors.replaceAll(WalPartition::toKafka);
         floors.values().removeIf(WalOffset.ZERO::equals);
         return floors;
     }

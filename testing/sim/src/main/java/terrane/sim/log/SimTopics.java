@@ -10,6 +10,7 @@ import terrane.sim.world.SimProcess;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /// The Kafka topics, as seen by one simulated metasrv.
@@ -29,6 +30,20 @@ public final class SimTopics implements WalTopics {
         call();
         partitions.forEach(broker::create);
         return partitions;
+    }
+
+    @Override
+    public Optional<String> topicId(String topic) throws InterruptedException {
+        call();
+        return broker.has(new WalPartition(topic, 0))
+                ? Optional.of("id-of-" + topic)
+                : Optional.empty();
+    }
+
+    @Override
+    public void check(ClusterId cluster, SortedMap<WalPartition, WalOffset> flushed)
+            throws InterruptedException {
+        call();
     }
 
     @Override
