@@ -2,6 +2,7 @@ package terrane.datanode;
 
 import terrane.core.Randomness;
 import terrane.core.time.Clock;
+import terrane.engine.recovery.GenerationWal;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.wal.Wal;
 import terrane.wire.Transport;
@@ -9,6 +10,7 @@ import terrane.wire.Transport;
 /// What a datanode uses of the rest of the world, each behind an interface. The caller creates and
 /// closes them.
 ///
+/// @param wal with Kafka's offsets; [#wal] returns it with Terrane's
 /// @param store the storage that all datanodes share
 public record DatanodeDependencies(
         Transport transport,
@@ -16,4 +18,8 @@ public record DatanodeDependencies(
         ObjectStore store,
         Clock clock,
         Randomness randomness,
-        HostPlatform platform) {}
+        HostPlatform platform) {
+    public DatanodeDependencies {
+        wal = GenerationWal.of(wal);
+    }
+}

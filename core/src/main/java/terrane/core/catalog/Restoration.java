@@ -28,7 +28,7 @@ final class Restoration {
     static final long VERSIONS = 1L << 40;
 
     /// No process has this incarnation, because real ones are 128 random bits.
-    private static final Incarnation NOBODY = new Incarnation(0, 0);
+    static final Incarnation NOBODY = new Incarnation(0, 0);
 
     private Restoration() {}
 

@@ -10,6 +10,7 @@ import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
+import terrane.core.recovery.LostLog;
 import terrane.core.time.Clock;
 import terrane.core.wal.IdempotencyWindow;
 import terrane.core.wal.WalRecord;
@@ -154,7 +155,14 @@ final class RegionOpener {
     RegionReplica follow(ProcedureId procedure, RegionId region, WalPartition partition)
             throws InterruptedException {
         var manifests = manifests(region);
-        var replica = factory.create(procedure, latestManifest(manifests, region), manifests);
+        var latest = latestManifest(manifests, region);
+        if (!latest.wal().equals(partition)) {
+            throw TerraneException.unavailable(
+                    ErrorCode.NOT_READY,
+                    "the region is moving to a topic that replaces a lost one: region=%s",
+                    region);
+        }
+        var replica = factory.create(procedure, latest, manifests);
         regionMap.put(replica);
         replica.follow(walClients.distributor(partition));
         return replica;
@@ -199,20 +207,72 @@ final class RegionOpener {
 
     private static void checkTopic(Manifest manifest, String topicId) {
         if (!topicId.equals(manifest.walTopicId())) {
-            throw TerraneException.corrupt(
-                    ErrorCode.WAL_PRUNED,
-                    "the topic was deleted and created again, so the region's log is lost:"
-                            + " region=%s topic=%s id=%s expected=%s",
-                    manifest.region(),
-                    manifest.wal().topic(),
-                    topicId,
-                    manifest.walTopicId());
+            throw lost(manifest);
         }
+    }
+
+    private static TerraneException lost(Manifest manifest) {
+        return TerraneException.corrupt(
+                ErrorCode.WAL_LOST, "%s", LostLog.text(manifest.region(), manifest.wal()));
+    }
+
+    /// A missing topic is lost only if a manifest names it. Otherwise it may be so new that the
+    /// broker does not know it yet.
+    private String topicId(ManifestStore manifests, WalPartition partition)
+            throws InterruptedException {
+        try {
+            return wal.topicId(partition.topic());
+        } catch (TerraneException.Unavailable e) {
+            var latest =
+                    e.code() == ErrorCode.WAL_LOST
+                            ? manifests.latest()
+                            : Optional.<Manifest>empty();
+            throw latest.filter(manifest -> manifest.wal().equals(partition))
+                    .map(RegionOpener::lost)
+                    .orElse(e);
+        }
+    }
+
+    /// The content of a claimed version.
+    ///
+    /// @param end of the instruction's partition before the fence, if that replaces a lost one
+    private static Manifest claimed(
+            Manifest latest, Instruction.Claim instruction, String topicId, WalOffset end) {
+        var next =
+                instruction.wal().succeeds(latest.wal())
+                        ? moved(latest, instruction, topicId, end)
+                        : latest;
+        checkTopic(next, topicId);
+        return instruction.skip().map(next::withSkipped).orElse(next);
+    }
+
+    /// Gives up the lost log, which may have been the only place of the latest schema.
+    private static Manifest moved(
+            Manifest latest, Instruction.Claim instruction, String topicId, WalOffset end) {
+        var schema =
+                instruction.schema().version() > latest.schema().version()
+                        ? instruction.schema()
+                        : latest.schema();
+        return new Manifest(
+                latest.cluster(),
+                latest.region(),
+                latest.version(),
+                latest.writer(),
+                instruction.wal(),
+                topicId,
+                schema,
+                end,
+                latest.fenceEpoch(),
+                latest.files(),
+                latest.keys(),
+                latest.skipped(),
+                latest.holds());
     }
 
     /// Claims the manifest: after this, no leader of a lower epoch can create a version. The
     /// claimed version also lists the unreadable record that the operator gave up, if the
-    /// instruction names one, see [Manifest#withSkipped].
+    /// instruction names one, see [Manifest#withSkipped]. If the instruction's partition replaces
+    /// the manifest's, the claimed version begins at the end of the new one.
     ///
     /// @throws TerraneException.Rejected if a leader of a higher epoch has claimed it
     Manifest claim(ManifestStore manifests, Instruction.Claim instruction)
@@ -221,18 +281,16 @@ final class RegionOpener {
         // only, because a failover claims many regions at once.
         var region = instruction.region();
         var partition = instruction.wal();
-        var topicId = wal.topicId(partition.topic());
+        var topicId = topicId(manifests, partition);
+        var end = partition.generation() > 0 ? wal.end(partition) : WalOffset.ZERO;
         var result =
                 manifests.claim(
                         instruction.epoch(),
                         node.incarnation(),
                         () -> initialManifest(instruction, topicId),
-                        latest -> instruction.skip().map(latest::withSkipped).orElse(latest));
+                        latest -> claimed(latest, instruction, topicId, end));
         return switch (result) {
-            case ManifestWriteResult.Created created -> {
-                checkTopic(created.manifest(), topicId);
-                yield created.manifest();
-            }
+            case ManifestWriteResult.Created created -> created.manifest();
             case ManifestWriteResult.Superseded superseded ->
                     throw TerraneException.rejected(
                             ErrorCode.NOT_THE_LEADER,

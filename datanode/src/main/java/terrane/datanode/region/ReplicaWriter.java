@@ -9,6 +9,7 @@ import terrane.core.MemoryLimiter;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.core.recovery.LostLog;
 import terrane.core.rows.PackedBatch;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
@@ -318,6 +319,10 @@ final class ReplicaWriter {
 
     /// Kafka has acknowledged a record of this replica.
     void onAcknowledged(PendingAppend append, WalOffset offset) {
+        if (isInAnotherLog(offset)) {
+            state.giveUp(LostLog.text(region, identity.wal()));
+            return;
+        }
         switch (dependencies.ack()) {
             case LEASE -> {
                 // The record is in the log, so it is applied even if the write is not acknowledged.
@@ -336,6 +341,13 @@ final class ReplicaWriter {
                 append.readBack().ifPresent(read -> decideReadBack(append, read));
             }
         }
+    }
+
+    /// A record lies above all that was applied before it, unless its topic was created again. Its
+    /// rows would lose against older ones then. A leader that reads back may have applied the
+    /// record already, and acknowledges only what it has read.
+    private boolean isInAnotherLog(WalOffset offset) {
+        return !dependencies.readsBack() && offset.isBelow(data.applied());
     }
 
     /// Applies a record that was read from the log, this replica's own or another leader's.

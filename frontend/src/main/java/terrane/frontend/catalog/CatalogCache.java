@@ -266,6 +266,14 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
                                         .isPresent()));
     }
 
+    /// The error for clients if Kafka has lost the region's log, as the metasrv last reported it.
+    public Optional<TerraneException.Unavailable> lostLog(RegionId region) {
+        return locked(known -> known.unreadableRecord(region))
+                .filter(UnreadableRecordReport::isLogLost)
+                .map(report ->
+                        TerraneException.unavailable(ErrorCode.WAL_LOST, "%s", report.reason()));
+    }
+
     @Override
     public void close() {
         loop.interrupt();

@@ -98,6 +98,10 @@ final class RemoteRegionScan implements AutoCloseable {
             if (known.get().leader().isPresent()) {
                 return known.get();
             }
+            var lost = world.cache().lostLog(region);
+            if (lost.isPresent()) {
+                throw lost.get();
+            }
             if (world.clock().passed(deadlineNanos)) {
                 var why =
                         world.cache().unreadableRecord(region).map(UnreadableRecordReport::refusal);
@@ -115,6 +119,9 @@ final class RemoteRegionScan implements AutoCloseable {
             throws InterruptedException {
         close();
         stream = null;
+        if (e.code() == ErrorCode.WAL_LOST) {
+            throw e;
+        }
         if (started || world.clock().passed(deadlineNanos)) {
             throw new Unavailable(
                     e.code(),

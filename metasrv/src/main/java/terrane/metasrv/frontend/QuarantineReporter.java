@@ -32,8 +32,16 @@ public final class QuarantineReporter {
     /// Regions that have no leader because of an unreadable record, in the order of their ids.
     public List<UnreadableRecordReport> quarantined() {
         return migrations.unreadableRecords().stream()
+                .filter(this::isInPresentLog)
                 .map(QuarantineReporter::quarantined)
                 .toList();
+    }
+
+    /// False once a lost log has been replaced.
+    private boolean isInPresentLog(Quarantine.UnreadableRecord record) {
+        return store.read(catalog -> catalog.region(record.region()))
+                .filter(region -> region.wal().succeeds(record.wal()))
+                .isEmpty();
     }
 
     private static UnreadableRecordReport quarantined(Quarantine.UnreadableRecord record) {

@@ -6,6 +6,7 @@ import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
+import terrane.core.recovery.LostLog;
 
 import java.util.Comparator;
 import java.util.List;
@@ -42,6 +43,17 @@ public final class Quarantine {
                 record.region(), (_, skip) -> skip.equals(record.offset()) ? skip : null);
     }
 
+    /// A lost log counts as a record at its start that cannot be read.
+    void addLostLog(RegionId region, WalPartition wal, Node node) {
+        var reason = LostLog.text(region, wal);
+        add(new UnreadableRecord(region, wal, WalOffset.ZERO, false, node, reason));
+    }
+
+    void removeLostLog(RegionId region) {
+        records.computeIfPresent(
+                region, (_, record) -> LostLog.isReason(record.reason()) ? null : record);
+    }
+
     /// Removes a region that has a leader again, or whose table was dropped.
     void remove(RegionId region) {
         requestedSkips.remove(region);
@@ -75,6 +87,9 @@ public final class Quarantine {
                     ErrorCode.INVALID_ARGUMENT,
                     "the region waits at no record: region_id=%s; nothing is skipped",
                     region);
+        }
+        if (LostLog.isReason(record.reason())) {
+            throw TerraneException.rejected(ErrorCode.WAL_LOST, "%s", record.reason());
         }
         if (!record.offset().equals(offset)) {
             throw TerraneException.rejected(

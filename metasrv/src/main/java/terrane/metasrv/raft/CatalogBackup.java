@@ -47,7 +47,8 @@ public final class CatalogBackup {
         read(backup);
     }
 
-    private static Catalog read(String backup) {
+    /// Throws as [#check] does.
+    public static Catalog read(String backup) {
         if (!backup.startsWith(FORM)) {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_ARGUMENT,
@@ -84,14 +85,14 @@ public final class CatalogBackup {
     public static void copy(Catalog catalog, Path directory) {
         try {
             refuseUnlessEmpty(directory);
-            write(CatalogSnapshot.encode(catalog), directory);
+            write(CatalogSnapshot.encode(catalog), directory, TERM, INDEX);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot restore into " + directory, e);
         }
     }
 
     /// Writes what Ratis leaves on disk when it has taken a snapshot and deleted the log before it.
-    private static void write(byte[] snapshot, Path directory) throws IOException {
+    static void write(byte[] snapshot, Path directory, long term, long index) throws IOException {
         Files.createDirectories(directory);
         var unused = new Address("127.0.0.1", 0); // no port is opened
         var settings = RaftSettings.of(unused, directory, RaftSettings.Snapshots.DEFAULT);
@@ -99,8 +100,8 @@ public final class CatalogBackup {
         try (RaftStorage storage =
                 StorageImplUtils.initRaftStorage(
                         group, RaftStorage.StartupOption.FORMAT, settings)) {
-            storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(TERM, null));
-            var name = SimpleStateMachineStorage.getSnapshotFileName(TERM, INDEX);
+            storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(term, null));
+            var name = SimpleStateMachineStorage.getSnapshotFileName(term, index);
             var folder = storage.getStorageDir().getStateMachineDir().toPath();
             var file = Files.createDirectories(folder).resolve(name).toFile();
             try (var out = new AtomicFileOutputStream(file)) {

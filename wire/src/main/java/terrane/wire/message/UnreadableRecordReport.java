@@ -4,6 +4,7 @@ import terrane.core.PeerId;
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
+import terrane.core.recovery.LostLog;
 
 /// A record of the log that a datanode cannot read, as the metasrv leader knows it.
 ///
@@ -20,8 +21,16 @@ public record UnreadableRecordReport(
         PeerId peer,
         boolean isBlocking,
         String reason) {
+    /// Whether Kafka has lost the whole log. The region may still have a leader then, for reads.
+    public boolean isLogLost() {
+        return LostLog.isReason(reason);
+    }
+
     /// The error for clients of a region that has no leader because of this record.
     public String refusal() {
+        if (isLogLost()) {
+            return reason;
+        }
         var remedy =
                 canSkip
                         ? "start a version that reads it, or lose that record: terrane region skip"

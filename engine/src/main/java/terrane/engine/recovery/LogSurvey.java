@@ -1,0 +1,148 @@
+package terrane.engine.recovery;
+
+import terrane.core.ErrorCode;
+import terrane.core.RegionId;
+import terrane.core.TerraneException;
+import terrane.core.WalOffset;
+import terrane.core.WalPartition;
+import terrane.core.table.TableSchema;
+import terrane.core.wal.ReplayRule;
+import terrane.core.wal.WalRecord;
+import terrane.core.wal.WalRecordCodec;
+import terrane.engine.manifest.Manifest;
+import terrane.engine.wal.Wal;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Asks Kafka what it has of the regions' logs, once for each topic.
+final class LogSurvey {
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
+
+    /// Longer than a broker needs to restart.
+    private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(30);
+
+    private final RecoverySite site;
+    private final Map<String, Optional<String>> ids = new HashMap<>();
+    private final Map<WalPartition, WalOffset> ends = new HashMap<>();
+
+    /// Read the manifests first: one that is newer than an end of the log may lie above it.
+    LogSurvey(RecoverySite site) {
+        this.site = site;
+    }
+
+    /// @return empty if Kafka has no such topic
+    Optional<String> topicId(WalPartition partition) throws InterruptedException {
+        var id = ids.get(partition.topic());
+        if (id == null) {
+            id = site.topics().id(partition.topic());
+            ids.put(partition.topic(), id);
+        }
+        return id;
+    }
+
+    private WalOffset end(WalPartition partition) throws InterruptedException {
+        var end = ends.get(partition);
+        if (end == null) {
+            end = site.wal().end(partition);
+            ends.put(partition, end);
+        }
+        return end;
+    }
+
+    /// Whether Kafka has the log that the manifest was written for.
+    boolean isIntact(Manifest manifest) throws InterruptedException {
+        return topicId(manifest.wal()).equals(Optional.of(manifest.walTopicId()))
+                && !end(manifest.wal()).isBelow(manifest.flushed());
+    }
+
+    /// Replays the logs without their rows.
+    ///
+    /// @param manifests whose logs are intact
+    /// @return the schema that each region has at the end
+    Map<RegionId, TableSchema> schemas(List<Manifest> manifests) throws InterruptedException {
+        var byPartition = new TreeMap<WalPartition, Map<RegionId, Replay>>();
+        for (var manifest : manifests) {
+            byPartition
+                    .computeIfAbsent(manifest.wal(), _ -> new TreeMap<>())
+                    .put(manifest.region(), new Replay(manifest));
+        }
+        var schemas = new TreeMap<RegionId, TableSchema>();
+        for (var partition : byPartition.entrySet()) {
+            replay(partition.getKey(), partition.getValue());
+            partition.getValue().forEach((region, replay) -> schemas.put(region, replay.schema));
+        }
+        return schemas;
+    }
+
+    private void replay(WalPartition partition, Map<RegionId, Replay> regions)
+            throws InterruptedException {
+        var end = end(partition);
+        var from =
+                regions.values().stream()
+                        .map(each -> each.manifest.flushed())
+                        .reduce(end, WalOffset::min);
+        site.progress()
+                .accept(
+                        "reading the log: topic=%s records=%d"
+                                .formatted(partition.topic(), end.minus(from)));
+        try (var reader = site.wal().reader(partition, from)) {
+            long stuckAt = site.clock().nanosAfter(STUCK_TIMEOUT);
+            while (reader.position().isBelow(end)) {
+                var entries = reader.poll(POLL_TIMEOUT);
+                entries.forEach(entry -> apply(entry, regions));
+                if (!entries.isEmpty()) {
+                    stuckAt = site.clock().nanosAfter(STUCK_TIMEOUT);
+                } else if (site.clock().passed(stuckAt)) {
+                    throw TerraneException.unavailable(
+                            ErrorCode.WAL_UNAVAILABLE,
+                            "Kafka sends no records; check its brokers, and repeat the command:"
+                                    + " topic=%s",
+                            partition.topic());
+                }
+            }
+        }
+    }
+
+    private static void apply(Wal.Entry entry, Map<RegionId, Replay> regions) {
+        var cluster = regions.values().iterator().next().manifest.cluster();
+        WalRecordCodec.ownerOf(entry.record(), cluster)
+                .map(regions::get)
+                .ifPresent(replay -> replay.apply(entry));
+    }
+
+    private static final class Replay {
+        private final Manifest manifest;
+        private ReplayRule rule;
+        private TableSchema schema;
+
+        Replay(Manifest manifest) {
+            this.manifest = manifest;
+            this.rule = new ReplayRule(manifest.fenceEpoch());
+            this.schema = manifest.schema();
+        }
+
+        void apply(Wal.Entry entry) {
+            if (entry.offset().isBelow(manifest.flushed())
+                    || WalRecordCodec.isRows(entry.record())) {
+                return;
+            }
+            WalRecord record;
+            try {
+                record = WalRecordCodec.decode(entry.record()).record();
+            } catch (TerraneException.Corrupt e) {
+                return; // the region's next leader stops there, and reports it
+            }
+            if (record instanceof WalRecord.Schema changed
+                    && rule.verdict(record) == ReplayRule.Verdict.APPLY
+                    && changed.schema().version() > schema.version()) {
+                schema = changed.schema();
+            }
+            rule = rule.next(record);
+        }
+    }
+}
