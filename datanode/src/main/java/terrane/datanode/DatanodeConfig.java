@@ -1,5 +1,8 @@
 package terrane.datanode;
 
+import terrane.core.time.Durations;
+import terrane.core.TerraneException;
+import terrane.core.ErrorCode;
 import terrane.core.Address;
 import terrane.core.PeerId;
 import terrane.core.http.BrowserRequestCheck;
@@ -28,10 +31,54 @@ public record DatanodeConfig(
         Path folder,
         AckMode ack,
         Limits limits,
-        Cleanup cleanup) {
+        Cleanup cleanup,
+        FlushLimits flush) {
 
     public DatanodeConfig {
         metasrvs = List.copyOf(metasrvs);
+    }
+
+    /// With the default limits of flushes.
+    public DatanodeConfig(
+            PeerId peer,
+            Address rpcBind,
+            Address rpcAdvertised,
+            Address httpBind,
+            BrowserRequestCheck browsers,
+            List<Address> metasrvs,
+            Path folder,
+            AckMode ack,
+            Limits limits,
+            Cleanup cleanup) {
+        this(peer, rpcBind, rpcAdvertised, httpBind, browsers, metasrvs, folder, ack, limits, cleanup, FlushLimits.DEFAULT);
+    }
+
+    /// How far the files of a region may lag behind its log.
+    ///
+    /// @param age rows are flushed before they are this old
+    /// @param records a region is flushed before its partition has this many records, of any
+    ///   region, behind those that the region still needs
+    public record FlushLimits(Duration age, long records) {
+        private static final Duration AGE_MIN = Duration.ofSeconds(1);
+        private static final Duration AGE_MAX = Duration.ofDays(365);
+
+        public static final FlushLimits DEFAULT = new FlushLimits(Duration.ofMinutes(10), 100_000);
+
+        /// @throws TerraneException.Rejected if a limit is out of range
+        public FlushLimits {
+            if (age.compareTo(AGE_MIN) < 0 || age.compareTo(AGE_MAX) > 0) {
+                throw TerraneException.rejected(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "set datanode.region.flush.age to between 1s and 365d: given=%s",
+                        Durations.format(age));
+            }
+            if (records < 1) {
+                throw TerraneException.rejected(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "set datanode.region.flush.records to 1 or more: given=%d",
+                        records);
+            }
+        }
     }
 
     /// What a datanode may use.
@@ -60,10 +107,10 @@ public record DatanodeConfig(
     /// @param interval between two rounds
     /// @param gracePeriod how long a file must have been seen without a manifest that names it;
     ///   longer than the longest scan
-    /// @param listInterval between two looks at one region, each of which lists its files
+    /// @param listInterval between two looks at a region that changes, each of which lists its files
     public record Cleanup(Duration interval, Duration gracePeriod, Duration listInterval) {
-        /// A query ends within a minute. Listing files costs money on S3: six lists an hour for
-        /// each region.
+        /// A query ends within a minute. Listing files costs money on S3: six looks an hour at
+        /// a region that changes, and one a day at the others.
         public static final Cleanup DEFAULT =
                 new Cleanup(Duration.ofMinutes(1), Duration.ofHours(1), Duration.ofMinutes(10));
     }

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Flushes memtables to files: when a region has many unflushed rows, when the datanode has many,
-/// before a migration, and when a client asks for it.
+/// before a migration, and when a client or the [DeadlineFlusher] asks for it.
 final class FlushScheduler implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(FlushScheduler.class.getName());
 
@@ -137,7 +137,7 @@ final class FlushScheduler implements AutoCloseable {
     }
 
     /// @return whether the rows are in files now
-    private boolean flushQuietly(RegionReplica replica) throws InterruptedException {
+    boolean flushQuietly(RegionReplica replica) throws InterruptedException {
         try {
             if (replica.role() instanceof RegionRole.Leading leading
                     && replica.manifestLock().tryAcquire()) {
@@ -187,6 +187,9 @@ final class FlushScheduler implements AutoCloseable {
     /// @throws TerraneException.Unavailable if a flush is running, or storage is not available
     void flushIfDue(RegionReplica replica, Epoch epoch) throws InterruptedException {
         if (!writeBuffers.isDue(replica)) {
+            if (FlushDeadlines.hasOutlivedManyEpochs(replica)) {
+                var _ = flushQuietly(replica); // memory is not short, so a failure stops no move
+            }
             return;
         }
         try {

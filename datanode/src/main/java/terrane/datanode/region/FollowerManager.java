@@ -1,5 +1,11 @@
 package terrane.datanode.region;
 
+import terrane.core.wal.UnflushedSum;
+import terrane.core.WalOffset;
+import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
+import terrane.engine.manifest.IdleRangeStore;
 import terrane.core.ProcedureId;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
@@ -41,12 +47,17 @@ final class FollowerManager implements AutoCloseable {
 
     private final RegionMap regionMap;
     private final RegionOpener regionOpener;
+    private final IdleRangeStore idleRanges;
     private final WalClientPool walClients;
     private final Clock clock;
     private final Limits limits;
 
     /// Wakes the thread. One element is enough.
     private final ArrayBlockingQueue<Boolean> signal = new ArrayBlockingQueue<>(1);
+
+    /// For each follower, the flushed offset that the metasrv had named when the manifest was last
+    /// loaded. The offset may be the end of an idle range, which no manifest version has.
+    private final Map<RegionReplica, WalOffset> loadedFor = new HashMap<>();
 
     private volatile Named named;
     private long memoryShortUntilNanos;
@@ -70,11 +81,13 @@ final class FollowerManager implements AutoCloseable {
     FollowerManager(
             RegionMap regionMap,
             RegionOpener regionOpener,
+            IdleRangeStore idleRanges,
             WalClientPool walClients,
             Clock clock,
             Limits limits) {
         this.regionMap = regionMap;
         this.regionOpener = regionOpener;
+        this.idleRanges = idleRanges;
         this.walClients = walClients;
         this.clock = clock;
         this.limits = limits;
@@ -140,6 +153,7 @@ final class FollowerManager implements AutoCloseable {
     /// Opens the missing followers one after the other, and loads new manifests into the others.
     void runOnce() throws InterruptedException {
         closeLargest();
+        loadedFor.keySet().retainAll(Set.copyOf(regionMap.managedFollowers()));
         var now = named;
         for (var region : now.regions()) {
             if (isClosed || clock.passed(now.untilNanos())) {
@@ -168,12 +182,21 @@ final class FollowerManager implements AutoCloseable {
                 }
             } else if (isManaged(existing.get())) {
                 regionMap.markUsed(existing.get());
-                if (existing.get().data().manifest().flushed().isBelow(region.flushed())) {
-                    regionOpener.loadLatestManifest(existing.get());
-                }
+                dropFlushedRows(existing.get(), region.flushed());
             }
         }
         warmUp(region);
+    }
+
+    /// Loads the manifest if its files may have rows that the follower still has in memory.
+    private void dropFlushedRows(RegionReplica follower, WalOffset flushed)
+            throws InterruptedException {
+        if (follower.data().neededFrom().isBelow(flushed)
+                && !follower.data().unflushed().equals(UnflushedSum.NOTHING)
+                && !flushed.equals(loadedFor.get(follower))
+                && regionOpener.loadLatestManifest(follower)) {
+            loadedFor.put(follower, flushed);
+        }
     }
 
     /// After a failover the follower has to append a fence at once. So the producer must be there,
@@ -201,6 +224,7 @@ final class FollowerManager implements AutoCloseable {
 
     private void open(Instruction.FollowedRegion region) throws InterruptedException {
         if (clock.passed(memoryShortUntilNanos) && clock.passed(claimingUntilNanos)) {
+            idleRanges.refresh();
             var replica = regionOpener.follow(NO_PROCEDURE, region.region(), region.wal());
             regionMap.markUsed(replica);
             if (isClosed) {

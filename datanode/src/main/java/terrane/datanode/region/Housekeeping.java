@@ -33,15 +33,18 @@ import java.util.function.Supplier;
 ///
 /// - closes replicas that nothing uses any more;
 /// - deletes files on shared storage that compactions have replaced or failed flushes have left;
-/// - advances the flushed offset of idle regions, so that the log behind them can be pruned;
 /// - deletes old manifest versions;
 /// - once an hour deletes what ended nodes have left of unfinished uploads.
 final class Housekeeping implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Housekeeping.class.getName());
 
-    /// An idle region keeps at most this many records of other regions in the log: some hundred
-    /// megabytes, replayed in about a second.
-    private static final long IDLE_RECORDS_MAX = 10_000;
+    /// A region that does not change is swept every so many list intervals: once a day by default.
+    /// Only a late upload of a former leader can leave a file there.
+    private static final int IDLE_INTERVALS = 144;
+
+    /// The first sweeps of a new leader's unchanged regions are spread over so many list intervals:
+    /// six hours by default.
+    private static final int FIRST_INTERVALS = 36;
 
     /// A claim after this many versions allows to delete the older ones: some 64 small objects.
     private static final long VERSIONS_MAX = 64;
@@ -57,7 +60,6 @@ final class Housekeeping implements AutoCloseable {
 
     private final RegionMap regionMap;
     private final LeaseTable leases;
-    private final Wal wal;
     private final ObjectStore store;
     private final Node node;
     private final Clock clock;
@@ -71,16 +73,35 @@ final class Housekeeping implements AutoCloseable {
     private Set<RegionReplica> unused = Set.of();
 
     /// One for each region that this datanode leads.
-    private final Map<RegionReplica, OrphanCleaning> orphanCleanings = new HashMap<>();
+    private final Map<RegionReplica, Cleaning> cleanings = new HashMap<>();
 
-    private record OrphanCleaning(OrphanFileCleaner cleaner, long nextNanos) {}
+    /// What is remembered of one region between rounds.
+    private static final class Cleaning {
+        private final OrphanFileCleaner cleaner;
+
+        /// The manifest version of the last complete sweep, or with which the leader began.
+        private long sweptVersion;
+
+        /// No sweep before this time.
+        private long earliestNanos;
+
+        /// A sweep at this time, even if nothing has changed.
+        private long latestNanos;
+
+        /// The manifest version at which older ones were last deleted, or the one before that with
+        /// which the leader began.
+        private long prunedVersion;
+
+        Cleaning(OrphanFileCleaner cleaner) {
+            this.cleaner = cleaner;
+        }
+    }
 
     /// @param unpublished the names of merged files that no manifest has yet
     /// @param onOrphansDeleted takes the number of deleted files
     Housekeeping(
             RegionMap regionMap,
             LeaseTable leases,
-            Wal wal,
             ObjectStore store,
             Node node,
             Clock clock,
@@ -89,7 +110,6 @@ final class Housekeeping implements AutoCloseable {
             IntConsumer onOrphansDeleted) {
         this.regionMap = regionMap;
         this.leases = leases;
-        this.wal = wal;
         this.store = store;
         this.node = node;
         this.clock = clock;
@@ -190,24 +210,26 @@ final class Housekeeping implements AutoCloseable {
     void cleanUpLeaders() throws InterruptedException {
         var leading = regionMap.leading();
         // If a region comes back, the grace period of its files begins again.
-        orphanCleanings.keySet().retainAll(Set.copyOf(leading));
+        cleanings.keySet().retainAll(Set.copyOf(leading));
         for (var replica : leading) {
             if (replica.role() instanceof RegionRole.Leading now) {
-                cleanUp(replica, now.epoch());
+                cleanUp(replica, now);
             }
         }
     }
 
-    private void cleanUp(RegionReplica replica, Epoch epoch) throws InterruptedException {
+    private void cleanUp(RegionReplica replica, RegionRole.Leading leading)
+            throws InterruptedException {
+        var epoch = leading.epoch();
+        var cleaning = cleanings.computeIfAbsent(replica, _ -> startCleaning(replica, leading));
         if (!replica.manifestLock().tryAcquire()) {
             return;
         }
         try {
-            deleteOrphans(replica, epoch);
+            deleteOrphans(replica, epoch, cleaning);
             if (replica.manifestLock().beginCreating(Duration.ZERO)) {
                 dropExpired(replica, epoch);
-                advanceIfIdle(replica, epoch);
-                deleteOldVersions(replica, epoch);
+                deleteOldVersions(replica, epoch, cleaning);
             }
         } catch (TerraneException e) {
             LOG.log(
@@ -224,21 +246,24 @@ final class Housekeeping implements AutoCloseable {
     /// upload: no manifest names them, or ever will. The caller holds the manifest lock, so no
     /// flush is running that has uploaded a file and will still name it; a compaction says which
     /// one it will. If anything is in doubt, nothing is deleted.
-    private void deleteOrphans(RegionReplica replica, Epoch epoch) throws InterruptedException {
-        var cleaning = orphanCleanings.computeIfAbsent(replica, this::startCleaning);
-        if (!clock.passed(cleaning.nextNanos())) {
+    private void deleteOrphans(RegionReplica replica, Epoch epoch, Cleaning cleaning)
+            throws InterruptedException {
+        if (!isSweepDue(replica, cleaning)) {
             return;
         }
-        long nextNanos = clock.nanosAfter(settings.listInterval());
-        orphanCleanings.put(replica, new OrphanCleaning(cleaning.cleaner(), nextNanos));
+        cleaning.earliestNanos = clock.nanosAfter(settings.listInterval());
         long deadline = clock.nanosAfter(ORPHANS_TIMEOUT);
         try {
             var files =
-                    cleaning.cleaner()
-                            .sweep(
-                                    epoch,
-                                    () -> canDelete(replica, epoch) && !clock.passed(deadline),
-                                    unpublished);
+                    cleaning.cleaner.sweep(
+                            epoch,
+                            () -> canDelete(replica, epoch) && !clock.passed(deadline),
+                            unpublished);
+            if (canDelete(replica, epoch)) {
+                cleaning.sweptVersion = replica.data().manifest().version();
+                cleaning.latestNanos =
+                        clock.nanosAfter(settings.listInterval().multipliedBy(IDLE_INTERVALS));
+            }
             if (!files.isEmpty()) {
                 onOrphansDeleted.accept(files.size());
                 LOG.log(
@@ -256,7 +281,17 @@ final class Housekeeping implements AutoCloseable {
         }
     }
 
-    private OrphanCleaning startCleaning(RegionReplica replica) {
+    /// A sweep takes three requests, so it needs a reason: files may have left the manifest, a
+    /// flush has failed, or the grace period of a file is over.
+    private boolean isSweepDue(RegionReplica replica, Cleaning cleaning) {
+        return clock.passed(cleaning.earliestNanos)
+                && (replica.data().manifest().version() != cleaning.sweptVersion
+                        || replica.data().isFlushing()
+                        || cleaning.cleaner.hasDueFiles()
+                        || clock.passed(cleaning.latestNanos));
+    }
+
+    private Cleaning startCleaning(RegionReplica replica, RegionRole.Leading leading) {
         var cleaner =
                 new OrphanFileCleaner(
                         store,
@@ -264,7 +299,14 @@ final class Housekeeping implements AutoCloseable {
                         replica.manifests(),
                         clock,
                         settings.gracePeriod());
-        return new OrphanCleaning(cleaner, clock.nanos());
+        var cleaning = new Cleaning(cleaner);
+        long spreadNanos = settings.listInterval().multipliedBy(FIRST_INTERVALS).toNanos();
+        cleaning.sweptVersion = leading.report().manifestVersion();
+        cleaning.prunedVersion = cleaning.sweptVersion - 1;
+        cleaning.earliestNanos = clock.nanos();
+        cleaning.latestNanos =
+                clock.nanos() + (long) (spreadNanos * FlushDeadlines.fraction(replica.region()));
+        return cleaning;
     }
 
     private boolean canDelete(RegionReplica replica, Epoch epoch) {
@@ -303,36 +345,11 @@ final class Housekeeping implements AutoCloseable {
                 now.files().size() - kept.size());
     }
 
-    /// A region without unflushed rows may advance its flushed offset to an end of the log that was
-    /// read before a successful lease check: everything of the region below that end is applied.
-    private void advanceIfIdle(RegionReplica replica, Epoch epoch) throws InterruptedException {
-        var end = wal.end(replica.identity().wal());
-        if (end.minus(replica.data().manifest().flushed()) < IDLE_RECORDS_MAX
+    private void deleteOldVersions(RegionReplica replica, Epoch epoch, Cleaning cleaning)
+            throws InterruptedException {
+        long version = replica.data().manifest().version();
+        if (version / VERSIONS_MAX == cleaning.prunedVersion / VERSIONS_MAX
                 || !replica.isQuiet(epoch)) {
-            return;
-        }
-        var idle = replica.data().idle();
-        if (idle.isPresent()) {
-            replica.create(advanced(replica, epoch, idle.get(), end))
-                    .ifPresent(replica.data()::adopt);
-        }
-    }
-
-    private Manifest advanced(
-            RegionReplica replica, Epoch epoch, RegionData.Flushing idle, WalOffset to) {
-        var now = replica.data().manifest();
-        return now.withContent(
-                        idle.schema(),
-                        WalOffset.max(now.flushed(), to),
-                        idle.fenceEpoch(),
-                        now.files(),
-                        idle.keys())
-                .next(replica.manifests().writer(epoch, node.incarnation()));
-    }
-
-    private void deleteOldVersions(RegionReplica replica, Epoch epoch) throws InterruptedException {
-        var latest = replica.data().manifest();
-        if (latest.version() % VERSIONS_MAX != 0 || !replica.isQuiet(epoch)) {
             return;
         }
         var result = claim(replica, epoch);
@@ -343,6 +360,7 @@ final class Housekeeping implements AutoCloseable {
         }
         if (adopt(replica, result).isPresent()) {
             replica.manifests().prune(replica.data().manifest());
+            cleaning.prunedVersion = replica.data().manifest().version();
         }
     }
 

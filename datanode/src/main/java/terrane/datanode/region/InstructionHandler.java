@@ -1,5 +1,6 @@
 package terrane.datanode.region;
 
+import terrane.engine.manifest.IdleRangeStore;
 import terrane.core.Epoch;
 import terrane.core.ErrorCode;
 import terrane.core.ProcedureId;
@@ -30,6 +31,8 @@ final class InstructionHandler implements RequestHandler {
 
     private final RegionMap regionMap;
     private final RegionOpener regionOpener;
+    private final IdleRangeStore idleRanges;
+    private final OpeningQueue openingQueue;
     private final LeaseTable leases;
     private final WalClientPool walClients;
     private final FlushScheduler flushScheduler;
@@ -75,6 +78,8 @@ final class InstructionHandler implements RequestHandler {
     InstructionHandler(
             RegionMap regionMap,
             RegionOpener regionOpener,
+            IdleRangeStore idleRanges,
+            OpeningQueue openingQueue,
             LeaseTable leases,
             WalClientPool walClients,
             FlushScheduler flushScheduler,
@@ -85,6 +90,8 @@ final class InstructionHandler implements RequestHandler {
             HoldManager holdManager) {
         this.regionMap = regionMap;
         this.regionOpener = regionOpener;
+        this.idleRanges = idleRanges;
+        this.openingQueue = openingQueue;
         this.leases = leases;
         this.walClients = walClients;
         this.flushScheduler = flushScheduler;
@@ -206,6 +213,7 @@ final class InstructionHandler implements RequestHandler {
         var partition = instruction.wal();
         try (var _ = walClients.distributor(partition).announce()) {
             regionOpener.warmUp(walClients.producer(partition), instruction.region());
+            idleRanges.refresh();
             return existing.isPresent() && canReuse(existing.get(), instruction.procedure())
                     ? existing.get()
                     : regionOpener.follow(instruction.procedure(), instruction.region(), partition);
@@ -213,12 +221,21 @@ final class InstructionHandler implements RequestHandler {
     }
 
     /// A replica that follows already need not read the log again. But the log below the
-    /// procedure's pin may be pruned, so the replica must have read as far as the latest manifest.
+    /// procedure's pin may be pruned, so the replica must have read as far as the latest manifest
+    /// and its idle range.
     private boolean canReuse(RegionReplica existing, ProcedureId procedure)
             throws InterruptedException {
         return existing.role() instanceof RegionRole.Following
                 && regionOpener.loadLatestManifest(existing)
+                && !isBehindIdleRange(existing, existing.data().manifest())
                 && existing.assignTo(procedure);
+    }
+
+    private boolean isBehindIdleRange(RegionReplica follower, Manifest manifest) {
+        return idleRanges
+                .find(manifest)
+                .filter(range -> follower.data().applied().isBelow(range.to()))
+                .isPresent();
     }
 
     private Instruction.Progress awaitApplied(Instruction.AwaitApplied instruction)
@@ -233,6 +250,7 @@ final class InstructionHandler implements RequestHandler {
                         && replica.role() instanceof RegionRole.Following
                         && !regionOpener.loadLatestManifest(replica)) {
                     var partition = replica.identity().wal();
+                    idleRanges.refresh();
                     replica = regionOpener.follow(procedure, region, partition);
                 }
             }
@@ -378,22 +396,38 @@ final class InstructionHandler implements RequestHandler {
             if (unreadable.isPresent()) {
                 return unreadable.get();
             }
-            var copying = regionOpener.copyFiles(instruction, INSTRUCTION_TIMEOUT);
-            if (copying.isPresent()) {
-                return copying.get();
+            var turn = openingQueue.await(INSTRUCTION_TIMEOUT);
+            if (turn.isEmpty()) {
+                // The metasrv waits as long as the number changes.
+                return new Instruction.Copying(epoch, openingQueue.progress(), 0);
             }
-            // Refuses an outdated epoch before anything is changed.
-            leases.request(region, epoch);
-            boolean isFollowing =
-                    existing.isPresent() && existing.get().role() instanceof RegionRole.Following;
-            if (isFollowing && instruction.skip().isEmpty()) {
-                return claimWithFollower(instruction, existing.get())
-                        .awaitLead(epoch, INSTRUCTION_TIMEOUT);
+            RegionReplica replica;
+            try (var taken = turn.get()) {
+                var copying = regionOpener.copyFiles(instruction, INSTRUCTION_TIMEOUT);
+                if (copying.isPresent()) {
+                    taken.countProgress();
+                    return copying.get();
+                }
+                replica = open(instruction, existing);
+                taken.countProgress();
             }
-            // A former leader's memory may have rows that are not in the log.
-            existing.ifPresent(regionMap::remove);
-            return claimAndOpen(instruction).awaitLead(epoch, INSTRUCTION_TIMEOUT);
+            // Without a turn: the regions of a partition share one replay.
+            return replica.awaitLead(epoch, INSTRUCTION_TIMEOUT);
         }
+    }
+
+    private RegionReplica open(Instruction.Claim instruction, Optional<RegionReplica> existing)
+            throws InterruptedException {
+        // Refuses an outdated epoch before anything is changed.
+        leases.request(instruction.region(), instruction.epoch());
+        boolean isFollowing =
+                existing.isPresent() && existing.get().role() instanceof RegionRole.Following;
+        if (isFollowing && instruction.skip().isEmpty()) {
+            return claimWithFollower(instruction, existing.get());
+        }
+        // A former leader's memory may have rows that are not in the log.
+        existing.ifPresent(regionMap::remove);
+        return claimAndOpen(instruction);
     }
 
     /// Announces the region to the reader of its partition first, so that regions that are claimed
@@ -429,7 +463,7 @@ final class InstructionHandler implements RequestHandler {
     /// read as far as the files of the claimed manifest reach.
     private boolean tryPrepare(
             RegionReplica follower, Instruction.Claim instruction, Manifest claimed) {
-        if (!follower.data().catchUpWith(claimed) || !follower.assignTo(instruction.procedure())) {
+        if (isBehindIdleRange(follower, claimed) || !follower.data().catchUpWith(claimed) || !follower.assignTo(instruction.procedure())) {
             return false;
         }
         follower.prepare(instruction.epoch(), walClients.producer(instruction.wal()));
@@ -448,6 +482,9 @@ final class InstructionHandler implements RequestHandler {
     }
 
     private Manifest claimManifest(Instruction.Claim instruction) throws InterruptedException {
+        if (instruction.epoch().isAbove(Epoch.NONE.next())) { // otherwise the region is new
+            idleRanges.refresh();
+        }
         return regionOpener.claim(regionOpener.manifests(instruction.region()), instruction);
     }
 

@@ -363,6 +363,10 @@ final class RegionReplica {
         }
     }
 
+    boolean holdsLease(Epoch epoch) {
+        return dependencies.leases().isHeld(region(), epoch);
+    }
+
     /// A flush has written these rows to a file.
     void recordFlush(RegionData.Flushing flushing) {
         try (var _ = state.lock()) {

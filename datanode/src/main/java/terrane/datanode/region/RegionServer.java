@@ -1,5 +1,6 @@
 package terrane.datanode.region;
 
+import terrane.engine.manifest.IdleRangeStore;
 import org.apache.arrow.memory.BufferAllocator;
 
 import terrane.core.Address;
@@ -61,6 +62,9 @@ public final class RegionServer
     private final CompactionScheduler compactionScheduler;
     private final FollowerManager followerManager;
     private final Housekeeping housekeeping;
+    private final IdleRangeStore idleRanges;
+    private final IdleLogReleaser idleLogReleaser;
+    private final DeadlineFlusher deadlineFlusher;
     private final FilePrefetcher filePrefetcher;
     private final InstructionHandler instructionHandler;
     private final DatanodeMetrics metrics;
@@ -175,13 +179,12 @@ public final class RegionServer
         compactionScheduler = createCompactionScheduler();
         metrics.watch(compactionScheduler);
         var regionOpener = createRegionOpener();
-        followerManager =
-                new FollowerManager(
-                        regionMap,
-                        regionOpener,
-                        walClients,
-                        dependencies.clock(),
-                        FollowerManager.Limits.of(config.limits().memtableBytesMax() / 2));
+        idleRanges =
+                new IdleRangeStore(
+                        dependencies.store(), identity.cluster(), dependencies.randomness());
+        idleLogReleaser = createIdleLogReleaser(config, regionOpener);
+        deadlineFlusher = createDeadlineFlusher(config.flush());
+        followerManager = createFollowerManager(config, regionOpener);
         filePrefetcher = new FilePrefetcher(regionMap, engine.cache(), engine.engine());
         instructionHandler = createInstructionHandler(regionOpener);
         housekeeping = createHousekeeping(config.cleanup());
@@ -192,7 +195,13 @@ public final class RegionServer
                         dependencies.platform(),
                         config.limits().memtableBytesMax(),
                         dependencies.clock());
+        start();
+    }
+
+    private void start() {
         flushScheduler.start();
+        deadlineFlusher.start();
+        idleLogReleaser.start();
         compactionScheduler.start();
         followerManager.start();
         housekeeping.start();
@@ -212,6 +221,31 @@ public final class RegionServer
                 dependencies.clock(),
                 fileSettings(),
                 metrics);
+    }
+
+    private DeadlineFlusher createDeadlineFlusher(DatanodeConfig.FlushLimits limits) {
+        return new DeadlineFlusher(
+                regionMap, flushScheduler, idleLogReleaser::ends, limits, dependencies.clock());
+    }
+
+    private IdleLogReleaser createIdleLogReleaser(DatanodeConfig config, RegionOpener opener) {
+        return new IdleLogReleaser(
+                regionMap,
+                idleRanges,
+                new IdleLogReleaser.Dependencies(
+                        dependencies.wal(), dependencies.store(), opener::manifests, config.ack()),
+                config.flush(),
+                dependencies.clock());
+    }
+
+    private FollowerManager createFollowerManager(DatanodeConfig config, RegionOpener opener) {
+        return new FollowerManager(
+                regionMap,
+                opener,
+                idleRanges,
+                walClients,
+                dependencies.clock(),
+                FollowerManager.Limits.of(config.limits().memtableBytesMax() / 2));
     }
 
     private CompactionScheduler createCompactionScheduler() {
@@ -243,6 +277,8 @@ public final class RegionServer
         return new InstructionHandler(
                 regionMap,
                 regionOpener,
+                idleRanges,
+                new OpeningQueue(OpeningQueue.TURNS_MAX, dependencies.clock()),
                 leases,
                 walClients,
                 flushScheduler,
@@ -257,7 +293,6 @@ public final class RegionServer
         return new Housekeeping(
                 regionMap,
                 leases,
-                dependencies.wal(),
                 dependencies.store(),
                 identity.node(),
                 dependencies.clock(),
@@ -275,8 +310,9 @@ public final class RegionServer
                         manifest.wal(),
                         identity.node(),
                         identity.address());
-        return new RegionReplica(
-                replica, procedure, new RegionData(manifest), manifests, replicaDependencies);
+        var data = new RegionData(manifest);
+        idleRanges.find(manifest).ifPresent(data::skip);
+        return new RegionReplica(replica, procedure, data, manifests, replicaDependencies);
     }
 
     /// Handles the requests of frontends.
@@ -313,11 +349,12 @@ public final class RegionServer
     }
 
     private static DatanodeRequest.FlushedRegion flushed(RegionReplica replica) {
+        var neededFrom = replica.data().neededFrom();
         var manifest = replica.data().manifest();
         long bytes = manifest.files().stream().mapToLong(Manifest.DataFile::sizeBytes).sum();
         long rows = manifest.files().stream().mapToLong(Manifest.DataFile::rowCount).sum();
         return new DatanodeRequest.FlushedRegion(
-                replica.region(), manifest.flushed(), bytes, rows, manifest.skipped());
+                replica.region(), neededFrom, bytes, rows, manifest.skipped());
     }
 
     @Override
@@ -365,6 +402,8 @@ public final class RegionServer
     public void close() {
         loadMeter.close();
         flushScheduler.close();
+        deadlineFlusher.close();
+        idleLogReleaser.close();
         compactionScheduler.close();
         followerManager.close();
         filePrefetcher.close();

@@ -38,7 +38,6 @@ class HoldManagerTest {
                 new Housekeeping(
                         node.regions,
                         node.leader.leases,
-                        node.nodes.wal,
                         node.nodes.store,
                         node.leader.node,
                         node.nodes.clock,

@@ -34,7 +34,6 @@ class HousekeepingTest {
         return new Housekeeping(
                 regionMap,
                 side.leases,
-                nodes.wal,
                 nodes.store,
                 side.node,
                 nodes.clock,

@@ -1,5 +1,6 @@
 package terrane.datanode.region;
 
+import terrane.engine.manifest.IdleRangeStore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -77,6 +78,7 @@ class InstructionHandlerTest {
                     unreadableRecords,
                     (region, epoch, reason) -> {});
     private Duck duck;
+    private IdleRangeStore idleRanges;
     private RegionOpener regionOpener;
     private final WalClientPool walClients =
             new WalClientPool(
@@ -118,11 +120,14 @@ class InstructionHandlerTest {
                         regionMap,
                         walClients,
                         this::createReplica);
+        idleRanges = new IdleRangeStore(store, CLUSTER, random);
         followers = followerManager(FOLLOWER_BYTES, Duration.ZERO);
         handler =
                 new InstructionHandler(
                         regionMap,
                         regionOpener,
+                        idleRanges,
+                        new OpeningQueue(OpeningQueue.TURNS_MAX, clock),
                         leases,
                         walClients,
                         flushScheduler,
@@ -135,7 +140,7 @@ class InstructionHandlerTest {
 
     private FollowerManager followerManager(long bytesMax, Duration claimDelay) {
         var limits = new FollowerManager.Limits(bytesMax, claimDelay);
-        return new FollowerManager(regionMap, regionOpener, walClients, clock, limits);
+        return new FollowerManager(regionMap, regionOpener, idleRanges, walClients, clock, limits);
     }
 
     private RegionReplica createReplica(

@@ -44,7 +44,6 @@ class OrphanFilesTest {
         return new Housekeeping(
                 node.regions,
                 node.leader.leases,
-                node.nodes.wal,
                 node.nodes.store,
                 node.leader.node,
                 node.nodes.clock,

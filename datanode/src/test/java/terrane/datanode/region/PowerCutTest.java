@@ -89,7 +89,6 @@ class PowerCutTest {
                     new Housekeeping(
                             node.regions,
                             node.leader.leases,
-                            node.nodes.wal,
                             node.nodes.store,
                             node.leader.node,
                             node.nodes.clock,

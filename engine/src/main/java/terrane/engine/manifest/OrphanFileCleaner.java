@@ -81,6 +81,13 @@ public final class OrphanFileCleaner {
         return delete(hasLease);
     }
 
+    /// Whether the next sweep would delete a file. Sends no request.
+    public boolean hasDueFiles() {
+        long now = clock.nanos();
+        return unreferencedSince.values().stream()
+                .anyMatch(since -> now - since >= gracePeriod.toNanos());
+    }
+
     private List<String> unreferenced(
             List<ObjectStore.ObjectInfo> stored, Set<String> needed, Epoch epoch) {
         return stored.stream()

@@ -1,5 +1,6 @@
 package terrane.engine.region;
 
+import terrane.engine.manifest.IdleRange;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.Epoch;
@@ -41,6 +42,9 @@ public final class RegionData implements AutoCloseable {
     /// The offset of the last TRUNCATE that was applied. What is below it does not exist any more,
     /// although the manifest may list its files until the next flush.
     private WalOffset truncated = WalOffset.ZERO;
+
+    /// The end of the region's last [IdleRange] that is on shared storage.
+    private WalOffset released = WalOffset.ZERO;
 
     private Generation current;
     private @Nullable Flushing flushing;
@@ -104,6 +108,43 @@ public final class RegionData implements AutoCloseable {
         this.applied = manifest.flushed();
         this.keys = IdempotencyWindow.of(manifest.keys());
         this.current = new Generation(new Memtable(schema));
+    }
+
+    /// Begins behind a part of the log that has nothing for this region. Call it before the first
+    /// record is applied.
+    public void skip(IdleRange range) {
+        lock.lock();
+        try {
+            Invariant.check(
+                    range.continues(manifest) && applied.equals(manifest.flushed()),
+                    "skipped a range at which replay does not begin: range=%s",
+                    range);
+            rule = new ReplayRule(range.fenceEpoch());
+            applied = range.to();
+            released = range.to();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// An [IdleRange] of this region that ends at this offset is on shared storage now.
+    public void release(WalOffset to) {
+        lock.lock();
+        try {
+            released = WalOffset.max(released, to);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Where a replica that is opened now begins to replay. The log below may be pruned.
+    public WalOffset neededFrom() {
+        lock.lock();
+        try {
+            return WalOffset.max(manifest.flushed(), released);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /// Applies a record by the replay rule.

@@ -26,10 +26,21 @@ final class InstructionSender {
 
     private final Mailbox mailbox;
     private final Clock clock;
+    private final Duration checkInterval;
 
     InstructionSender(Mailbox mailbox, Clock clock) {
+        this(mailbox, clock, CHECK_INTERVAL);
+    }
+
+    private InstructionSender(Mailbox mailbox, Clock clock, Duration checkInterval) {
+        this.checkInterval = checkInterval;
         this.mailbox = mailbox;
         this.clock = clock;
+    }
+
+    /// A sender for instructions of which hundreds may wait at once.
+    InstructionSender checkingEvery(Duration interval) {
+        return new InstructionSender(mailbox, clock, interval);
     }
 
     /// Says whether to stop waiting for the reply.
@@ -88,7 +99,7 @@ final class InstructionSender {
             throws InterruptedException, ExecutionException {
         while (true) {
             try {
-                return new Result.Replied<>(clock.get(task, CHECK_INTERVAL));
+                return new Result.Replied<>(clock.get(task, checkInterval));
             } catch (TimeoutException e) {
                 var aborted = abort.check();
                 if (aborted.isPresent()) {

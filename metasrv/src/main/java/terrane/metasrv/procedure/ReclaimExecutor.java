@@ -1,5 +1,7 @@
 package terrane.metasrv.procedure;
 
+import java.util.concurrent.Semaphore;
+import terrane.core.PeerId;
 import terrane.core.Epoch;
 import terrane.core.Node;
 import terrane.core.ProcedureId;
@@ -48,7 +50,12 @@ final class ReclaimExecutor {
     /// to expire, as if it did not reply.
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
+    /// Hundreds of regions may wait at once, on the threads that also answer heartbeats.
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+
+    /// Claims that one datanode has been sent and has not answered. It takes 1,024 requests at a
+    /// time, and replays the regions that it has been sent together. Further claims wait here.
+    private static final int CLAIMS_MAX = 256;
 
     /// The delay before the next attempt after a refusal. It doubles with each refusal, so that a
     /// region that no datanode can open uses at most 400 epochs an hour.
@@ -66,6 +73,9 @@ final class ReclaimExecutor {
 
     /// Consecutive refusals of each running procedure; removed when the procedure ends.
     private final Map<ProcedureId, Integer> refusals = new ConcurrentHashMap<>();
+
+    /// One for each datanode that has been a claimant under this metasrv leader.
+    private final Map<PeerId, Semaphore> claimPermits = new ConcurrentHashMap<>();
 
     private final Quarantine quarantine = new Quarantine();
 
@@ -171,16 +181,22 @@ final class ReclaimExecutor {
     private StepResult claim(
             Migrating migration, MigrationStep.Claim step, Instruction.Claim instruction)
             throws InterruptedException {
+        var permits =
+                claimPermits.computeIfAbsent(
+                        step.claimant().peer(), _ -> new Semaphore(CLAIMS_MAX, true));
         var applied = WalOffset.ZERO;
         long copied = -1;
         long stuckAt = clock.nanosAfter(STUCK_TIMEOUT);
         while (true) {
-            var result =
-                    instructionSender.send(
-                            step.claimant(),
-                            instruction,
-                            clock.until(stuckAt),
-                            () -> abortCheck.claimantLost(migration, step.claimant()));
+            long queuedNanos = clock.nanos();
+            permits.acquire();
+            stuckAt += clock.nanos() - queuedNanos;
+            Result<ClaimReply> result;
+            try {
+                result = send(migration, step.claimant(), instruction, clock.until(stuckAt));
+            } finally {
+                permits.release();
+            }
             switch (result) {
                 case Result.Replied<ClaimReply>(Leading leading) -> {
                     return done(migration, leading);
@@ -189,11 +205,11 @@ final class ReclaimExecutor {
                     return unreadableRecord(migration, step, instruction, unreadable);
                 }
                 case Result.Replied<ClaimReply>(Copying progress) -> {
-                    if (copied < progress.copied()) {
+                    if (copied != progress.copied()) {
                         copied = progress.copied();
                         stuckAt = clock.nanosAfter(STUCK_TIMEOUT);
                     } else if (clock.passed(stuckAt)) {
-                        return refused(migration, step, "it cannot copy files: " + progress);
+                        return refused(migration, step, "it cannot use the storage: " + progress);
                     }
                 }
                 case Result.Replied<ClaimReply>(Replaying progress) -> {
@@ -212,6 +228,14 @@ final class ReclaimExecutor {
                 }
             }
         }
+    }
+
+    private Result<ClaimReply> send(
+            Migrating migration, Node claimant, Instruction.Claim claim, Duration timeout)
+            throws InterruptedException {
+        return instructionSender
+                .checkingEvery(CHECK_INTERVAL)
+                .send(claimant, claim, timeout, () -> abortCheck.claimantLost(migration, claimant));
     }
 
     private StepResult unreadableRecord(

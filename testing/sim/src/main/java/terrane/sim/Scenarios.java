@@ -66,6 +66,25 @@ public final class Scenarios {
                     Duration.ofSeconds(100),
                     Shape.USUAL);
 
+    /// Only their age has rows flushed, while their regions keep changing hands.
+    private static final Scenario AGING =
+            new Scenario(
+                    "aging",
+                    Set.of(MIGRATE, KILL_DATANODE),
+                    Duration.ofSeconds(60),
+                    Shape.USUAL.aging(Duration.ofSeconds(12)));
+
+    /// The log is pruned behind idle regions, which move, fail over and are written again.
+    private static final Scenario IDLING = idling("idling", Shape.USUAL, PAUSE_ANYWHERE);
+
+    /// The scenarios of flushes by age and of idle regions.
+    public static final List<Scenario> BY_AGE =
+            List.of(
+                    AGING,
+                    IDLING,
+                    idling("idling-followed", Shape.FOLLOWED, STORAGE_SLUGGISH),
+                    idling("idling-drifting", Shape.READING_BACK, CLOCK_DRIFT_TOO_LARGE));
+
     private static final List<Scenario> BASIC =
             List.of(MOVES, CRASHES, PAUSES, NETWORK, METASRV, LOG, STORAGE, PRUNING, LEASES);
 
@@ -101,6 +120,14 @@ public final class Scenarios {
     private static Scenario scenario(String name, FaultKind... kinds) {
         var all = EnumSet.of(COMPACT, kinds);
         return new Scenario(name, all, LONG, Shape.USUAL);
+    }
+
+    private static Scenario idling(String name, Shape shape, FaultKind kind) {
+        return new Scenario(
+                name,
+                Set.of(MIGRATE, KILL_DATANODE, LOSE_LEASE, STORAGE_FAULTS, kind),
+                Duration.ofSeconds(70),
+                shape.aging(Duration.ofSeconds(4)));
     }
 
     /// Returns the scenario of a seed.
@@ -147,7 +174,7 @@ public final class Scenarios {
         }
         return name.equals(MIXED)
                 ? mixed(seed)
-                : Stream.of(List.of(CALM, TargetedScenarios.DRIFTING), BASIC, TargetedScenarios.ALL)
+                : Stream.of(List.of(CALM, TargetedScenarios.DRIFTING), BASIC, BY_AGE, TargetedScenarios.ALL)
                         .flatMap(List::stream)
                         .filter(scenario -> scenario.name().equals(name))
                         .findFirst()

@@ -211,6 +211,7 @@ public sealed interface Instruction<R extends Reply> extends Request<R> {
             permits Leading, Copying, Replaying, FoundUnreadableRecord {}
 
     /// The claimant copies the files that a new region begins with. It has claimed nothing yet.
+    /// With `files` 0 the claim waits behind others, and `copied` counts the steps of those.
     record Copying(Epoch epoch, long copied, long files) implements ClaimReply {}
 
     /// The claimant has claimed the manifest and appended the fence, and now replays the log.

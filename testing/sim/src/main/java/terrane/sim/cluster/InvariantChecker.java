@@ -243,6 +243,14 @@ public final class InvariantChecker implements SimBroker.LogObserver {
                 : log.records.values().stream().flatMap(each -> each.batch.stream()).toList();
     }
 
+    /// Returns whether replay applies a record of the region from `from` to below `to`.
+    boolean hasApplied(RegionId region, WalOffset from, WalOffset to) {
+        var log = regions.get(region);
+        return log != null
+                && log.records.subMap(from.value(), to.value()).values().stream()
+                        .anyMatch(landed -> landed.verdict == ReplayRule.Verdict.APPLY);
+    }
+
     /// Returns the fence that is in force.
     Optional<WalRecord.Fence> fence(RegionId region) {
         return effective(region, Long.MAX_VALUE);

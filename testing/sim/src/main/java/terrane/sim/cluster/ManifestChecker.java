@@ -1,5 +1,8 @@
 package terrane.sim.cluster;
 
+import terrane.engine.manifest.IdleRangeStore;
+import terrane.engine.manifest.IdleRangeCodec;
+import terrane.engine.manifest.IdleRange;
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
@@ -53,6 +56,9 @@ final class ManifestChecker {
     }
 
     private void created(String name, byte[] content) {
+        if (name.startsWith(IdleRangeStore.FOLDER)) {
+            IdleRangeCodec.decode(content).ranges().forEach(this::checkRange);
+        }
         if (!VERSION.matcher(name).matches()) {
             return;
         }
@@ -64,6 +70,29 @@ final class ManifestChecker {
         latest.put(manifest.region(), manifest);
         checkWriter(manifest);
         checkContent(manifest);
+    }
+
+    private void checkRange(IdleRange range) {
+        if (invariantChecker.hasApplied(range.region(), range.from(), range.to())
+                || !invariantChecker.epochAt(range.region(), range.to()).equals(range.fenceEpoch())) {
+            world.fail("an idle range differs from the log: " + range);
+        }
+    }
+
+    /// Returns where replay from a manifest begins, by the idle ranges that are stored now.
+    private WalOffset replayStart(Manifest manifest) {
+        return storage.names(IdleRangeStore.FOLDER).stream()
+                .flatMap(name -> storage.content(name).stream())
+                .flatMap(content -> IdleRangeCodec.decode(content).ranges().stream())
+                .filter(range -> range.continues(manifest))
+                .map(IdleRange::to)
+                .reduce(manifest.flushed(), WalOffset::max);
+    }
+
+    /// Returns the flushed offset of a region's latest manifest.
+    WalOffset flushed(RegionId region) {
+        var manifest = latest.get(region);
+        return manifest == null ? WalOffset.ZERO : manifest.flushed();
     }
 
     /// A fence names the manifest version that its leader starts from. A former leader creates none
@@ -161,7 +190,7 @@ final class ManifestChecker {
     boolean isSkippable(RegionId region, WalOffset offset) {
         var manifest = latest.get(region);
         return manifest != null
-                && (offset.isBelow(manifest.flushed()) || manifest.skipped().contains(offset));
+                && (offset.isBelow(replayStart(manifest)) || manifest.skipped().contains(offset));
     }
 
     /// Checks that neither the latest manifests nor a migration still need what is pruned.
@@ -173,7 +202,7 @@ final class ManifestChecker {
                                 "the log was pruned above a pin: partition=%s pin=%s below=%s"
                                         .formatted(partition, pin, below)));
         for (var manifest : latest.values()) {
-            boolean needed = manifest.wal().equals(partition) && manifest.flushed().isBelow(below);
+            boolean needed = manifest.wal().equals(partition) && replayStart(manifest).isBelow(below);
             if (needed && catalog.exists(manifest.region())) {
                 fail(manifest, "its log is pruned below " + below);
             }

@@ -1,5 +1,6 @@
 package terrane.sim.cluster;
 
+import terrane.datanode.DatanodeConfig.FlushLimits;
 import terrane.core.PeerId;
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
@@ -45,6 +46,7 @@ public final class SimCluster implements AutoCloseable {
     /// @param cleanup when datanodes delete files that no region needs any more
     /// @param rowCost processor time that datanodes report for each row that they write. Computing
     ///   takes no time in a simulation, so without it all datanodes are idle
+    /// @param flush `datanode.region.flush.age` and `datanode.region.flush.records`
     public record Shape(
             int metasrvs,
             int datanodes,
@@ -54,7 +56,8 @@ public final class SimCluster implements AutoCloseable {
             int followers,
             long flushBytes,
             Cleanup cleanup,
-            Duration rowCost) {
+            Duration rowCost,
+            FlushLimits flush) {
         /// Some thirty records, so that every run has flushes.
         private static final long FLUSH_BYTES = 6_000;
 
@@ -80,7 +83,7 @@ public final class SimCluster implements AutoCloseable {
                                 Duration.ofSeconds(2),
                                 Duration.ofSeconds(8),
                                 Duration.ofSeconds(2)),
-                        Duration.ZERO);
+                        Duration.ZERO, FlushLimits.DEFAULT);
 
         /// Four datanodes that are busy for some hours with few rows.
         static final Shape BUSY =
@@ -93,11 +96,20 @@ public final class SimCluster implements AutoCloseable {
                         0,
                         20 * FLUSH_BYTES,
                         Cleanup.DEFAULT,
-                        Duration.ofMillis(150));
+                        Duration.ofMillis(150), FlushLimits.DEFAULT);
 
         private static Shape shape(AckMode ack, int followers, long flushBytes) {
             return new Shape(
-                    3, 3, 2, 2, ack, followers, flushBytes, Cleanup.DEFAULT, Duration.ZERO);
+                    3, 3, 2, 2, ack, followers, flushBytes, Cleanup.DEFAULT, Duration.ZERO, FlushLimits.DEFAULT);
+        }
+
+        /// The same cluster, in which only their age has rows flushed.
+        public Shape aging(Duration age) {
+            return new Shape(metasrvs, datanodes, frontends, partitions, ack, followers, Long.MAX_VALUE, cleanup, rowCost, new FlushLimits(age, FlushLimits.DEFAULT.records()));
+        }
+
+        boolean isAging() {
+            return !flush.equals(FlushLimits.DEFAULT);
         }
     }
 
@@ -129,6 +141,7 @@ public final class SimCluster implements AutoCloseable {
                         shape.ack(),
                         shape.followers(),
                         shape.flushBytes(),
+                        shape.flush(),
                         shape.cleanup(),
                         shape.rowCost(),
                         folder);

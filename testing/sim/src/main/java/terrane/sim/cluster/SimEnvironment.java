@@ -1,5 +1,6 @@
 package terrane.sim.cluster;
 
+import terrane.datanode.DatanodeConfig.FlushLimits;
 import terrane.core.Address;
 import terrane.core.WalPartition;
 import terrane.datanode.AckMode;
@@ -33,6 +34,7 @@ public record SimEnvironment(
         AckMode ack,
         int followers,
         long flushBytes,
+        FlushLimits flush,
         Cleanup cleanup,
         Duration rowCost,
         Path folder) {

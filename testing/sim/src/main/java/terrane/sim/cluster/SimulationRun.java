@@ -17,6 +17,10 @@ public final class SimulationRun {
     /// If some kind of fault has not happened yet, the run waits for it up to this long.
     private static final Duration EXTRA_FAULTS_TIMEOUT = Duration.ofMinutes(2);
 
+    /// Under these faults, a cluster that looks settled can flush.
+    private static final Set<FaultKind> FLUSHES_GO_ON =
+            Set.of(FaultKind.MIGRATE, FaultKind.KILL_DATANODE, FaultKind.RESTART_DATANODE);
+
     private final Scenario scenario;
     private final long seed;
 
@@ -105,6 +109,9 @@ public final class SimulationRun {
         if (scenario.kinds().contains(FaultKind.UNREADABLE_RECORD)) {
             work.addOneRegionWriters();
         }
+        if (scenario.shape().isAging()) {
+            work.restTables();
+        }
         work.start();
         if (!world.run(work::hasTables, START_TIMEOUT)) {
             problems.add(
@@ -113,6 +120,14 @@ public final class SimulationRun {
                             + ": "
                             + cluster.findUnsettled());
             return;
+        }
+        var ages = new FlushAgeCheck(cluster, scenario.shape().flush().age());
+        if (scenario.shape().isAging()) {
+            work.markStorage();
+            world.run(Duration.ofSeconds(1));
+            if (FLUSHES_GO_ON.containsAll(scenario.kinds())) {
+                ages.start();
+            }
         }
         var nemesis = new Nemesis(cluster, work, scenario.kinds());
         nemesis.start();
@@ -125,6 +140,9 @@ public final class SimulationRun {
         injected.putAll(nemesis.injected());
         var after = FinalCheck.problems(world, cluster, work);
         problems.addAll(after);
+        if (scenario.shape().isAging()) {
+            ages.awaitLogReleased().ifPresent(problems::add);
+        }
         for (var kind : scenario.kinds()) {
             if (injected.getOrDefault(kind, 0) == 0) {
                 problems.add("no fault of kind " + kind + " was injected");

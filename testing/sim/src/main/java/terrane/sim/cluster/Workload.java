@@ -1,5 +1,9 @@
 package terrane.sim.cluster;
 
+import terrane.sim.storage.SimObjectStore;
+import terrane.engine.storage.StorageMark;
+import terrane.core.catalog.Catalog;
+import terrane.core.FormatLevel;
 import terrane.core.RegionId;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowBatch;
@@ -45,6 +49,9 @@ public final class Workload {
     private static final int RECREATED_WRITES = 3;
     private static final Duration PAUSE_MAX = Duration.ofMillis(250);
 
+    /// See [#restTables].
+    private static final Duration REST = Duration.ofSeconds(25);
+
     private final SimCluster cluster;
     private final FrontendClient clients;
     private final History history = new History();
@@ -56,6 +63,7 @@ public final class Workload {
     private boolean checksLastReadsOnly;
     private boolean remaking;
     private boolean hasOneRegionWriters;
+    private boolean restsTables;
     private long tablesRemade;
     private long remadeSeen;
 
@@ -78,6 +86,17 @@ public final class Workload {
     /// region. Call this before [#start].
     public void addOneRegionWriters() {
         hasOneRegionWriters = true;
+    }
+
+    /// Writes to one table at a time, so that the regions of the other one are idle for a while.
+    /// Call this before [#start].
+    public void restTables() {
+        restsTables = true;
+    }
+
+    private boolean isResting(String table) {
+        long turn = cluster.world().nowNanos() / REST.toNanos();
+        return restsTables && table.equals(turn % 2 == 0 ? TestTables.LOG : TestTables.GAUGE);
     }
 
     /// Checks only the reads at the very end.
@@ -122,7 +141,7 @@ public final class Workload {
     }
 
     private void truncateSometimes(SimClient client, int number) throws InterruptedException {
-        if (cluster.world().random().percent(TRUNCATES_PERCENT)) {
+        if (!restsTables && cluster.world().random().percent(TRUNCATES_PERCENT)) {
             client.truncate(number % 2 == 0 ? TestTables.LOG : TestTables.GAUGE);
         }
     }
@@ -181,6 +200,22 @@ public final class Workload {
         remaking = false;
     }
 
+    /// Marks the storage with the current format level, as a metasrv does outside the simulation.
+    void markStorage() {
+        var id = cluster.catalog(Catalog::cluster).flatMap(known -> known).orElseThrow();
+        var store = new SimObjectStore(cluster.storage(), clients.process());
+        clients.process()
+                .spawn(
+                        "mark",
+                        () -> {
+                            try {
+                                new StorageMark(id, FormatLevel.CURRENT).write(store);
+                            } catch (InterruptedException e) {
+                                Thread.currentThread().interrupt();
+                            }
+                        });
+    }
+
     private SimClient client(int id) {
         return new SimClient(id, cluster, clients, history);
     }
@@ -208,12 +243,15 @@ public final class Workload {
 
     private void writeOnce(SimClient client, int writer, int number) throws InterruptedException {
         var table = number % 2 == 0 ? TestTables.LOG : TestTables.GAUGE;
+        if (isResting(table)) {
+            return;
+        }
         if (table.equals(TestTables.GAUGE) && (number / ROUNDS_PER_PHASE + writer) % 2 == 1) {
             client.delete(table, newRows(table, writer));
         } else {
             client.write(table, newRows(table, writer));
         }
-        if (number % ROUNDS_PER_EXPIRED == ROUNDS_PER_EXPIRED - 1) {
+        if (number % ROUNDS_PER_EXPIRED == ROUNDS_PER_EXPIRED - 1 && !isResting(TestTables.LOG)) {
             client.writeExpired(TestTables.LOG, newRows(TestTables.LOG, writer));
         }
         if (number % WRITES_PER_READ == WRITES_PER_READ - 1) {
