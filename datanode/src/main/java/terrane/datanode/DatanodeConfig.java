@@ -1,11 +1,11 @@
 package terrane.datanode;
 
-import terrane.core.time.Durations;
-import terrane.core.TerraneException;
-import terrane.core.ErrorCode;
 import terrane.core.Address;
+import terrane.core.ErrorCode;
 import terrane.core.PeerId;
+import terrane.core.TerraneException;
 import terrane.core.http.BrowserRequestCheck;
+import terrane.core.time.Durations;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +50,18 @@ public record DatanodeConfig(
             AckMode ack,
             Limits limits,
             Cleanup cleanup) {
-        this(peer, rpcBind, rpcAdvertised, httpBind, browsers, metasrvs, folder, ack, limits, cleanup, FlushLimits.DEFAULT);
+        this(
+                peer,
+                rpcBind,
+                rpcAdvertised,
+                httpBind,
+                browsers,
+                metasrvs,
+                folder,
+                ack,
+                limits,
+                cleanup,
+                FlushLimits.DEFAULT);
     }
 
     /// How far the files of a region may lag behind its log.
@@ -107,10 +118,11 @@ public record DatanodeConfig(
     /// @param interval between two rounds
     /// @param gracePeriod how long a file must have been seen without a manifest that names it;
     ///   longer than the longest scan
-    /// @param listInterval between two looks at a region that changes, each of which lists its files
+    /// @param listInterval between two looks at a region that changes, each of which lists its
+    ///   files
     public record Cleanup(Duration interval, Duration gracePeriod, Duration listInterval) {
-        /// A query ends within a minute. Listing files costs money on S3: six looks an hour at
-        /// a region that changes, and one a day at the others.
+        /// A query ends within a minute. Listing files costs money on S3: six looks an hour at a
+        /// region that changes, and one a day at the others.
         public static final Cleanup DEFAULT =
                 new Cleanup(Duration.ofMinutes(1), Duration.ofHours(1), Duration.ofMinutes(10));
     }

@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// Flushes the regions that [FlushDeadlines] finds due. It has a thread of its own, so that a
-/// flush which frees memory never waits behind hundreds of small ones.
+/// Flushes the regions that [FlushDeadlines] finds due. It has a thread of its own, so that a flush
+/// which frees memory never waits behind hundreds of small ones.
 final class DeadlineFlusher implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(DeadlineFlusher.class.getName());
 

@@ -121,6 +121,7 @@ final class FlushDeadlines {
     /// From 0 to below 1. Regions with neighbouring ids get values that lie far apart.
     static double fraction(RegionId region) {
         long id = region.value();
-        return ((((id >>> 32) + (id & 0xFFFFFFFFL) * 7_919) * 0x9E3779B97F4A7C15L) >>> 11) / (double) (1L << 53);
+        return ((((id >>> 32) + (id & 0xFFFFFFFFL) * 7_919) * 0x9E3779B97F4A7C15L) >>> 11)
+                / (double) (1L << 53);
     }
 }

@@ -1,23 +1,23 @@
 package terrane.datanode.region;
 
-import terrane.core.wal.UnflushedSum;
-import terrane.core.WalOffset;
-import java.util.Set;
-import java.util.HashMap;
-import java.util.Map;
-import terrane.engine.manifest.IdleRangeStore;
 import terrane.core.ProcedureId;
 import terrane.core.TerraneException;
+import terrane.core.WalOffset;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.core.wal.UnflushedSum;
 import terrane.datanode.wal.WalClientPool;
+import terrane.engine.manifest.IdleRangeStore;
 import terrane.wire.message.Instruction;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 

@@ -3,7 +3,6 @@ package terrane.datanode.region;
 import terrane.core.Epoch;
 import terrane.core.Node;
 import terrane.core.TerraneException;
-import terrane.core.WalOffset;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.datanode.DatanodeConfig.Cleanup;
@@ -13,9 +12,7 @@ import terrane.engine.manifest.Manifest.DataFile;
 import terrane.engine.manifest.ManifestWriteResult;
 import terrane.engine.manifest.OrphanFileCleaner;
 import terrane.engine.manifest.RegionPaths;
-import terrane.engine.region.RegionData;
 import terrane.engine.storage.ObjectStore;
-import terrane.engine.wal.Wal;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package terrane.datanode.region;
 
-import java.util.Comparator;
 import terrane.core.Epoch;
 import terrane.core.FormatLevel;
 import terrane.core.RegionId;
@@ -14,6 +13,7 @@ import terrane.datanode.DatanodeConfig.FlushLimits;
 import terrane.engine.manifest.IdleRange;
 import terrane.engine.manifest.IdleRangeStore;
 import terrane.engine.manifest.Manifest;
+import terrane.engine.manifest.ManifestStore;
 import terrane.engine.region.RegionData;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.storage.StorageMark;
@@ -22,6 +22,7 @@ import terrane.engine.wal.Wal;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import terrane.engine.manifest.ManifestStore;
 
 /// Lets the log be pruned behind regions that have nothing to flush, while other regions write to
 /// their partitions. It stores an [IdleRange] for each of them, all in one object. Heartbeats then

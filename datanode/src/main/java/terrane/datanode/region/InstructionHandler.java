@@ -1,6 +1,5 @@
 package terrane.datanode.region;
 
-import terrane.engine.manifest.IdleRangeStore;
 import terrane.core.Epoch;
 import terrane.core.ErrorCode;
 import terrane.core.ProcedureId;
@@ -10,6 +9,7 @@ import terrane.core.WalOffset;
 import terrane.datanode.heartbeat.LeaseTable;
 import terrane.datanode.wal.WalClientPool;
 import terrane.datanode.wal.WalEntryDistributor;
+import terrane.engine.manifest.IdleRangeStore;
 import terrane.engine.manifest.Manifest;
 import terrane.wire.Reply;
 import terrane.wire.Request;
@@ -463,7 +463,9 @@ final class InstructionHandler implements RequestHandler {
     /// read as far as the files of the claimed manifest reach.
     private boolean tryPrepare(
             RegionReplica follower, Instruction.Claim instruction, Manifest claimed) {
-        if (isBehindIdleRange(follower, claimed) || !follower.data().catchUpWith(claimed) || !follower.assignTo(instruction.procedure())) {
+        if (isBehindIdleRange(follower, claimed)
+                || !follower.data().catchUpWith(claimed)
+                || !follower.assignTo(instruction.procedure())) {
             return false;
         }
         follower.prepare(instruction.epoch(), walClients.producer(instruction.wal()));

@@ -1,6 +1,5 @@
 package terrane.datanode.region;
 
-import terrane.engine.manifest.IdleRangeStore;
 import org.apache.arrow.memory.BufferAllocator;
 
 import terrane.core.Address;
@@ -18,6 +17,7 @@ import terrane.datanode.heartbeat.DatanodeHeartbeat;
 import terrane.datanode.heartbeat.LeaseTable;
 import terrane.datanode.heartbeat.MetasrvSession;
 import terrane.datanode.wal.WalClientPool;
+import terrane.engine.manifest.IdleRangeStore;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestStore;
 import terrane.engine.region.Duck;

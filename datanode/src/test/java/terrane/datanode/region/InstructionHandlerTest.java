@@ -1,6 +1,5 @@
 package terrane.datanode.region;
 
-import terrane.engine.manifest.IdleRangeStore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,6 +32,7 @@ import terrane.datanode.heartbeat.LeaseTable;
 import terrane.datanode.wal.FakeWalReadMetrics;
 import terrane.datanode.wal.MemoryWal;
 import terrane.datanode.wal.WalClientPool;
+import terrane.engine.manifest.IdleRangeStore;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestStore;
 import terrane.engine.region.Duck;

@@ -75,8 +75,8 @@ public final class IdleRangeStore {
         return List.copyOf(listing.merged().values());
     }
 
-    /// Learns of every range that was stored before this call. Threads that wait together share
-    /// one listing.
+    /// Learns of every range that was stored before this call. Threads that wait together share one
+    /// listing.
     public void refresh() throws InterruptedException {
         long begunBefore = refreshesBegun;
         refreshing.lockInterruptibly();
@@ -129,8 +129,8 @@ public final class IdleRangeStore {
         return Optional.of(objects);
     }
 
-    /// One damaged object must not keep all regions from opening. A region that needed it finds
-    /// its log pruned, and says so.
+    /// One damaged object must not keep all regions from opening. A region that needed it finds its
+    /// log pruned, and says so.
     private Optional<List<IdleRange>> decode(String name, byte[] bytes) {
         String problem;
         try {
@@ -171,14 +171,13 @@ public final class IdleRangeStore {
         merged.values().removeIf(obsolete::contains);
         merge(added, merged);
         long number =
-                before.objects().keySet().stream().mapToLong(IdleRangeStore::number).max().orElse(0);
+                before.objects().keySet().stream()
+                        .mapToLong(IdleRangeStore::number)
+                        .max()
+                        .orElse(0);
         var name =
                 String.format(
-                        Locale.ROOT,
-                        "%s%018d-%016x",
-                        FOLDER,
-                        number + 1,
-                        randomness.nextLong());
+                        Locale.ROOT, "%s%018d-%016x", FOLDER, number + 1, randomness.nextLong());
         var content = new IdleRangeCodec.Content(cluster, List.copyOf(merged.values()));
         if (store.create(name, IdleRangeCodec.encode(content))
                 != ObjectStore.CreateResult.CREATED) {

@@ -9,6 +9,7 @@ import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.engine.storage.ObjectStore;
+import terrane.engine.storage.StorageDeniedException;
 
 import java.time.Duration;
 import java.util.List;
@@ -105,6 +106,9 @@ public final class ManifestStore {
     /// Creates a version. Its number must follow the latest one that the caller knows, and its
     /// writer must come from [#writer]. Repeats the attempt while the outcome is unknown, until the
     /// timeout.
+    ///
+    /// @throws TerraneException.Unavailable if the store denies the create and no earlier attempt
+    ///   can still take effect: the version does not exist
     public ManifestWriteResult create(Manifest next) throws InterruptedException {
         return create(next, backoff.deadlineNanos());
     }
@@ -207,9 +211,10 @@ public final class ManifestStore {
                 next.region(),
                 next.version());
         byte[] bytes = ManifestCodec.encode(next);
+        boolean wasSettled = isSettled();
         pendingVersion = next.version();
         for (int attempts = 0; ; attempts++) {
-            var result = attempt(next, bytes);
+            var result = attempt(next, bytes, wasSettled && attempts == 0);
             if (result.isPresent()) {
                 pendingVersion = 0;
                 return result.get();
@@ -221,10 +226,26 @@ public final class ManifestStore {
     }
 
     /// Returns empty if the caller must create the same version again.
-    private Optional<ManifestWriteResult> attempt(Manifest next, byte[] bytes)
+    ///
+    /// @param isFirst whether no earlier attempt has an unknown outcome
+    private Optional<ManifestWriteResult> attempt(Manifest next, byte[] bytes, boolean isFirst)
             throws InterruptedException {
+        ObjectStore.CreateResult result;
         try {
-            return switch (store.create(paths.manifest(next.version()), bytes)) {
+            result = store.create(paths.manifest(next.version()), bytes);
+        } catch (TerraneException.Unavailable e) {
+            if (!StorageDeniedException.isCauseOf(e)) {
+                return Optional.empty();
+            }
+            if (isFirst) {
+                pendingVersion = 0;
+                throw e;
+            }
+            // An earlier attempt may have created the version. A read can tell, as after a refusal.
+            result = ObjectStore.CreateResult.REFUSED;
+        }
+        try {
+            return switch (result) {
                 case CREATED -> Optional.of(resolveSuccess(next));
                 case REFUSED -> resolveRefusal(next);
                 case UNKNOWN -> Optional.empty();

@@ -1,6 +1,5 @@
 package terrane.engine.region;
 
-import terrane.engine.manifest.IdleRange;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.Epoch;
@@ -16,6 +15,7 @@ import terrane.core.wal.IdempotencyWindow;
 import terrane.core.wal.ReplayRule;
 import terrane.core.wal.UnflushedSum;
 import terrane.core.wal.WalRecord;
+import terrane.engine.manifest.IdleRange;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestCodec;
 import terrane.engine.memtable.Memtable;

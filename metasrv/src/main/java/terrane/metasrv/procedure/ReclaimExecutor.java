@@ -1,9 +1,8 @@
 package terrane.metasrv.procedure;
 
-import java.util.concurrent.Semaphore;
-import terrane.core.PeerId;
 import terrane.core.Epoch;
 import terrane.core.Node;
+import terrane.core.PeerId;
 import terrane.core.ProcedureId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
@@ -33,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
 /// Carries out the step of Reclaiming: makes the claimant the leader of a region that has none. It

@@ -174,7 +174,11 @@ public final class Scenarios {
         }
         return name.equals(MIXED)
                 ? mixed(seed)
-                : Stream.of(List.of(CALM, TargetedScenarios.DRIFTING), BASIC, BY_AGE, TargetedScenarios.ALL)
+                : Stream.of(
+                                List.of(CALM, TargetedScenarios.DRIFTING),
+                                BASIC,
+                                BY_AGE,
+                                TargetedScenarios.ALL)
                         .flatMap(List::stream)
                         .filter(scenario -> scenario.name().equals(name))
                         .findFirst()

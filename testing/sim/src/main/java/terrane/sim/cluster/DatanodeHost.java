@@ -71,7 +71,8 @@ public final class DatanodeHost extends SimHost {
                                 1,
                                 64L << 20,
                                 Duration.ofMinutes(1)),
-                        environment.cleanup(), environment.flush());
+                        environment.cleanup(),
+                        environment.flush());
         datanode =
                 Datanode.start(
                         config,

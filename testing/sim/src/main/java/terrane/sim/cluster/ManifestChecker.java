@@ -1,12 +1,12 @@
 package terrane.sim.cluster;
 
-import terrane.engine.manifest.IdleRangeStore;
-import terrane.engine.manifest.IdleRangeCodec;
-import terrane.engine.manifest.IdleRange;
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 import terrane.core.table.MergeMode;
+import terrane.engine.manifest.IdleRange;
+import terrane.engine.manifest.IdleRangeCodec;
+import terrane.engine.manifest.IdleRangeStore;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestCodec;
 import terrane.engine.manifest.RegionPaths;
@@ -74,7 +74,9 @@ final class ManifestChecker {
 
     private void checkRange(IdleRange range) {
         if (invariantChecker.hasApplied(range.region(), range.from(), range.to())
-                || !invariantChecker.epochAt(range.region(), range.to()).equals(range.fenceEpoch())) {
+                || !invariantChecker
+                        .epochAt(range.region(), range.to())
+                        .equals(range.fenceEpoch())) {
             world.fail("an idle range differs from the log: " + range);
         }
     }
@@ -202,7 +204,8 @@ final class ManifestChecker {
                                 "the log was pruned above a pin: partition=%s pin=%s below=%s"
                                         .formatted(partition, pin, below)));
         for (var manifest : latest.values()) {
-            boolean needed = manifest.wal().equals(partition) && replayStart(manifest).isBelow(below);
+            boolean needed =
+                    manifest.wal().equals(partition) && replayStart(manifest).isBelow(below);
             if (needed && catalog.exists(manifest.region())) {
                 fail(manifest, "its log is pruned below " + below);
             }

@@ -1,6 +1,5 @@
 package terrane.sim.cluster;
 
-import terrane.datanode.DatanodeConfig.FlushLimits;
 import terrane.core.PeerId;
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
@@ -11,6 +10,7 @@ import terrane.core.catalog.Procedure;
 import terrane.core.catalog.RegionRecord;
 import terrane.datanode.AckMode;
 import terrane.datanode.DatanodeConfig.Cleanup;
+import terrane.datanode.DatanodeConfig.FlushLimits;
 import terrane.sim.log.SimBroker;
 import terrane.sim.net.Network;
 import terrane.sim.raft.SimRaft;
@@ -83,7 +83,8 @@ public final class SimCluster implements AutoCloseable {
                                 Duration.ofSeconds(2),
                                 Duration.ofSeconds(8),
                                 Duration.ofSeconds(2)),
-                        Duration.ZERO, FlushLimits.DEFAULT);
+                        Duration.ZERO,
+                        FlushLimits.DEFAULT);
 
         /// Four datanodes that are busy for some hours with few rows.
         static final Shape BUSY =
@@ -96,16 +97,36 @@ public final class SimCluster implements AutoCloseable {
                         0,
                         20 * FLUSH_BYTES,
                         Cleanup.DEFAULT,
-                        Duration.ofMillis(150), FlushLimits.DEFAULT);
+                        Duration.ofMillis(150),
+                        FlushLimits.DEFAULT);
 
         private static Shape shape(AckMode ack, int followers, long flushBytes) {
             return new Shape(
-                    3, 3, 2, 2, ack, followers, flushBytes, Cleanup.DEFAULT, Duration.ZERO, FlushLimits.DEFAULT);
+                    3,
+                    3,
+                    2,
+                    2,
+                    ack,
+                    followers,
+                    flushBytes,
+                    Cleanup.DEFAULT,
+                    Duration.ZERO,
+                    FlushLimits.DEFAULT);
         }
 
         /// The same cluster, in which only their age has rows flushed.
         public Shape aging(Duration age) {
-            return new Shape(metasrvs, datanodes, frontends, partitions, ack, followers, Long.MAX_VALUE, cleanup, rowCost, new FlushLimits(age, FlushLimits.DEFAULT.records()));
+            return new Shape(
+                    metasrvs,
+                    datanodes,
+                    frontends,
+                    partitions,
+                    ack,
+                    followers,
+                    Long.MAX_VALUE,
+                    cleanup,
+                    rowCost,
+                    new FlushLimits(age, FlushLimits.DEFAULT.records()));
         }
 
         boolean isAging() {

@@ -1,10 +1,10 @@
 package terrane.sim.cluster;
 
-import terrane.datanode.DatanodeConfig.FlushLimits;
 import terrane.core.Address;
 import terrane.core.WalPartition;
 import terrane.datanode.AckMode;
 import terrane.datanode.DatanodeConfig.Cleanup;
+import terrane.datanode.DatanodeConfig.FlushLimits;
 import terrane.metasrv.raft.CatalogStore.Member;
 import terrane.sim.log.SimBroker;
 import terrane.sim.net.Network;

@@ -1,19 +1,19 @@
 package terrane.sim.cluster;
 
-import terrane.sim.storage.SimObjectStore;
-import terrane.engine.storage.StorageMark;
-import terrane.core.catalog.Catalog;
 import terrane.core.FormatLevel;
 import terrane.core.RegionId;
+import terrane.core.catalog.Catalog;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowBatch;
 import terrane.core.table.MergeMode;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
+import terrane.engine.storage.StorageMark;
 import terrane.sim.history.CheckResult;
 import terrane.sim.history.History;
 import terrane.sim.history.HistoryChecker;
 import terrane.sim.history.Row;
+import terrane.sim.storage.SimObjectStore;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
