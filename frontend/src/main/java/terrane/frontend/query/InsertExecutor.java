@@ -77,7 +77,7 @@ final class InsertExecutor {
         var constants = insert.constants();
         var columns = columns(catalog.changer().existing(constants.table()), constants.columns());
         var values = new ArrayList<SqlValue>();
-        for (var query : insert.queries()) {
+        for (var query : insert.queries(catalog.cache().dialect())) {
             var result =
                     new ComputedRows<>(
                             rows -> ArrowValues.row(rows, 0),

@@ -12,6 +12,7 @@ import terrane.frontend.query.QueryPlan.Method;
 import terrane.query.select.SelectPlan;
 import terrane.query.select.SelectPlanner;
 import terrane.query.statement.AggregateQueryParser;
+import terrane.query.statement.Dialect;
 import terrane.query.statement.ParsedQuery;
 import terrane.query.statement.QueryScope;
 import terrane.query.statement.RowQueryParser;
@@ -69,7 +70,12 @@ public final class QueryPlanner {
         }
         var tables = ReadableTables.of(cache, session.client());
         var scope =
-                new QueryScope(select.schema(), session.timeZone(), clock.now(), tables::stored);
+                new QueryScope(
+                        select.schema(),
+                        session.timeZone(),
+                        clock.now(),
+                        tables::stored,
+                        dialect());
         var direct = aggregates(select, scope, excluded).or(() -> rows(select, scope, excluded));
         if (direct.isPresent()) {
             return direct.get();
@@ -80,6 +86,10 @@ public final class QueryPlanner {
         var plan = select(select, session);
         var remote = onDatanodes(plan, excluded);
         return remote.isPresent() ? remote.get() : new QueryPlan.OnFrontend(plan);
+    }
+
+    Dialect dialect() {
+        return cache.dialect();
     }
 
     SelectPlanner selectPlanner() {

@@ -7,6 +7,7 @@ import terrane.core.catalog.ObjectKey;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.query.select.TableLookup;
+import terrane.query.statement.Dialect;
 
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +54,11 @@ final class ReadableTables implements TableLookup {
         var object = all.object(key);
         object.ifPresent(_ -> client.check(Privilege.READ, key.scope()));
         return object;
+    }
+
+    @Override
+    public Dialect dialect() {
+        return all.dialect();
     }
 
     /// A client also sees the databases of the tables that it may read.

@@ -39,11 +39,16 @@ public final class StatementDescriber {
     /// @param sql a query, which may have the parameters `$1`, `$2`, …
     /// @throws TerraneException.Rejected if the query is wrong, or reads what the client may not
     public SelectDescription select(String sql, Session session) throws InterruptedException {
-        var statement = StatementParser.parse(sql, session.schema()).getFirst();
+        var statement = parse(sql, session);
         if (!(statement instanceof Statement.Select select)) {
             return new SelectDescription(Optional.of(List.of()), List.of());
         }
         return SelectDescription.of(database, planner.select(select, session), TIMEOUT);
+    }
+
+    private Statement parse(String sql, Session session) {
+        return StatementParser.parse(sql, session.schema(), session.timeZone(), planner.dialect())
+                .getFirst();
     }
 
     /// The types of the columns that the parameters of an INSERT are for; empty for a parameter
@@ -57,7 +62,7 @@ public final class StatementDescriber {
         var types = new ArrayList<Optional<ColumnType>>();
         marks.forEach(_ -> types.add(Optional.empty()));
         var sql = insert.bind(marks.stream().map(SqlValue::text).toList(), 0);
-        var statement = StatementParser.parse(sql, session.schema()).getFirst();
+        var statement = parse(sql, session);
         if (!(statement instanceof Statement.Insert found)) {
             return types;
         }

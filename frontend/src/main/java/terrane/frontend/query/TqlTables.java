@@ -27,6 +27,7 @@ import terrane.query.promql.PromOperator;
 import terrane.query.promql.PromParser;
 import terrane.query.promql.PromValues;
 import terrane.query.select.TableLookup;
+import terrane.query.statement.Dialect;
 import terrane.query.statement.TqlQuery;
 
 import java.util.ArrayList;
@@ -295,5 +296,10 @@ final class TqlTables implements TableLookup {
     @Override
     public Optional<CatalogObject> object(ObjectKey key) {
         return catalog.tables().object(key);
+    }
+
+    @Override
+    public Dialect dialect() {
+        return catalog.tables().dialect();
     }
 }

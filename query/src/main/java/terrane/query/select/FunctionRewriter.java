@@ -418,7 +418,8 @@ final class FunctionRewriter {
                 cast(node, from);
             }
             case "//2" -> {
-                if (arguments.stream().allMatch(each -> isInteger(each, from))) {
+                if (arguments.stream().allMatch(each -> isInteger(each, from))
+                        && tables.dialect().hasIntegerDivision()) {
                     changes++;
                     SqlNodes.rename(node, "//");
                 }

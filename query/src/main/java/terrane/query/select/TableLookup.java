@@ -4,6 +4,7 @@ import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
+import terrane.query.statement.Dialect;
 
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,14 @@ public interface TableLookup {
 
     default Optional<CatalogObject.View> view(TableName name) {
         return object(ObjectKey.view(name)).map(CatalogObject.View.class::cast);
+    }
+
+    /// The rules of SQL that the cluster has chosen.
+    default Dialect dialect() {
+        return object(CatalogObject.PUBLIC.key()).orElse(null)
+                        instanceof CatalogObject.Database database
+                ? Dialect.of(database.options())
+                : Dialect.DEFAULT;
     }
 
     /// A fixed list of tables.

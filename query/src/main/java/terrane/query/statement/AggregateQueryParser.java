@@ -107,8 +107,7 @@ public final class AggregateQueryParser {
     }
 
     public static ParsedQuery<AggregateQuery> parse(String sql, QueryScope scope) {
-        return ParsedQuery.of(
-                () -> new AggregateQueryParser(new Cursor(sql, scope.schema()), scope).parse());
+        return ParsedQuery.of(() -> new AggregateQueryParser(scope.cursor(sql), scope).parse());
     }
 
     private AggregateQuery parse() {

@@ -27,16 +27,16 @@ final class AlterTableParser {
         var table = cursor.tableName();
         if (cursor.accept("RENAME", "COLUMN")) {
             // Alone in its statement: names that were swapped would be swapped back by a retry.
-            String column = cursor.name("a column name");
+            String column = cursor.identifier("a column name");
             cursor.expect("TO");
             var rename =
                     new TableAlteration.RenameColumn(
-                            column, cursor.name("the column's new name"), false);
+                            column, cursor.identifier("the column's new name"), false);
             return new Statement.AlterTable(table, List.of(rename), new TreeMap<>());
         }
         if (cursor.accept("RENAME")) {
             cursor.accept("TO");
-            String name = cursor.name("the table's new name");
+            String name = cursor.identifier("the table's new name");
             return new Statement.RenameTable(
                     table, new TableName(table.catalog(), table.schema(), name));
         }
@@ -86,11 +86,11 @@ final class AlterTableParser {
         } else if (cursor.accept("DROP")) {
             cursor.accept("COLUMN");
             boolean ifExists = cursor.acceptIfExists();
-            String name = cursor.name("a column name");
+            String name = cursor.identifier("a column name");
             alterations.add(new TableAlteration.DropColumn(name, ifExists));
         } else if (cursor.accept("MODIFY") || cursor.accept("ALTER")) {
             cursor.accept("COLUMN");
-            modify(cursor.name("a column name"));
+            modify(cursor.identifier("a column name"));
         } else if (cursor.accept("SET")) {
             TableOptions.parseList(cursor)
                     .forEach((name, value) ->
@@ -118,7 +118,7 @@ final class AlterTableParser {
         if (cursor.accept("FIRST")) {
             after = Optional.of(TableAlteration.FIRST);
         } else if (cursor.accept("AFTER")) {
-            after = Optional.of(cursor.name("a column name"));
+            after = Optional.of(cursor.identifier("a column name"));
         }
         var semantic = definition.isPrimaryKey() ? Column.Semantic.TAG : Column.Semantic.FIELD;
         alterations.add(

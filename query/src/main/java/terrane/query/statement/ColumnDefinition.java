@@ -34,7 +34,7 @@ record ColumnDefinition(
     /// INDEX]…`
     static ColumnDefinition parse(Cursor cursor) {
         var where = cursor.token();
-        String name = cursor.name("a column name");
+        String name = cursor.identifier("a column name");
         var attributes = new TreeMap<String, String>();
         var type = TypeParser.parse(cursor, attributes);
         var flags = EnumSet.noneOf(Attribute.class);

@@ -121,9 +121,9 @@ final class CreateTableParser {
     private void definition() {
         var where = cursor.token();
         if (cursor.accept("PRIMARY", "KEY")) {
-            addPrimaryKey(where, cursor.list(() -> cursor.name("a column name")));
+            addPrimaryKey(where, cursor.list(() -> cursor.identifier("a column name")));
         } else if (cursor.accept("TIME", "INDEX")) {
-            var names = cursor.list(() -> cursor.name("a column name"));
+            var names = cursor.list(() -> cursor.identifier("a column name"));
             if (names.size() != 1) {
                 throw cursor.rejected(where, "the TIME INDEX is one column");
             }

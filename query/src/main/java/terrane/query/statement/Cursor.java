@@ -20,6 +20,8 @@ final class Cursor {
     private String schema;
     private final Lexer lexer;
     private ZoneId zone = ZoneOffset.UTC;
+    private boolean keepsCase;
+    private boolean acceptsDialect;
     private Token token;
     private Token following;
 
@@ -52,6 +54,25 @@ final class Cursor {
 
     void setZone(ZoneId newZone) {
         zone = newZone;
+    }
+
+    /// See [Dialect#keepsCase].
+    boolean keepsCase() {
+        return keepsCase;
+    }
+
+    Cursor with(Dialect dialect) {
+        keepsCase = dialect.keepsCase();
+        return this;
+    }
+
+    /// Whether the options of this statement may be those of a [Dialect].
+    boolean acceptsDialect() {
+        return acceptsDialect;
+    }
+
+    void acceptDialect(boolean isAccepted) {
+        acceptsDialect = isAccepted;
     }
 
     Token token() {
@@ -160,6 +181,18 @@ final class Cursor {
         return name.kind() == Kind.WORD ? name.text().toLowerCase(Locale.ROOT) : name.text();
     }
 
+    /// Reads the name of a table, a column or a database, whose case the [Dialect] may keep.
+    String identifier(String what) {
+        var written = token;
+        name(what);
+        return identifierOf(written);
+    }
+
+    /// What [#identifier] makes of a token.
+    String identifierOf(Token name) {
+        return keepsCase || name.kind() != Kind.WORD ? name.text() : name.text().toLowerCase(Locale.ROOT);
+    }
+
     /// @param what for the error message, for example `a comment`
     String string(String what) {
         if (token.kind() != Kind.STRING) {
@@ -178,7 +211,7 @@ final class Cursor {
     List<String> names() {
         var parts = new ArrayList<String>();
         do {
-            parts.add(name("a table name"));
+            parts.add(identifier("a table name"));
         } while (acceptSymbol("."));
         return parts;
     }

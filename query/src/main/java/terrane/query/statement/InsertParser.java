@@ -28,7 +28,7 @@ final class InsertParser {
         var table = cursor.tableName();
         List<String> columns = List.of();
         if (cursor.token().isSymbol("(") && !startsRows(cursor.following())) {
-            columns = List.copyOf(cursor.list(() -> cursor.name("a column name")));
+            columns = List.copyOf(cursor.list(() -> cursor.identifier("a column name")));
         }
         if (!cursor.accept("VALUES")) {
             if (!cursor.token().isSymbol("(") && !startsRows(cursor.token())) {

@@ -24,7 +24,11 @@ final class ObjectStatementParser {
         return switch (kind.upper()) {
             case "VIEW" -> ObjectKey.view(cursor.tableName());
             case "FLOW" -> ObjectKey.flow(cursor.tableName());
-            default -> ObjectKey.database(cursor.name("a database name"));
+            default -> {
+                var key = ObjectKey.database(cursor.identifier("a database name"));
+                cursor.acceptDialect(key.equals(CatalogObject.PUBLIC.key()));
+                yield key;
+            }
         };
     }
 
@@ -50,7 +54,7 @@ final class ObjectStatementParser {
             case VIEW -> {
                 var columns =
                         cursor.token().isSymbol("(")
-                                ? cursor.list(() -> cursor.name("a column name"))
+                                ? cursor.list(() -> cursor.identifier("a column name"))
                                 : List.<String>of();
                 yield new Statement.CreateView(key, ifExists, columns, query(cursor, first));
             }

@@ -66,7 +66,7 @@ final class PartitionParser {
 
     private String column() {
         var where = cursor.token();
-        String name = cursor.name("a column name");
+        String name = cursor.identifier("a column name");
         var column = schema.column(name).orElseThrow(() -> unknown(where, name));
         if (column.semantic() != Column.Semantic.TAG) {
             throw cursor.rejected(
@@ -134,14 +134,14 @@ final class PartitionParser {
     private boolean atColumn() {
         return switch (cursor.token().kind()) {
             case QUOTED -> true;
-            case WORD -> schema.column(cursor.token().text()).isPresent();
+            case WORD -> schema.column(cursor.identifierOf(cursor.token())).isPresent();
             case STRING, HEX, NUMBER, SYMBOL, END -> false;
         };
     }
 
     private Column partitionColumn() {
         var where = cursor.token();
-        String name = cursor.name("a partition column");
+        String name = cursor.identifier("a partition column");
         var column = schema.column(name).orElseThrow(() -> unknown(where, name));
         if (!columns.contains(name)) {
             throw cursor.rejected(

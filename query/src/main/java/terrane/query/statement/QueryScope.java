@@ -16,10 +16,23 @@ import java.util.function.Function;
 /// @param now the value of `now()`
 /// @param tables finds stored tables
 public record QueryScope(
-        String schema, ZoneId zone, Instant now, Function<TableName, Optional<Table>> tables) {
+        String schema,
+        ZoneId zone,
+        Instant now,
+        Function<TableName, Optional<Table>> tables,
+        Dialect dialect) {
+    public QueryScope(
+            String schema, ZoneId zone, Instant now, Function<TableName, Optional<Table>> tables) {
+        this(schema, zone, now, tables, Dialect.DEFAULT);
+    }
+
     /// In the schema `public` and in UTC, at the begin of 1970.
     public static QueryScope of(Function<TableName, Optional<Table>> tables) {
         return new QueryScope("public", ZoneOffset.UTC, Instant.EPOCH, tables);
+    }
+
+    Cursor cursor(String sql) {
+        return new Cursor(sql, schema).with(dialect);
     }
 
     /// Reads the name of a table.

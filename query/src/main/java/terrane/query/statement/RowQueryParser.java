@@ -53,8 +53,7 @@ public final class RowQueryParser {
     }
 
     public static ParsedQuery<RowQuery> parse(String sql, QueryScope scope) {
-        return ParsedQuery.of(
-                () -> new RowQueryParser(new Cursor(sql, scope.schema()), scope).query());
+        return ParsedQuery.of(() -> new RowQueryParser(scope.cursor(sql), scope).query());
     }
 
     private RowQuery query() {
@@ -81,7 +80,7 @@ public final class RowQueryParser {
                         && (token.kind() != Kind.WORD
                                 || !FUNCTIONS.contains(token.text().toLowerCase(Locale.ROOT))),
                 "it has an expression where only a column can be");
-        return cursor.name("a column");
+        return cursor.identifier("a column");
     }
 
     /// DuckDB would rename a column that is selected twice.

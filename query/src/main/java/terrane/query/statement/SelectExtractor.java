@@ -125,7 +125,7 @@ final class SelectExtractor {
         }
         boolean isName =
                 inFrom[depth] && token.kind() == Kind.WORD && !JOIN_WORDS.contains(token.upper());
-        if (!isName) {
+        if (!isName || cursor.keepsCase()) {
             return "";
         }
         String lower = token.text().toLowerCase(Locale.ROOT);

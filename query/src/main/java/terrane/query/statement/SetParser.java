@@ -106,7 +106,7 @@ final class SetParser {
         var names = new ArrayList<String>();
         do {
             boolean isString = cursor.token().kind() == Kind.STRING;
-            names.add(isString ? cursor.advance().text() : cursor.name("a database name"));
+            names.add(isString ? cursor.advance().text() : cursor.identifier("a database name"));
         } while (cursor.acceptSymbol(","));
         var schema = first(names);
         cursor.use(schema);

@@ -261,7 +261,7 @@ final class ShowParser {
 
     private String schema() {
         return cursor.accept("FROM") || cursor.accept("IN")
-                ? cursor.name("a database name")
+                ? cursor.identifier("a database name")
                 : cursor.schema();
     }
 

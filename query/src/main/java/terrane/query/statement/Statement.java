@@ -13,6 +13,7 @@ import terrane.core.table.TableSchema;
 
 import java.time.Duration;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -112,7 +113,7 @@ public sealed interface Statement {
         /// The queries for the values, each with one row, in the order of `computed`.
         ///
         /// @throws terrane.core.TerraneException.Rejected if an expression is too long or deep
-        public List<Select> queries() {
+        public List<Select> queries(Dialect dialect) {
             var queries = new ArrayList<Select>();
             var sql = new StringBuilder();
             int count = 0;
@@ -120,19 +121,21 @@ public sealed interface Statement {
                 boolean isFull =
                         sql.length() + value.sql().length() > SelectExtractor.CHARS_MAX / 2;
                 if (count == COMPUTED_MAX || (count > 0 && isFull)) {
-                    queries.add(query(sql));
+                    queries.add(query(sql, dialect));
                     sql.setLength(0);
                     count = 0;
                 }
                 // The line break ends a comment.
                 sql.append(count++ == 0 ? "SELECT (" : ", (").append(value.sql()).append("\n)");
             }
-            queries.add(query(sql));
+            queries.add(query(sql, dialect));
             return queries;
         }
 
-        private Select query(StringBuilder sql) {
-            return (Select) StatementParser.parse(sql.toString(), schema).getFirst();
+        private Select query(StringBuilder sql, Dialect dialect) {
+            return (Select)
+                    StatementParser.parse(sql.toString(), schema, ZoneOffset.UTC, dialect)
+                            .getFirst();
         }
 
         /// @param values in the order of `computed`

@@ -56,6 +56,11 @@ public final class StatementParser {
 
     /// @param zone of times without an offset in the defaults of columns
     public static List<Statement> parse(String sql, String schema, ZoneId zone) {
+        return parse(sql, schema, zone, Dialect.DEFAULT);
+    }
+
+    /// As the method above, by the rules that the cluster has chosen.
+    public static List<Statement> parse(String sql, String schema, ZoneId zone, Dialect dialect) {
         if (sql.length() > TEXT_CHARS_MAX) {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
@@ -74,7 +79,7 @@ public final class StatementParser {
                     "a null character (0x00) is not allowed; leave it out, or write it into a"
                             + " BINARY column as X'00'");
         }
-        var cursor = new Cursor(sql, schema);
+        var cursor = new Cursor(sql, schema).with(dialect);
         cursor.setZone(zone);
         return new StatementParser(cursor).statements();
     }
@@ -97,6 +102,7 @@ public final class StatementParser {
 
     private Statement statement() {
         var first = cursor.token();
+        cursor.acceptDialect(false);
         if (first.isSymbol("(")) {
             return select();
         }
@@ -315,7 +321,7 @@ public final class StatementParser {
         }
         if (cursor.accept("TABLES")) {
             boolean hasSchema = cursor.accept("FROM") || cursor.accept("IN");
-            String schema = hasSchema ? cursor.name("a database name") : cursor.schema();
+            String schema = hasSchema ? cursor.identifier("a database name") : cursor.schema();
             return cursor.at("WHERE")
                     ? ShowParser.tables(cursor, schema)
                     : new Statement.ShowTables(schema, like());
@@ -366,7 +372,7 @@ public final class StatementParser {
 
     private Statement use() {
         cursor.advance();
-        cursor.use(cursor.name("a database name"));
+        cursor.use(cursor.identifier("a database name"));
         return new Statement.Use(cursor.schema());
     }
 

@@ -24,12 +24,16 @@ import java.util.stream.Collectors;
 
 /// Parses and checks the table options in `WITH (name = 'value', …)`.
 public final class TableOptions {
+    /// The `ttl` that a table had in format 1, where it removed no rows. It removes none now
+    /// either.
+    public static final String FORMER_TTL = "former_ttl";
+
     /// Options by which GreptimeDB tunes its storage. Terrane keeps and shows them; no result
     /// depends on them.
     private static final Pattern KEPT =
             Pattern.compile(
-                    "comment|sst_format|skip_wal|wal_options|write_buffer_size|table_data_model"
-                            + "|primary_key_encoding|(compaction|memtable|index)\\.[a-z0-9_.]+");
+                    "former_ttl|comment|sst_format|skip_wal|wal_options|write_buffer_size|table_data_model"
+                        + "|primary_key_encoding|(compaction|memtable|index)\\.[a-z0-9_.]+");
 
     private TableOptions() {}
 
@@ -100,6 +104,7 @@ public final class TableOptions {
             var where = cursor.token();
             String name = name(cursor);
             if (!name.matches("append_mode|merge_mode|ttl|followers")
+                    && !(Dialect.isOption(name) && cursor.acceptsDialect())
                     && !KEPT.matcher(name).matches()) {
                 throw cursor.rejected(
                         where, ErrorCode.INVALID_ARGUMENT, "there is no option '" + name + "'");
@@ -129,6 +134,8 @@ public final class TableOptions {
 
     private static void check(Cursor cursor, Token where, String name, Token value) {
         switch (name) {
+            case Dialect.INTEGER_DIVISION, Dialect.KEEP_CASE ->
+                    checkDialect(cursor, where, name, value);
             case "append_mode" ->
                     checkValue(
                             cursor,
@@ -169,6 +176,17 @@ public final class TableOptions {
                 }
             }
         }
+    }
+
+    private static void checkDialect(Cursor cursor, Token where, String name, Token value) {
+        if (!cursor.acceptsDialect()) {
+            throw cursor.rejected(
+                    where,
+                    ErrorCode.INVALID_ARGUMENT,
+                    "option '%s' holds for the whole cluster; set it with ALTER DATABASE public SET"
+                            .formatted(name));
+        }
+        checkValue(cursor, value, value.text().matches("(?i)true|false"), "'true' or 'false'");
     }
 
     private static void checkTtl(Cursor cursor, Token value) {

@@ -200,7 +200,7 @@ final class UserStatementParser {
             return new AccessScope.Everything();
         }
         if (cursor.accept("DATABASE") || cursor.accept("SCHEMA")) {
-            return new AccessScope.OneDatabase(cursor.name("the name of a database"));
+            return new AccessScope.OneDatabase(cursor.identifier("the name of a database"));
         }
         cursor.accept("TABLE");
         return new AccessScope.OneTable(cursor.tableName());

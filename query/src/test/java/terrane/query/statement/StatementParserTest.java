@@ -236,7 +236,7 @@ class StatementParserTest {
                         new Statement.ComputedValue(0, 1, "now() - INTERVAL '1h'"),
                         new Statement.ComputedValue(1, 0, "f('a', (2)) -- )"),
                         new Statement.ComputedValue(1, 1, "-(3)"));
-        assertThat(insert.queries())
+        assertThat(insert.queries(Dialect.DEFAULT))
                 .extracting(Statement.Select::sql)
                 .containsExactly(
                         "SELECT (now() - INTERVAL '1h'\n), (f('a', (2)) -- )\n), (-(3)\n)");

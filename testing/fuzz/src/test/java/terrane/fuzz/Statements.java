@@ -6,6 +6,7 @@ import terrane.core.table.PartitionChecker;
 import terrane.core.table.Table;
 import terrane.core.table.TableSchema;
 import terrane.query.statement.CreateTablePrinter;
+import terrane.query.statement.Dialect;
 import terrane.query.statement.InsertRows;
 import terrane.query.statement.Statement;
 import terrane.query.statement.StatementParser;
@@ -55,7 +56,8 @@ final class Statements {
                     StatementParser.parse(select.sql()).forEach(again -> same(select, again));
             case Statement.Explain explain -> read(explain.select());
             case Statement.InsertQuery insert -> read(insert.query());
-            case Statement.InsertComputed insert -> insert.queries().forEach(Statements::read);
+            case Statement.InsertComputed insert ->
+                    insert.queries(Dialect.DEFAULT).forEach(Statements::read);
             case Statement.DropTable _,
                     Statement.ExplainTql _,
                     Statement.Delete _,
