@@ -190,7 +190,9 @@ final class Cursor {
 
     /// What [#identifier] makes of a token.
     String identifierOf(Token name) {
-        return keepsCase || name.kind() != Kind.WORD ? name.text() : name.text().toLowerCase(Locale.ROOT);
+        return keepsCase || name.kind() != Kind.WORD
+                ? name.text()
+                : name.text().toLowerCase(Locale.ROOT);
     }
 
     /// @param what for the error message, for example `a comment`

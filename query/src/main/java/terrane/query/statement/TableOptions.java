@@ -32,8 +32,9 @@ public final class TableOptions {
     /// depends on them.
     private static final Pattern KEPT =
             Pattern.compile(
-                    "former_ttl|comment|sst_format|skip_wal|wal_options|write_buffer_size|table_data_model"
-                        + "|primary_key_encoding|(compaction|memtable|index)\\.[a-z0-9_.]+");
+                    "comment|sst_format|skip_wal|wal_options|write_buffer_size|table_data_model"
+                            + "|former_ttl|primary_key_encoding"
+                            + "|(compaction|memtable|index)\\.[a-z0-9_.]+");
 
     private TableOptions() {}
 

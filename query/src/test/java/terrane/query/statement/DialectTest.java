@@ -1,13 +1,13 @@
 package terrane.query.statement;
 
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Test;
 
 import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
 
 class DialectTest {
     private static Statement parse(String sql, Dialect dialect) {
@@ -16,20 +16,24 @@ class DialectTest {
 
     @Test
     void namesThatKeepTheirCaseMeanWhatTheyMeanInQuotes() {
-        for (var sql : List.of(
-                "INSERT INTO <Db>.<Cpu> (<Host>, <Ts>) VALUES ('a', 1)",
-                "CREATE TABLE <Cpu> (<Host> STRING, <Ts> TIMESTAMP, TIME INDEX (<Ts>), PRIMARY KEY (<Host>)) PARTITION ON COLUMNS (<Host>) (<Host> < 'm', <Host> >= 'm')",
-                "ALTER TABLE <Cpu> ADD COLUMN <Load> DOUBLE AFTER <Host>, DROP COLUMN <Idle>",
-                "ALTER TABLE <Cpu> RENAME COLUMN <Host> TO <Node>",
-                "ALTER TABLE <Cpu> RENAME TO <Gpu>",
-                "COMMENT ON COLUMN <Cpu>.<Host> IS 'x'",
-                "DROP TABLE <Cpu>",
-                "TRUNCATE <Cpu>",
-                "DESCRIBE <Cpu>",
-                "SHOW CREATE TABLE <Cpu>",
-                "SHOW TABLES FROM <Db>",
-                "GRANT READ ON TABLE <Cpu> TO Alice",
-                "USE <Db>")) {
+        for (var sql :
+                List.of(
+                        "INSERT INTO <Db>.<Cpu> (<Host>, <Ts>) VALUES ('a', 1)",
+                        "CREATE TABLE <Cpu> (<Host> STRING, <Ts> TIMESTAMP, TIME INDEX (<Ts>),"
+                            + " PRIMARY KEY (<Host>)) PARTITION ON COLUMNS (<Host>) (<Host> < 'm',"
+                            + " <Host> >= 'm')",
+                        "ALTER TABLE <Cpu> ADD COLUMN <Load> DOUBLE AFTER <Host>, DROP COLUMN"
+                                + " <Idle>",
+                        "ALTER TABLE <Cpu> RENAME COLUMN <Host> TO <Node>",
+                        "ALTER TABLE <Cpu> RENAME TO <Gpu>",
+                        "COMMENT ON COLUMN <Cpu>.<Host> IS 'x'",
+                        "DROP TABLE <Cpu>",
+                        "TRUNCATE <Cpu>",
+                        "DESCRIBE <Cpu>",
+                        "SHOW CREATE TABLE <Cpu>",
+                        "SHOW TABLES FROM <Db>",
+                        "GRANT READ ON TABLE <Cpu> TO Alice",
+                        "USE <Db>")) {
             var bare = sql.replaceAll("<(\\w+)>", "$1");
             var quoted = parse(sql.replaceAll("<(\\w+)>", "\"$1\""), Dialect.DEFAULT);
 
@@ -40,13 +44,19 @@ class DialectTest {
 
     @Test
     void queryKeepsTheCaseOfItsTables() {
-        assertThat(parse("SELECT * FROM Cpu", Dialect.FORMAT_1)).isEqualTo(new Statement.Select("SELECT * FROM Cpu", "public"));
-        assertThat(parse("SELECT * FROM Cpu", Dialect.DEFAULT)).isEqualTo(new Statement.Select("SELECT * FROM cpu", "public"));
+        assertThat(parse("SELECT * FROM Cpu", Dialect.FORMAT_1))
+                .isEqualTo(new Statement.Select("SELECT * FROM Cpu", "public"));
+        assertThat(parse("SELECT * FROM Cpu", Dialect.DEFAULT))
+                .isEqualTo(new Statement.Select("SELECT * FROM cpu", "public"));
     }
 
     @Test
     void optionsOfTheDatabasePublicChooseTheDialect() {
-        var alter = (Statement.AlterDatabase) parse("ALTER DATABASE public SET 'sql.integer_division' = 'FALSE'", Dialect.DEFAULT);
+        var alter =
+                (Statement.AlterDatabase)
+                        parse(
+                                "ALTER DATABASE public SET 'sql.integer_division' = 'FALSE'",
+                                Dialect.DEFAULT);
 
         assertThat(Dialect.of(alter.set())).isEqualTo(new Dialect(false, false));
         assertThat(Dialect.of(Map.of())).isEqualTo(Dialect.DEFAULT);
@@ -55,11 +65,16 @@ class DialectTest {
 
     @Test
     void optionsThatWouldHaveNoEffectAreRefused() {
-        for (var sql : List.of(
-                "ALTER DATABASE other SET 'sql.keep_case' = 'true'",
-                "ALTER DATABASE public UNSET 'sql.keep_case'; ALTER TABLE t SET 'sql.keep_case' = 'true'")) {
-            assertThatThrownBy(() -> parse(sql, Dialect.DEFAULT)).hasMessageContaining("ALTER DATABASE public SET");
+        for (var sql :
+                List.of(
+                        "ALTER DATABASE other SET 'sql.keep_case' = 'true'",
+                        "ALTER DATABASE public UNSET 'sql.keep_case'; ALTER TABLE t SET"
+                                + " 'sql.keep_case' = 'true'")) {
+            assertThatThrownBy(() -> parse(sql, Dialect.DEFAULT))
+                    .hasMessageContaining("ALTER DATABASE public SET");
         }
-        assertThatThrownBy(() -> parse("ALTER DATABASE public SET 'sql.keep_case' = 'yes'", Dialect.DEFAULT)).hasMessageContaining("'true' or 'false'");
+        assertThatThrownBy(() ->
+                        parse("ALTER DATABASE public SET 'sql.keep_case' = 'yes'", Dialect.DEFAULT))
+                .hasMessageContaining("'true' or 'false'");
     }
 }
