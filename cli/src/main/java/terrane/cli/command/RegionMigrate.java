@@ -9,9 +9,11 @@ import picocli.CommandLine.Parameters;
 
 import terrane.cli.client.MigrationRequest;
 import terrane.cli.process.ExitCode;
+import terrane.core.ErrorCode;
 import terrane.core.PeerId;
 import terrane.core.Randomness;
 import terrane.core.RegionId;
+import terrane.core.TerraneException;
 import terrane.core.time.Durations;
 import terrane.core.time.SystemClock;
 
@@ -78,8 +80,15 @@ final class RegionMigrate implements Callable<Integer> {
     @Option(names = "--no-wait", description = "only begin, and print the procedure's id")
     private boolean noWait;
 
+    @Option(names = "--watch", description = "show the progress until the end, as by default")
+    private boolean watch;
+
     @Override
     public Integer call() throws InterruptedException {
+        if (watch && noWait) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT, "give either --watch or --no-wait, not both");
+        }
         var request =
                 new MigrationRequest(
                         region.contains("/") ? region : RegionId.parse("REGION", region).toString(),
