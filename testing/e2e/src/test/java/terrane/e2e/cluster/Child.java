@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// One role in its own process. It logs to a file, and ends with this process, which holds its
@@ -24,9 +26,12 @@ public final class Child implements AutoCloseable {
 
     private final String name;
     private final Path log;
-    private final List<String> command;
+    private final List<String> enter;
+    private final String role;
+    private final String heap;
     private final List<String> flags = new ArrayList<>();
     private @Nullable Process process;
+    private Optional<String> release = Optional.empty();
     private long logBegan;
     private volatile boolean starting;
 
@@ -41,11 +46,46 @@ public final class Child implements AutoCloseable {
             List<String> settings) {
         this.name = name;
         this.log = folder.resolve(name + ".log");
-        this.command = new ArrayList<>(enter);
-        command.addAll(JvmCommand.of("-Xmx" + heapMegabytes + "m"));
-        command.addAll(List.of(role, "--with-parent"));
+        this.enter = List.copyOf(enter);
+        this.role = role;
+        this.heap = "-Xmx" + heapMegabytes + "m";
         settings.forEach(setting -> flags.addAll(List.of("--set", setting)));
+    }
+
+    /// Runs a role outside any cluster, which must end by itself with a failure.
+    ///
+    /// @param folder gets the log
+    /// @param settings `key=value`
+    /// @return its log
+    public static String runRefused(Path folder, String role, List<String> settings)
+            throws IOException, InterruptedException {
+        try (var child = new Child(folder, "refused-" + role, role, 300, List.of(), settings)) {
+            child.start();
+            child.awaitEnd();
+            var output = child.output();
+            assertThat(Objects.requireNonNull(child.process).exitValue()).as(output).isNotZero();
+            return output;
+        }
+    }
+
+    /// From its next start on, the process runs an earlier release.
+    public void useRelease(String classPath) {
+        release = Optional.of(classPath);
+    }
+
+    /// From its next start on, the process runs this build.
+    public void useThisBuild() {
+        release = Optional.empty();
+    }
+
+    private List<String> command() {
+        var command = new ArrayList<>(enter);
+        command.addAll(
+                release.map(classPath -> JvmCommand.ofRelease(classPath, heap))
+                        .orElseGet(() -> JvmCommand.of(heap)));
+        command.addAll(List.of(role, "--with-parent"));
         command.addAll(flags);
+        return command;
     }
 
     /// Returns the settings as flags for any `terrane` command.
@@ -63,7 +103,7 @@ public final class Child implements AutoCloseable {
         logBegan = Files.exists(log) ? Files.size(log) : 0;
         starting = true;
         process =
-                new ProcessBuilder(command)
+                new ProcessBuilder(command())
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                         .start();

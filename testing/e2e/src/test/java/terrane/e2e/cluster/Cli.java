@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 
 /// Runs `terrane` commands, each in its own process.
 public final class Cli {
@@ -15,12 +16,29 @@ public final class Cli {
     /// @param words arguments of `terrane`
     /// @return the output
     public static String run(List<String> words) throws IOException, InterruptedException {
+        var outcome = attempt(words);
+        assertThat(outcome.exitCode()).as("terrane %s: %s", words, outcome.output()).isZero();
+        return outcome.output();
+    }
+
+    /// How a command has ended, and what it has printed.
+    public record Outcome(int exitCode, String output) {}
+
+    /// Runs a command that may fail.
+    public static Outcome attempt(List<String> words) throws IOException, InterruptedException {
+        return attempt(words, Map.of());
+    }
+
+    /// Runs a command that may fail, with more variables in its environment.
+    public static Outcome attempt(List<String> words, Map<String, String> environment)
+            throws IOException, InterruptedException {
         var command = JvmCommand.of();
         command.addAll(words);
-        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(environment);
+        var process = builder.start();
         process.getOutputStream().close();
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as("terrane %s: %s", words, output).isZero();
-        return output;
+        return new Outcome(process.waitFor(), output);
     }
 }

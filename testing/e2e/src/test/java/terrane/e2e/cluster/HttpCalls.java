@@ -48,6 +48,15 @@ public final class HttpCalls implements AutoCloseable {
         return send(request);
     }
 
+    /// Sends a request with any method.
+    public Response send(String method, String url, String body, Map<String, String> headers)
+            throws IOException, InterruptedException {
+        var content = body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body);
+        var request = HttpRequest.newBuilder(URI.create(url)).method(method, content);
+        headers.forEach(request::header);
+        return send(request);
+    }
+
     /// Sends one or more statements to `/v1/sql`, as a form.
     ///
     /// @param headers more headers

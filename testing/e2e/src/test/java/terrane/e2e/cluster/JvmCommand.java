@@ -49,14 +49,23 @@ final class JvmCommand {
         return command(CACHE, options);
     }
 
+    /// The same for the program of an earlier release.
+    static List<String> ofRelease(String classPath, String... options) {
+        return command(classPath, List.of(), options);
+    }
+
     private static List<String> command(List<String> cache, String... options) {
+        return command(HAS_JARS ? JARS : System.getProperty("java.class.path"), cache, options);
+    }
+
+    private static List<String> command(String classPath, List<String> cache, String... options) {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(OPTIONS);
         command.addAll(cache);
         command.addAll(List.of(options));
         command.add("-cp");
-        command.add(HAS_JARS ? JARS : System.getProperty("java.class.path"));
+        command.add(classPath);
         command.add("terrane.cli.Terrane");
         return command;
     }

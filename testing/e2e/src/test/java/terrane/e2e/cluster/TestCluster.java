@@ -178,7 +178,21 @@ public final class TestCluster implements AutoCloseable {
 
     /// Starts a cluster as planned, and waits until it is ready.
     public static TestCluster start(ClusterPlan plan) throws IOException, InterruptedException {
-        var cluster = new TestCluster(emptyFolder(plan.name()), plan, Ports.free(23));
+        return started(create(plan));
+    }
+
+    /// The same with the program of an earlier release in every process; see [Child#useThisBuild].
+    public static TestCluster startRelease(ClusterPlan plan, String classPath) throws IOException {
+        var cluster = create(plan);
+        cluster.children().forEach(child -> child.useRelease(classPath));
+        return started(cluster);
+    }
+
+    private static TestCluster create(ClusterPlan plan) throws IOException {
+        return new TestCluster(emptyFolder(plan.name()), plan, Ports.free(23));
+    }
+
+    private static TestCluster started(TestCluster cluster) throws IOException {
         boolean started = false;
         try {
             cluster.startAll();
@@ -288,6 +302,16 @@ public final class TestCluster implements AutoCloseable {
 
     public Child frontend() {
         return frontend;
+    }
+
+    /// Writes the settings that all roles share into a file for `--config`.
+    public Path configFile() throws IOException {
+        return Files.write(folder.resolve("terrane.conf"), sharedSettings());
+    }
+
+    /// Returns the folder with the logs, and with `storage` if that is a folder.
+    public Path folder() {
+        return folder;
     }
 
     /// Returns the settings `storage.*`.

@@ -80,7 +80,7 @@ public final class UpCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    private static boolean free(int offset) {
+    static boolean free(int offset) {
         return IntStream.of(3001, 4000, 4001, 4002, 4003, 4101, 4111, 4121, 9192, 9193)
                 .allMatch(port -> freePort(port + offset));
     }
