@@ -33,6 +33,8 @@ import terrane.cli.process.ShutdownHandler;
 import terrane.cli.role.BrokerRole;
 import terrane.cli.role.RoleCommand;
 import terrane.cli.role.StandaloneRole;
+import terrane.cli.upgrade.UpgradeCommand;
+import terrane.core.FormatLevel;
 import terrane.core.IntegerParser;
 import terrane.core.TerraneException;
 import terrane.core.time.SystemClock;
@@ -45,7 +47,6 @@ import java.util.Objects;
 @Command(
         name = "terrane",
         mixinStandardHelpOptions = true,
-        version = "terrane 0.1.0",
         synopsisSubcommandLabel = "COMMAND",
         description =
                 "A distributed time-series database that moves regions while clients write to"
@@ -63,6 +64,7 @@ public final class Terrane {
 
     static CommandLine commands(ShutdownHandler shutdownHandler) {
         var line = new CommandLine(new Terrane());
+        line.getCommandSpec().version("terrane " + FormatLevel.PROGRAM_VERSION);
         line.addSubcommand(new DemoCommand(shutdownHandler));
         line.addSubcommand(new UpCommand(shutdownHandler));
         line.addSubcommand(new BenchCommand());
@@ -73,6 +75,7 @@ public final class Terrane {
         line.addSubcommand(new NodeCommand());
         line.addSubcommand(new SnapshotCommand());
         line.addSubcommand(new BackupCommand());
+        line.addSubcommand(new UpgradeCommand());
         line.addSubcommand(new MaintenanceCommand());
         line.addSubcommand(new UserCommand());
         line.addSubcommand(new CertCommand());

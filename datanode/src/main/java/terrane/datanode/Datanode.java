@@ -3,15 +3,20 @@ package terrane.datanode;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.Address;
+import terrane.core.ClusterId;
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.Incarnation;
 import terrane.core.Node;
+import terrane.core.Readiness;
 import terrane.core.TerraneException;
 import terrane.core.lease.LeaseTerms;
 import terrane.datanode.heartbeat.DatanodeHeartbeat;
 import terrane.datanode.heartbeat.LeaseTable;
 import terrane.datanode.heartbeat.MetasrvSession;
 import terrane.datanode.region.RegionServer;
+import terrane.engine.storage.StorageCheck;
+import terrane.engine.storage.StorageMark;
 import terrane.wire.Transport;
 import terrane.wire.message.DatanodeRequest;
 import terrane.wire.rpc.RpcPeer;
@@ -28,7 +33,6 @@ import java.util.Optional;
 /// One datanode in this process.
 public final class Datanode implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Datanode.class.getName());
-    private static final String VERSION = "0.1.0";
 
     /// Between attempts to register at start.
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -59,6 +63,7 @@ public final class Datanode implements AutoCloseable {
     private final long returnDeadline;
     private volatile boolean hasAllRegions;
     private volatile boolean isDraining;
+    private volatile Readiness readiness = Readiness.ALWAYS;
 
     /// Starts a datanode, and returns when it serves requests.
     ///
@@ -98,9 +103,10 @@ public final class Datanode implements AutoCloseable {
                 new MetasrvSession(
                         dependencies.transport(),
                         config.metasrvs(),
-                        new MetasrvSession.Identity(node, address(), httpAddress(), VERSION),
+                        new MetasrvSession.Identity(
+                                node, address(), httpAddress(), FormatLevel.PROGRAM_VERSION),
                         instructions,
-                        this::readStorageProbe,
+                        new Proof(),
                         clock);
     }
 
@@ -151,11 +157,26 @@ public final class Datanode implements AutoCloseable {
         }
     }
 
-    private Optional<String> readStorageProbe(String object) throws InterruptedException {
-        return dependencies
-                .store()
-                .read(object)
-                .map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+    private final class Proof implements MetasrvSession.StorageProof {
+        @Override
+        public void checkOwner(ClusterId cluster) throws InterruptedException {
+            StorageMark.check(dependencies.store(), cluster);
+        }
+
+        @Override
+        public Optional<String> read(String object) throws InterruptedException {
+            var content = dependencies.store().read(object);
+            if (content.isPresent()) {
+                // Only now, because it writes. This node may reach the store by another proxy.
+                StorageCheck.checkFitness(dependencies.store(), dependencies.randomness());
+            }
+            return content.map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+        }
+    }
+
+    /// Has `/ready` depend on this from now on.
+    public void dependOn(Readiness readiness) {
+        this.readiness = readiness;
     }
 
     private final class Status implements HostPlatform.NodeStatus {
@@ -183,6 +204,11 @@ public final class Datanode implements AutoCloseable {
             } catch (TerraneException e) {
                 return Optional.of("no metasrv answers");
             }
+        }
+
+        @Override
+        public Optional<TerraneException> dependencyFailure() throws InterruptedException {
+            return readiness.failure();
         }
 
         @Override

@@ -4,6 +4,7 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 
 import terrane.core.Address;
+import terrane.core.TerraneException;
 import terrane.core.http.BrowserRequestCheck;
 import terrane.core.time.Clock;
 import terrane.core.time.PlatformThreads;
@@ -41,6 +42,11 @@ public interface HostPlatform {
 
         /// Why another node must not be restarted yet; empty if it may.
         Optional<String> notReadyReason() throws InterruptedException;
+
+        /// Why Kafka or the shared storage cannot work; empty if they do.
+        default Optional<TerraneException> dependencyFailure() throws InterruptedException {
+            return Optional.empty();
+        }
 
         /// In the Prometheus text format.
         String metrics();

@@ -4,11 +4,14 @@ import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;
 import io.helidon.webserver.WebServer;
 import io.helidon.webserver.http.Filter;
+import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 
 import terrane.core.Address;
 import terrane.core.TerraneException;
 import terrane.core.http.BrowserRequestCheck;
+
+import java.util.Optional;
 
 /// `/health`, `/ready` and `/metrics` of a node that speaks no HTTP otherwise.
 final class StatusHttpServer implements HostPlatform.StatusPort {
@@ -28,7 +31,9 @@ final class StatusHttpServer implements HostPlatform.StatusPort {
                         .routing(routing ->
                                 routing.addFilter(filter(browsers))
                                         .get("/health", (_, answer) -> health(answer, status))
-                                        .get("/ready", (_, answer) -> ready(answer, status))
+                                        .get(
+                                                "/ready",
+                                                (request, answer) -> ready(request, answer, status))
                                         .get(
                                                 "/metrics",
                                                 (_, answer) -> answer.send(status.metrics())))
@@ -60,9 +65,15 @@ final class StatusHttpServer implements HostPlatform.StatusPort {
         answer.send(up ? "OK" : "starting or shutting down");
     }
 
-    private static void ready(ServerResponse answer, HostPlatform.NodeStatus status)
+    private static void ready(
+            ServerRequest request, ServerResponse answer, HostPlatform.NodeStatus status)
             throws InterruptedException {
-        var reason = status.notReadyReason();
+        boolean isLocal = request.query().first("local").orElse("").equals("true");
+        var failure = isLocal ? Optional.<TerraneException>empty() : status.dependencyFailure();
+        var reason =
+                failure.isPresent()
+                        ? failure.map(e -> "%s (%s)".formatted(e.text(), e.code().text()))
+                        : status.notReadyReason();
         answer.status(reason.isEmpty() ? Status.OK_200 : Status.SERVICE_UNAVAILABLE_503);
         answer.send(reason.orElse("OK"));
     }

@@ -6,6 +6,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import terrane.core.Address;
+import terrane.core.FormatLevel;
 import terrane.core.Incarnation;
 import terrane.core.MemoryLimiter;
 import terrane.core.Randomness;
@@ -73,7 +74,7 @@ import java.util.Objects;
 /// tables.
 public final class FrontendServer implements AutoCloseable {
     /// As `/health`, `/ping` and `cluster_info` show it.
-    public static final String VERSION = "0.1.0";
+    public static final String VERSION = FormatLevel.PROGRAM_VERSION;
 
     private static final Logger LOG = System.getLogger(FrontendServer.class.getName());
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
@@ -164,7 +165,9 @@ public final class FrontendServer implements AutoCloseable {
             throw e;
         }
         config.ports().forEach((protocol, port) -> listen(ports, protocol, port));
-        frontendHeartbeat = new FrontendHeartbeat(metasrv, clock, self, address());
+        frontendHeartbeat =
+                new FrontendHeartbeat(
+                        metasrv, clock, self, address(), requestGate::setClusterFailure);
         connectionWarmer = new ConnectionWarmer(metasrv, rpcClient, clock);
         schedulers.add(Threads.virtual("flow-scheduler", sql.flows()::run));
         schedulers.addAll(monitoring.start(config, randomness));

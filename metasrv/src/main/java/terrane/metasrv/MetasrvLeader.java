@@ -1,6 +1,7 @@
 package terrane.metasrv;
 
 import terrane.core.ClusterId;
+import terrane.core.FormatLevel;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.catalog.Catalog;
@@ -25,9 +26,9 @@ import terrane.metasrv.procedure.RetryLoop;
 import terrane.metasrv.procedure.SnapshotManager;
 import terrane.metasrv.raft.CatalogStore;
 import terrane.metasrv.wal.WalPruner;
+import terrane.metasrv.wal.WalSetup;
 import terrane.metasrv.wal.WalTopics;
 
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 
@@ -37,11 +38,7 @@ import java.util.List;
 /// [MetasrvServer] creates one for each leadership and closes it when the leadership ends, so that
 /// nothing is carried over.
 public final class MetasrvLeader implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(MetasrvLeader.class.getName());
-
     private final long term;
-    private final CatalogStore store;
-    private final Dependencies dependencies;
     private final ProcedureManager procedures;
     private final RegionMigrationManager migrations;
     private final DrainManager drains;
@@ -68,8 +65,6 @@ public final class MetasrvLeader implements AutoCloseable {
             Clock clock,
             Randomness randomness) {
         this.term = term;
-        this.store = store;
-        this.dependencies = dependencies;
         var storageCheck = new SharedStorageCheck(dependencies.storage(), randomness);
         var registry = new DatanodeRegistry(store, ledger, storageCheck, clock);
         var regionStats = new RegionStats(store, clock);
@@ -114,18 +109,22 @@ public final class MetasrvLeader implements AutoCloseable {
                 start(
                         regionStats,
                         new SnapshotManager(store, registry, clock),
+                        new WalSetup(store, dependencies.topics(), clock),
                         new WalPruner(store, dependencies.topics(), clock));
     }
 
     private List<Thread> start(
-            RegionStats regionStats, SnapshotManager snapshots, WalPruner walPruner) {
+            RegionStats regionStats,
+            SnapshotManager snapshots,
+            WalSetup walSetup,
+            WalPruner walPruner) {
         return List.of(
                 start("heartbeats", datanodeService::run),
                 start("flushed-offsets", regionStats::run),
                 start("snapshots", snapshots::run),
                 start("dropped-tables", frontendService.droppedTables()::run),
                 start("temporary-snapshots", frontendService.snapshots()::run),
-                start("wal-topics", this::prepareWal),
+                start("wal-topics", walSetup::run),
                 start("wal-pruning", walPruner::run),
                 start("drains", drains::run),
                 start("drain-progress", drains::watch),
@@ -138,7 +137,8 @@ public final class MetasrvLeader implements AutoCloseable {
     }
 
     /// Begins a leadership. First commits what must be in the catalog before any lease is granted:
-    /// the cluster's id and the longest lease. Blocks for these two commits at most.
+    /// the format level and id of a new cluster, and the longest lease. Blocks for these commits at
+    /// most.
     ///
     /// @throws TerraneException.NotLeader if the leadership is already over
     /// @throws TerraneException.Uncertain if it may be over
@@ -153,6 +153,8 @@ public final class MetasrvLeader implements AutoCloseable {
         long since = clock.nanos();
         var longestBefore = store.read(Catalog::longestLease);
         if (store.read(Catalog::cluster).isEmpty()) {
+            // First, so that a cluster that has an id and an old level is never a new one.
+            store.commit(new Change.RaiseFormatLevel(FormatLevel.CURRENT));
             store.commit(new Change.Initialize(ClusterId.random(randomness)));
         }
         var lease = dependencies.leases().duration();
@@ -194,18 +196,6 @@ public final class MetasrvLeader implements AutoCloseable {
 
     public FrontendService frontendService() {
         return frontendService;
-    }
-
-    private void prepareWal() throws InterruptedException {
-        var cluster = store.read(Catalog::cluster).orElseThrow();
-        var partitions = dependencies.topics().prepare(cluster);
-        if (!store.read(Catalog::walPartitions).equals(partitions)) {
-            store.commit(new Change.ConfigureWal(partitions));
-            LOG.log(
-                    Level.INFO,
-                    "the Kafka topics of the log are ready: partitions={0}",
-                    partitions);
-        }
     }
 
     @Override

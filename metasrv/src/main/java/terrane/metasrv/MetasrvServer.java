@@ -41,6 +41,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.function.Supplier;
 
 /// One metasrv: a member of the Raft group. While it leads the group, a [MetasrvLeader] answers the
 /// requests of datanodes and frontends; otherwise it refuses them and names the leader.
@@ -63,7 +64,10 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
     private final Transport.Listener listener;
     private final Thread leadershipThread;
     private final ArrayBlockingQueue<Boolean> leadershipChanges;
+    private final FrontendAdmission frontendAdmission;
     private volatile @Nullable MetasrvLeader leader;
+    private volatile long leadingSinceNanos;
+    private volatile Supplier<Optional<TerraneException>> walFailure = Optional::empty;
 
     /// @param members all metasrvs with the addresses under which others reach them, 1 or 3; the
     ///   same on every metasrv
@@ -119,6 +123,7 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
                         dependencies.storage(),
                         dependencies.topics(),
                         new ClusterInfo.ThisMetasrv(config.self(), config.version(), clock.now()));
+        this.frontendAdmission = new FrontendAdmission(store);
         this.electionWait = new ElectionWait(store, config.leases().duration(), clock);
         this.listener = dependencies.transport().listen(config.bindRpc(), this::serve);
         this.leadershipThread = Threads.virtual("leadership", this::followLeadership);
@@ -187,9 +192,38 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
         var leading = leading().orElseThrow(this::notLeader);
         return switch (request) {
             case DatanodeRequest<?> r -> leading.datanodeService().answer(r, from);
-            case FrontendRequest<?> r -> leading.frontendService().answer(r);
+            case FrontendRequest<?> r -> answerFrontend(leading, r, from);
             default -> throw RequestHandler.unsupported(request);
         };
+    }
+
+    private Reply answerFrontend(MetasrvLeader leading, FrontendRequest<?> request, RpcPeer from)
+            throws InterruptedException {
+        frontendAdmission.check(request, from);
+        var reply = leading.frontendService().answer(request);
+        var failure =
+                request instanceof FrontendRequest.Heartbeat
+                        ? walFailure.get()
+                        : Optional.<TerraneException>empty();
+        if (failure.isPresent()) {
+            throw new TerraneException.Rejected(failure.get().code(), failure.get().text(), null);
+        }
+        return reply;
+    }
+
+    /// Frontends do not reach Kafka. So the reply to their heartbeats tells them from now on why
+    /// the log cannot work, for their `/ready`.
+    ///
+    /// @param failure returns at once
+    public void tellFrontends(Supplier<Optional<TerraneException>> failure) {
+        walFailure = failure;
+    }
+
+    @Override
+    public Duration leadingFor() {
+        return leading().isPresent()
+                ? Duration.ofNanos(clock.nanos() - leadingSinceNanos)
+                : Duration.ZERO;
     }
 
     private TerraneException.NotLeader notLeader() {
@@ -243,6 +277,7 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
             return;
         }
         try {
+            leadingSinceNanos = clock.nanos();
             leader =
                     MetasrvLeader.begin(
                             term.getAsLong(), store, leaderDependencies, clock, randomness);

@@ -2,6 +2,7 @@ package terrane.metasrv;
 
 import terrane.core.Address;
 import terrane.core.Epoch;
+import terrane.core.FormatLevel;
 import terrane.core.Incarnation;
 import terrane.core.Node;
 import terrane.core.PeerId;
@@ -56,7 +57,8 @@ final class ScriptedDatanode implements RequestHandler, AutoCloseable {
     DatanodeRequest.Registered register() throws InterruptedException {
         var address = new Address("127.0.0.1", 4000 + (int) node.peer().value());
         return peer.call(
-                new DatanodeRequest.Register(node, address, address, "test"), CALL_TIMEOUT);
+                new DatanodeRequest.Register(node, address, address, FormatLevel.PROGRAM_VERSION),
+                CALL_TIMEOUT);
     }
 
     void prove(String nonce) throws InterruptedException {

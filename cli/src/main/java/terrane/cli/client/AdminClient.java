@@ -154,6 +154,25 @@ public final class AdminClient implements AutoCloseable {
         return call("POST", "/admin/balance/" + what, parameters);
     }
 
+    /// The cluster's format level, and what keeps it from being raised.
+    ///
+    /// @return empty if the metasrv is of a release without levels
+    public Optional<JsonNode> format() throws InterruptedException {
+        try {
+            return Optional.of(call("GET", "/admin/format", Map.of()));
+        } catch (TerraneException.Rejected e) {
+            if (e.text().startsWith("unknown endpoint")) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /// Raises the format level, and returns what [#format] does.
+    public JsonNode raiseFormat() throws InterruptedException {
+        return call("POST", "/admin/format/raise", Map.of());
+    }
+
     /// Returns the metadata of the whole cluster, to be stored in a file.
     public String backup() throws InterruptedException {
         return send("GET", "/admin/backup", Map.of()).body();

@@ -8,17 +8,15 @@ import terrane.cli.process.PasswordReader;
 import terrane.core.Secret;
 import terrane.wire.tls.TlsContexts;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
-import java.util.Base64;
 import java.util.Optional;
 
 import javax.net.ssl.SSLContext;
 
 /// Options of commands that connect to a cluster. A password or a token is never an option, because
 /// everybody on the machine could read it.
-final class ConnectionOptions {
+public final class ConnectionOptions {
     private static final String USER_VARIABLE = "TERRANE_USER";
     private static final String PASSWORD_VARIABLE = "TERRANE_PASSWORD";
     private static final String TOKEN_VARIABLE = "TERRANE_TOKEN";
@@ -58,7 +56,7 @@ final class ConnectionOptions {
         private Optional<Path> authority = Optional.empty();
     }
 
-    ClientSecurity security() {
+    public ClientSecurity security() {
         return new ClientSecurity(authorization(), tls());
     }
 
@@ -85,12 +83,7 @@ final class ConnectionOptions {
                         .map(PasswordReader::fromFile)
                         .or(() -> variable(PASSWORD_VARIABLE).map(Secret::new))
                         .orElseGet(() -> PasswordReader.ask("password of " + name.get() + ": "));
-        var pair = name.get() + ":" + password.value();
-        return Optional.of(
-                new Secret(
-                        "Basic "
-                                + Base64.getEncoder()
-                                        .encodeToString(pair.getBytes(StandardCharsets.UTF_8))));
+        return Optional.of(ClientSecurity.basic(name.get(), password));
     }
 
     private static Optional<String> variable(String name) {

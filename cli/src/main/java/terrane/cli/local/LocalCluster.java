@@ -99,11 +99,12 @@ public final class LocalCluster implements AutoCloseable {
         try {
             var shape = shape(plan, data);
             var settings = NodeSettings.of(shape, data, plan.settings());
+            StoredStateCheck.run(plan.folder(), shape, settings);
             shape.checkPortsAreFree();
             data.save(shape);
             Logs.toFile(data.folder("logs").resolve("terrane.log"));
             cluster = new LocalCluster(plan, data, settings, shape, events);
-        } catch (RuntimeException e) {
+        } catch (InterruptedException | RuntimeException e) {
             data.close();
             throw e;
         }

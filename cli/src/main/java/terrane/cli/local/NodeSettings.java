@@ -15,9 +15,10 @@ import java.util.stream.Stream;
 /// Makes the settings of each node of a local cluster.
 final class NodeSettings {
     /// Less memory, because several datanodes share one machine. And there is no other frontend to
-    /// which clients could go while this one ends.
+    /// which clients could go while this one ends. All nodes run one release.
     private static final List<String> DEFAULTS =
             List.of(
+                    SettingKey.METASRV_UPGRADE.key() + "=automatic",
                     SettingKey.DATANODE_MEMTABLES.key() + "=96MiB",
                     SettingKey.DATANODE_DUCKDB.key() + "=256MiB",
                     SettingKey.FRONTEND_DUCKDB.key() + "=256MiB",

@@ -6,6 +6,7 @@ import picocli.CommandLine.Mixin;
 import terrane.cli.command.Screen;
 import terrane.cli.process.ExitCode;
 import terrane.cli.process.ShutdownHandler;
+import terrane.cli.process.ThreadDeathHandler;
 
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -32,6 +33,7 @@ public final class UpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        ThreadDeathHandler.install(shutdownHandler);
         var screen = Screen.standard();
         var folder = options.folder();
         if (options.withParent()) {

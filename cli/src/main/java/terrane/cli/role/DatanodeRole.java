@@ -5,6 +5,7 @@ import terrane.cli.config.SettingKey;
 import terrane.cli.config.Settings;
 import terrane.core.ErrorCode;
 import terrane.core.PeerId;
+import terrane.core.Readiness;
 import terrane.core.TerraneException;
 import terrane.core.time.Durations;
 import terrane.datanode.Datanode;
@@ -12,6 +13,7 @@ import terrane.datanode.DatanodeConfig;
 import terrane.datanode.DatanodeDependencies;
 import terrane.datanode.HostPlatform;
 import terrane.engine.storage.ObjectStore;
+import terrane.engine.storage.StorageCheck;
 import terrane.engine.wal.Wal;
 import terrane.metasrv.raft.CatalogStore.Member;
 
@@ -21,7 +23,8 @@ import java.util.List;
 /// A datanode, with the log and the storage that it closes.
 ///
 /// @param drain how long its regions may take to move to others before it ends
-public record DatanodeRole(Datanode datanode, Wal wal, ObjectStore store, Duration drain)
+public record DatanodeRole(
+        Datanode datanode, Wal wal, ObjectStore store, Duration drain, List<DependencyCheck> checks)
         implements ServerRole {
     private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(1);
 
@@ -44,7 +47,17 @@ public record DatanodeRole(Datanode datanode, Wal wal, ObjectStore store, Durati
                             shared.randomness(),
                             HostPlatform.system(shared.clock()));
             var datanode = Datanode.start(config(shared.settings()), dependencies);
-            return new DatanodeRole(datanode, wal, store, drain);
+            var storage =
+                    new DependencyCheck(
+                            DependencyCheck.Dependency.STORAGE,
+                            () -> StorageCheck.checkAccess(store),
+                            shared.clock());
+            var kafka =
+                    new DependencyCheck(
+                            DependencyCheck.Dependency.KAFKA, wal::check, shared.clock());
+            Readiness ofKafka = kafka::failure;
+            datanode.dependOn(ofKafka.and(storage::failure));
+            return new DatanodeRole(datanode, wal, store, drain, List.of(kafka, storage));
         } catch (InterruptedException | RuntimeException e) {
             store.close();
             wal.close();
@@ -87,7 +100,10 @@ public record DatanodeRole(Datanode datanode, Wal wal, ObjectStore store, Durati
                         settings.number(SettingKey.DATANODE_THREADS),
                         settings.size(SettingKey.DATANODE_CACHE),
                         CONNECT_TIMEOUT),
-                DatanodeConfig.Cleanup.DEFAULT);
+                DatanodeConfig.Cleanup.DEFAULT,
+                new DatanodeConfig.FlushLimits(
+                        settings.duration(SettingKey.DATANODE_REGION_FLUSH_AGE),
+                        settings.number(SettingKey.DATANODE_REGION_FLUSH_RECORDS)));
     }
 
     @Override
@@ -108,6 +124,7 @@ public record DatanodeRole(Datanode datanode, Wal wal, ObjectStore store, Durati
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        checks.forEach(DependencyCheck::close);
         datanode.close();
         store.close();
         wal.close();

@@ -1,44 +1,53 @@
 package terrane.cli.role;
 
-import org.apache.kafka.clients.CommonClientConfigs;
-
 import terrane.cli.config.SettingKey;
 import terrane.cli.config.Settings;
+import terrane.cli.upgrade.StoredFormat;
 import terrane.core.Address;
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
+import terrane.core.Readiness;
 import terrane.core.TerraneException;
 import terrane.core.access.Authenticator;
 import terrane.core.access.Protection;
 import terrane.core.formation.FolderState;
 import terrane.core.time.Clock;
 import terrane.engine.storage.ObjectStore;
+import terrane.engine.storage.StorageCheck;
 import terrane.metasrv.MetasrvServer;
 import terrane.metasrv.admin.AdminLogin;
 import terrane.metasrv.admin.AdminServer;
+import terrane.metasrv.admin.FormatUpgrade;
 import terrane.metasrv.admin.FormationClient;
 import terrane.metasrv.raft.CatalogStore;
 import terrane.metasrv.raft.CatalogStore.Member;
+import terrane.metasrv.raft.FolderLevel;
 import terrane.metasrv.raft.FormationDriver;
 import terrane.metasrv.raft.MemberFolder;
 import terrane.metasrv.raft.RaftCatalogStore;
-import terrane.metasrv.wal.KafkaWalTopics;
+import terrane.metasrv.wal.WalSetup;
 import terrane.wire.tls.NodeTls;
 
-import java.util.HashMap;
-import java.util.Map;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Locale;
 import java.util.Optional;
 
 /// A metasrv, with its admin API and the resources that it closes.
-///
-/// @param firstUser creates the first user; empty if the settings name none
-public record MetasrvRole(
-        MetasrvServer server,
-        AdminServer admin,
-        KafkaWalTopics topics,
-        ObjectStore store,
-        Optional<FirstUser> firstUser)
-        implements ServerRole {
-    private static final String VERSION = "0.1.0";
+public final class MetasrvRole implements ServerRole {
+    private final SharedResources shared;
+    private final MetasrvServer.Config config;
+    private final AdminServer admin;
+    private final RoleTasks tasks = new RoleTasks();
+
+    /// Closes what has been opened, the last first.
+    private final Deque<Runnable> closers = new ArrayDeque<>();
+
+    private MetasrvRole(SharedResources shared, MetasrvServer.Config config, AdminServer admin) {
+        this.shared = shared;
+        this.config = config;
+        this.admin = admin;
+    }
 
     /// Starts the metasrv; the cluster may elect its leader later. The first start of a cluster
     /// blocks until each of its metasrvs has been started.
@@ -46,6 +55,10 @@ public record MetasrvRole(
         var settings = shared.settings();
         var self = self(settings);
         var config = config(settings, self);
+        boolean isUpgradeAutomatic = isUpgradeAutomatic(settings);
+        var _ = FolderLevel.read(config.directory());
+        StoredFormat.of(config.directory())
+                .checkOpenable("the folder " + config.directory(), "--config FILE");
         var folder = MemberFolder.open(config.directory(), shared.randomness());
         if (settings.flag(SettingKey.METASRV_JOIN)) {
             folder.join();
@@ -68,58 +81,88 @@ public record MetasrvRole(
                         shared.randomness());
         var tls = settings.tls(shared.clock());
         var admin = new AdminServer(bind, tls, browsers, login, self.id(), folder::state);
+        var role = new MetasrvRole(shared, config, admin);
         try {
-            await(config, folder, tls, shared.clock());
-            return start(shared, config, admin);
+            role.open(folder, tls, isUpgradeAutomatic);
+            return role;
         } catch (InterruptedException | RuntimeException e) {
-            admin.close();
+            role.close();
             throw e;
         }
     }
 
-    private static void await(
-            MetasrvServer.Config config, MemberFolder folder, Optional<NodeTls> tls, Clock clock)
-            throws InterruptedException {
-        if (folder.state() instanceof FolderState.Blank) {
-            try (var others = new FormationClient(tls)) {
-                FormationDriver.await(config.raft(), folder, others, clock);
-            }
-        }
-    }
-
-    private static MetasrvRole start(
-            SharedResources shared, MetasrvServer.Config config, AdminServer admin)
+    private void open(MemberFolder folder, Optional<NodeTls> tls, boolean isUpgradeAutomatic)
             throws InterruptedException {
         var settings = shared.settings();
+        var clock = shared.clock();
         var store = shared.store();
-        var topics =
-                new KafkaWalTopics(
-                        kafka(settings), settings.number(SettingKey.WAL_TOPICS), shared.clock());
-        try {
-            var surroundings =
-                    new MetasrvServer.Dependencies(
-                            opener(settings, shared.clock()),
-                            shared.transport(),
-                            new ObjectStoreProbe(store, shared.randomness()),
-                            topics,
-                            shared.clock(),
-                            shared.randomness());
-            var server = MetasrvServer.start(config, surroundings);
-            admin.serve(server.store(), server, shared.clock());
-            var firstUser =
-                    settings.secret(SettingKey.ADMIN_PASSWORD)
-                            .map(password ->
-                                    FirstUser.create(
-                                            server.store(),
-                                            password,
-                                            shared.clock(),
-                                            shared.randomness()));
-            return new MetasrvRole(server, admin, topics, store, firstUser);
-        } catch (RuntimeException e) {
-            topics.close();
-            store.close();
-            throw e;
+        closers.push(store::close);
+        var guard = new StorageGuard(store, clock, shared.randomness());
+        admin.dependOn(guard::lastFailure);
+        var others = new FormationClient(tls);
+        closers.push(others::close);
+        FormationDriver.await(config.raft(), folder, others, guard::checkBeforeFounding, clock);
+
+        var topics = ConfiguredTopics.open(settings, clock);
+        closers.push(topics::close);
+        var server =
+                MetasrvServer.start(
+                        config,
+                        new MetasrvServer.Dependencies(
+                                opener(settings, clock),
+                                shared.transport(),
+                                guard,
+                                topics,
+                                clock,
+                                shared.randomness()));
+        closers.push(server::close);
+        var catalog = server.store();
+        tasks.start(
+                "raft-failure",
+                () -> {
+                    throw catalog.awaitFailure();
+                });
+        tasks.start("storage-mark", () -> guard.run(catalog));
+        if (isUpgradeAutomatic) {
+            var upgrade = new FormatUpgrade(catalog, server, others, clock);
+            tasks.start("format-upgrade", upgrade::raiseWhenPossible);
         }
+        watchDependencies(server, new WalSetup(catalog, topics, clock), guard, store);
+        admin.serve(catalog, server, clock);
+        settings.secret(SettingKey.ADMIN_PASSWORD)
+                .map(password -> FirstUser.create(catalog, password, clock, shared.randomness()))
+                .ifPresent(firstUser -> closers.push(firstUser::close));
+    }
+
+    private void watchDependencies(
+            MetasrvServer server, WalSetup wal, StorageGuard guard, ObjectStore store) {
+        var kafka =
+                new DependencyCheck(DependencyCheck.Dependency.KAFKA, wal::check, shared.clock());
+        closers.push(kafka::close);
+        server.tellFrontends(kafka::lastFailure);
+        var storage =
+                new DependencyCheck(
+                        DependencyCheck.Dependency.STORAGE,
+                        () -> {
+                            guard.checkOwned();
+                            StorageCheck.checkAccess(store);
+                        },
+                        shared.clock());
+        closers.push(storage::close);
+        Readiness ofKafka = kafka::failure;
+        admin.dependOn(ofKafka.and(storage::failure));
+    }
+
+    private static boolean isUpgradeAutomatic(Settings settings) {
+        return switch (settings.required(SettingKey.METASRV_UPGRADE).toLowerCase(Locale.ROOT)) {
+            case "automatic" -> true;
+            case "manual" -> false;
+            default ->
+                    throw TerraneException.rejected(
+                            ErrorCode.INVALID_ARGUMENT,
+                            "metasrv.upgrade must be manual or automatic, not %s",
+                            TerraneException.quoted(settings.text(SettingKey.METASRV_UPGRADE)));
+        };
     }
 
     private static CatalogStore.Opener opener(Settings settings, Clock clock) {
@@ -153,34 +196,26 @@ public record MetasrvRole(
                 settings.folder(SettingKey.METASRV_FOLDER),
                 settings.leases(),
                 settings.duration(SettingKey.DROP_KEEP),
-                VERSION);
-    }
-
-    private static Map<String, Object> kafka(Settings settings) {
-        var properties = new HashMap<String, Object>(settings.kafkaClient());
-        properties.put(
-                CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG,
-                settings.required(SettingKey.KAFKA_SERVERS));
-        return properties;
+                FormatLevel.PROGRAM_VERSION);
     }
 
     @Override
     public String describe() {
         return "metasrv %s: rpc=%s http port=%d"
-                .formatted(server.config().self(), server.rpc(), admin.port());
+                .formatted(config.self(), config.bindRpc(), admin.port());
     }
 
     @Override
     public TerraneException awaitFailure() throws InterruptedException {
-        return server.store().awaitFailure();
+        return tasks.awaitFailure();
     }
 
     @Override
     public void close() {
-        firstUser.ifPresent(FirstUser::close);
+        tasks.close();
         admin.close();
-        server.close();
-        topics.close();
-        store.close();
+        while (!closers.isEmpty()) {
+            closers.pop().run();
+        }
     }
 }

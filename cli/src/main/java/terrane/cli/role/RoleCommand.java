@@ -9,6 +9,7 @@ import terrane.cli.config.Settings;
 import terrane.cli.process.ExitCode;
 import terrane.cli.process.Logs;
 import terrane.cli.process.ShutdownHandler;
+import terrane.cli.process.ThreadDeathHandler;
 import terrane.core.TerraneException;
 import terrane.core.time.Threads;
 
@@ -61,6 +62,7 @@ public final class RoleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Logs.toStandardError();
+        ThreadDeathHandler.install(shutdownHandler);
         var settings = Settings.load(files, System.getenv(), flags);
         if (withParent) {
             shutdownHandler.endWithParent(System.in);

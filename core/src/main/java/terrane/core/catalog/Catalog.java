@@ -115,6 +115,8 @@ public final class Catalog {
             case Change.AgeKeptTables c -> TableChanges.age(this, c);
             case Change.TableGone c -> TableChanges.gone(this, c);
             case Change.CommitFlushed c -> WalChanges.flushed(this, c);
+            case Change.ReplaceWal c ->
+                    WalChanges.replace(this, c.successor(), c.regions(), c.at());
             case Change.Pin c -> WalChanges.pin(this, c);
             case Change.Unpin c -> WalChanges.unpin(this, c);
             case Change.Cancel c -> MigrationChanges.wantCancelled(this, c);

@@ -157,6 +157,15 @@ public sealed interface Change {
     /// All records of `region` below `offset` are in files that its manifest lists.
     record FlushedTo(RegionId region, WalOffset offset) {}
 
+    /// Replaces a lost partition, for new tables and for these regions, which lose their leaders.
+    /// From format level 3 on.
+    record ReplaceWal(WalPartition successor, List<RegionId> regions, Instant at)
+            implements Change {
+        public ReplaceWal {
+            regions = List.copyOf(regions);
+        }
+    }
+
     /// Keeps the region's log from the current flushed offset on, until the [Unpin].
     record Pin(ProcedureId procedure) implements Change {}
 

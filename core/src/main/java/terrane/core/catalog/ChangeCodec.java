@@ -46,6 +46,7 @@ public final class ChangeCodec {
             case Change.StorageProven c -> CoreTypeCodec.node(out.u8(6), c.node());
             case Change.RaiseLongestLease c -> CoreTypeCodec.duration(out.u8(7), c.lease());
             case Change.RaiseFormatLevel c -> out.u8(47).varint(c.level().number());
+            case Change.ReplaceWal c -> replaceWal(out.u8(48), c);
             case Change.CreateTable c -> create(out.u8(8), c);
             case Change.SubmitMigration c -> submit(out.u8(9), c);
             case Change.SaveMigration c -> save(out.u8(10), c);
@@ -166,6 +167,7 @@ public final class ChangeCodec {
                     new Change.SetBalancePolicy(BalancePolicy.decode(in), BalancePolicy.decode(in));
             case 32 -> new Change.ReplaceObjects(in.list(CatalogObjectCodec::replacement));
             case 47 -> new Change.RaiseFormatLevel(new FormatLevel(in.varint32()));
+            case 48 -> replaceWal(in);
             default -> throw in.corrupt("unknown change " + tag);
         };
     }
@@ -227,6 +229,18 @@ public final class ChangeCodec {
                 in.string(),
                 CoreTypeCodec.instant(in),
                 in.optional(CoreTypeCodec::node));
+    }
+
+    private static void replaceWal(ByteWriter out, Change.ReplaceWal change) {
+        CoreTypeCodec.partition(out, change.successor());
+        CoreTypeCodec.instant(out.list(change.regions(), CoreTypeCodec::region), change.at());
+    }
+
+    private static Change replaceWal(ByteReader in) {
+        return new Change.ReplaceWal(
+                CoreTypeCodec.partition(in),
+                in.list(CoreTypeCodec::region),
+                CoreTypeCodec.instant(in));
     }
 
     private static void create(ByteWriter out, Change.CreateTable c) {

@@ -67,6 +67,21 @@ public final class Threads {
         }
     }
 
+    /// Runs each request of a client on a virtual thread. What a request throws is logged, and does
+    /// not end the process as the death of another thread does.
+    public static ExecutorService requestExecutor(String name) {
+        var log = System.getLogger(Threads.class.getName());
+        return Executors.newThreadPerTaskExecutor(
+                Thread.ofVirtual()
+                        .name(name)
+                        .uncaughtExceptionHandler((_, e) ->
+                                log.log(
+                                        System.Logger.Level.ERROR,
+                                        "a request failed unexpectedly: " + name,
+                                        e))
+                        .factory());
+    }
+
     /// A started virtual thread.
     public static Thread virtual(String name, Runnable body) {
         return Thread.ofVirtual().name(name).start(body);

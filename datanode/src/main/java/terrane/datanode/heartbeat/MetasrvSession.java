@@ -3,6 +3,7 @@ package terrane.datanode.heartbeat;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.Address;
+import terrane.core.ClusterId;
 import terrane.core.ErrorCode;
 import terrane.core.Node;
 import terrane.core.TerraneException;
@@ -50,6 +51,9 @@ public final class MetasrvSession implements AutoCloseable {
     private Optional<Address> leader = Optional.empty();
     private long registrations;
 
+    /// Of the first registration. The regions that this datanode holds are of that cluster.
+    private Optional<ClusterId> cluster = Optional.empty();
+
     /// Connections to metasrvs that did not lead, while this datanode looks for a leader. A
     /// thousand datanodes that connected anew for each attempt would delay the election.
     private final Map<Address, RpcPeer> asked = new ConcurrentHashMap<>();
@@ -65,6 +69,12 @@ public final class MetasrvSession implements AutoCloseable {
     public interface StorageProof {
         /// @return the content of the object `name`; empty if there is no such object
         Optional<String> read(String name) throws InterruptedException;
+
+        /// Runs before [#read].
+        ///
+        /// @throws TerraneException.Rejected if this datanode must not use the storage for this
+        ///   cluster
+        default void checkOwner(ClusterId cluster) throws InterruptedException {}
     }
 
     public MetasrvSession(
@@ -209,7 +219,9 @@ public final class MetasrvSession implements AutoCloseable {
                                     identity.http(),
                                     identity.version()),
                             registerTimeout);
+            refuseOtherCluster(address, registered.cluster());
             prove(candidate, registered);
+            cluster = Optional.of(registered.cluster());
             registerTimeout = registered.lease().multipliedBy(5).dividedBy(6);
             peer = candidate;
             leader = Optional.of(address);
@@ -225,11 +237,25 @@ public final class MetasrvSession implements AutoCloseable {
         }
     }
 
+    private void refuseOtherCluster(Address metasrv, ClusterId its) {
+        if (cluster.isPresent() && !cluster.get().equals(its)) {
+            throw TerraneException.rejected(
+                    ErrorCode.FOREIGN_STORAGE,
+                    "the metasrv at %s belongs to another cluster than this datanode; if it has"
+                            + " lost its folder, stop it and run 'terrane recover catalog':"
+                            + " its_cluster=%s this_cluster=%s",
+                    metasrv,
+                    its,
+                    cluster.get());
+        }
+    }
+
     private void prove(RpcPeer candidate, DatanodeRequest.Registered registered)
             throws InterruptedException {
         if (registered.storageProbe().isEmpty()) {
             return;
         }
+        proof.checkOwner(registered.cluster());
         var nonce = proof.read(registered.storageProbe());
         if (nonce.isEmpty()) {
             throw TerraneException.rejected(

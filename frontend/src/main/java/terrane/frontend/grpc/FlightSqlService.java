@@ -138,7 +138,7 @@ final class FlightSqlService extends BasicFlightSqlProducer {
                                 execute(sql, session, result);
                                 result.send();
                                 client.completed();
-                            } catch (RuntimeException e) {
+                            } catch (RuntimeException | Error e) {
                                 client.error(e);
                             }
                         });

@@ -15,6 +15,7 @@ import org.apache.arrow.memory.RootAllocator;
 import terrane.core.Address;
 import terrane.core.HeapLimit;
 import terrane.core.time.Clock;
+import terrane.core.time.Threads;
 import terrane.frontend.otlp.OtlpWriter;
 import terrane.frontend.tcp.ClientPort;
 import terrane.frontend.tcp.PortContext;
@@ -24,7 +25,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /// Listens for the clients of gRPC. Each call runs on a virtual thread.
 public final class GrpcServer implements ClientPort {
@@ -34,7 +34,7 @@ public final class GrpcServer implements ClientPort {
     private static final int CALLS_PER_CONNECTION_MAX = 32;
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
 
-    private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService calls = Threads.requestExecutor("grpc-call");
     private final Server server;
     private final Clock clock;
 

@@ -318,6 +318,13 @@ public final class FrontendHttp implements ClientPort {
     private void ready(Session.Client client, ServerRequest request, ServerResponse response) {
         boolean isLoaded = endpoints.ready().getAsBoolean();
         boolean isReady = isLoaded && endpoints.gate().isReady();
+        boolean isLocal = request.query().first("local").orElse("").equals("true");
+        var failure = endpoints.gate().clusterFailure();
+        if (isReady && !isLocal && failure.isPresent()) {
+            response.status(503)
+                    .send("%s (%s)".formatted(failure.get().text(), failure.get().code().text()));
+            return;
+        }
         response.status(isReady ? 200 : 503)
                 .send(isReady ? "OK" : isLoaded ? "shutting down" : "no metasrv has answered yet");
     }

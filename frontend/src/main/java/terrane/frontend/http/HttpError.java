@@ -88,7 +88,7 @@ public record HttpError(
             case DATABASE_NOT_FOUND -> 4004;
             case REGION_NOT_FOUND -> 4005;
             case REGION_ELSEWHERE, NO_METASRV_LEADER, NOT_READY, UNREACHABLE, TIMED_OUT -> 4009;
-            case STORAGE_UNAVAILABLE, WAL_UNAVAILABLE, FOLDER_FAILED -> 5000;
+            case STORAGE_UNAVAILABLE, WAL_UNAVAILABLE, WAL_DENIED, WAL_LOST, FOLDER_FAILED -> 5000;
             case OUT_OF_MEMORY -> 6000;
             case OVERLOADED -> 6001;
             case CANCELLED -> 1005;

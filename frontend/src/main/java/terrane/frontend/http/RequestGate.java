@@ -5,6 +5,7 @@ import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -16,6 +17,7 @@ public final class RequestGate {
     private int inside;
     private boolean isSendingClientsAway;
     private boolean closed;
+    private volatile Optional<TerraneException> clusterFailure = Optional.empty();
 
     public RequestGate(Clock clock) {
         this.clock = clock;
@@ -62,6 +64,16 @@ public final class RequestGate {
         } finally {
             lock.unlock();
         }
+    }
+
+    /// Why the cluster cannot take the writes of this frontend. Requests are let in all the same,
+    /// because queries may work.
+    Optional<TerraneException> clusterFailure() {
+        return clusterFailure;
+    }
+
+    public void setClusterFailure(Optional<TerraneException> failure) {
+        clusterFailure = failure;
     }
 
     /// Tells clients and load balancers from now on that they should go to another frontend, and

@@ -91,7 +91,7 @@ final class RunningStatement implements ResultSink {
             error = e;
         } catch (InterruptedException e) {
             error = cancelled(e);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.log(Level.ERROR, "a statement failed by a mistake in Terrane", e);
             error = new TerraneException.Rejected(ErrorCode.INTERNAL, "internal error: " + e, e);
         }

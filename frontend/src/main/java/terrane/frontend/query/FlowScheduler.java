@@ -126,7 +126,7 @@ public final class FlowScheduler {
                         flow.name(),
                         e.text());
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             LOG.log(
                     Level.ERROR,
                     "a flow has failed by a mistake in Terrane: flow=" + flow.name(),

@@ -55,6 +55,8 @@ final class MergeScan implements ChunkStream {
             } catch (RuntimeException e) {
                 // Pass every error on, or the reader would wait for ever.
                 words.put(new Word.Failed(e));
+            } catch (Error e) {
+                words.put(new Word.Failed(new IllegalStateException("cannot fetch rows", e)));
             }
         } catch (InterruptedException e) {
             // [#close] interrupted this thread: the rows are not needed any more.

@@ -150,7 +150,7 @@ public final class RuleScheduler {
                 for (var group = current(name); group.isPresent(); group = current(name)) {
                     state = step(group.get(), evaluator, state);
                 }
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | StackOverflowError e) {
                 LOG.log(
                         Level.WARNING,
                         "a rule group has failed, and begins again: group=" + name,

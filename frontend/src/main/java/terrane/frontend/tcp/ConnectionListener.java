@@ -124,7 +124,7 @@ public final class ConnectionListener implements ClientPort {
             LOG.log(Level.DEBUG, "a client went away", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.log(Level.ERROR, "a connection ended by a mistake in Terrane", e);
         } finally {
             connections.remove(id);

@@ -5,6 +5,7 @@ import terrane.core.ErrorCode;
 import terrane.core.IntegerParser;
 import terrane.core.PeerId;
 import terrane.core.ProcedureId;
+import terrane.core.Readiness;
 import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
@@ -30,12 +31,13 @@ import java.util.Optional;
 final class AdminApi {
     private static final String PATHS =
             "GET /admin/health, /admin/leader, /admin/backup, /admin/formation, /admin/members,"
-                    + " /admin/route, /admin/procedure, /admin/procedures, /admin/heartbeat,"
-                    + " /admin/node-lease, /admin/quarantine, /admin/drains, /admin/maintenance,"
-                    + " /admin/live, /admin/history, /metrics; GET or POST /admin/region-migration;"
-                    + " POST /admin/procedure/cancel, /admin/member/replace, /admin/region/skip,"
-                    + " /admin/drain, /admin/undrain, /admin/node/remove, /admin/maintenance/begin,"
-                    + " /admin/maintenance/end; and /admin/balance/plan";
+                + " /admin/route, /admin/procedure, /admin/procedures, /admin/heartbeat,"
+                + " /admin/node-lease, /admin/quarantine, /admin/drains, /admin/maintenance,"
+                + " /admin/format, /admin/live, /admin/history, /metrics; GET or POST"
+                + " /admin/region-migration; POST /admin/procedure/cancel, /admin/member/replace,"
+                + " /admin/region/skip, /admin/drain, /admin/undrain, /admin/node/remove,"
+                + " /admin/maintenance/begin, /admin/maintenance/end, /admin/format/raise; and"
+                + " /admin/balance/plan";
 
     /// With `wait=true` a request waits this much longer than the replay timeout, for the handover
     /// or, if that fails, for reclaiming the region.
@@ -47,8 +49,18 @@ final class AdminApi {
     private final OrderApi orders;
     private final SessionApi sessions;
     private final LiveFeed live;
+    private final FormatUpgrade format;
+    private final Readiness readiness;
 
-    AdminApi(CatalogStore store, AdminLogin login, MetasrvStatus status, LiveFeed live) {
+    AdminApi(
+            CatalogStore store,
+            AdminLogin login,
+            MetasrvStatus status,
+            LiveFeed live,
+            FormatUpgrade format,
+            Readiness readiness) {
+        this.format = format;
+        this.readiness = readiness;
         this.store = store;
         this.login = login;
         this.status = status;
@@ -98,7 +110,9 @@ final class AdminApi {
         var client = check(endpoint, request, host);
         return switch (endpoint) {
             case HEALTH, PROBE -> get(request, AdminResponse.text("OK"));
-            case READY -> get(request, ready());
+            case READY -> get(request, ready(request));
+            case FORMAT -> get(request, format.report());
+            case RAISE_FORMAT -> format.raise(request);
             case METRICS ->
                     get(
                             request,
@@ -149,13 +163,17 @@ final class AdminApi {
 
     /// A metasrv that has applied the whole catalog counts towards the majority, so that another
     /// one may end.
-    private AdminResponse ready() {
-        return isLeader() || store.isUpToDate()
-                ? AdminResponse.text("OK")
-                : AdminResponse.error(
-                        503,
-                        ErrorCode.NOT_READY,
-                        "this metasrv has not received the whole catalog yet");
+    private AdminResponse ready(AdminRequest request) throws InterruptedException {
+        if (!isLeader() && !store.isUpToDate()) {
+            return AdminResponse.error(
+                    503,
+                    ErrorCode.NOT_READY,
+                    "this metasrv has not received the whole catalog yet");
+        }
+        return (request.flag("local") ? Readiness.ALWAYS : readiness)
+                .failure()
+                .map(failure -> AdminResponse.error(503, failure.code(), failure.text()))
+                .orElse(AdminResponse.text("OK"));
     }
 
     private BalanceApi balance() {

@@ -26,6 +26,7 @@ enum AdminEndpoint {
     HEARTBEAT("/admin/heartbeat", Audience.OPERATORS),
     NODE_LEASE("/admin/node-lease", Audience.OPERATORS),
     MEMBERS("/admin/members", Audience.OPERATORS),
+    FORMAT("/admin/format", Audience.OPERATORS),
     QUARANTINE("/admin/quarantine", Audience.OPERATORS),
     SKIP("/admin/region/skip", Audience.OPERATORS),
     DRAIN("/admin/drain", Audience.OPERATORS),
@@ -46,6 +47,7 @@ enum AdminEndpoint {
     DISABLE_MAINTENANCE("/admin/maintenance/disable", Audience.OPERATORS),
     /// Contains the hashes of all passwords.
     BACKUP("/admin/backup", Audience.ADMINISTRATORS),
+    RAISE_FORMAT("/admin/format/raise", Audience.ADMINISTRATORS),
     REPLACE_MEMBER("/admin/member/replace", Audience.ADMINISTRATORS);
 
     private final String path;
@@ -86,6 +88,7 @@ enum AdminEndpoint {
                     ENABLE_MAINTENANCE,
                     DISABLE_MAINTENANCE,
                     BACKUP,
+                    RAISE_FORMAT,
                     REPLACE_MEMBER ->
                     true;
             default -> false;

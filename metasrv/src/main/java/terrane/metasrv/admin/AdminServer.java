@@ -24,6 +24,7 @@ import terrane.console.AdminRelay;
 import terrane.console.ConsoleFiles;
 import terrane.core.Address;
 import terrane.core.ErrorCode;
+import terrane.core.Readiness;
 import terrane.core.TerraneException;
 import terrane.core.formation.FolderState;
 import terrane.core.http.BrowserRequestCheck;
@@ -58,6 +59,7 @@ public final class AdminServer implements AutoCloseable {
     private final Supplier<FolderState> folderState;
     private final AdminLogin login;
     private final LeaderProxy leaderProxy;
+    private final FormationClient members;
 
     /// For requests to other nodes.
     private final Optional<SSLContext> tls;
@@ -65,6 +67,7 @@ public final class AdminServer implements AutoCloseable {
     private final WebServer server;
     private volatile @Nullable AdminApi api;
     private volatile @Nullable LiveFeed live;
+    private volatile Readiness readiness = Readiness.ALWAYS;
 
     /// Starts the server. Until [#serve] it only tells other metasrvs the state of this one's
     /// folder, which they need before the cluster is formed, and refuses every other request.
@@ -83,6 +86,7 @@ public final class AdminServer implements AutoCloseable {
         this.browserCheck = browserCheck;
         this.login = login;
         this.leaderProxy = new LeaderProxy(tls);
+        this.members = new FormationClient(tls);
         this.tls = tls.map(NodeTls::client);
         this.id = id;
         this.folderState = folderState;
@@ -130,11 +134,18 @@ public final class AdminServer implements AutoCloseable {
                 .build();
     }
 
+    /// Has `/ready` depend on this from now on. Before [#serve], its failure says why the metasrv
+    /// is still starting.
+    public void dependOn(Readiness readiness) {
+        this.readiness = readiness;
+    }
+
     /// Answers all requests from now on.
     public void serve(CatalogStore store, MetasrvStatus status, Clock clock) {
         var feed = new LiveFeed(new LiveDocument(store, status, clock), tls, clock);
         live = feed;
-        api = new AdminApi(store, login, status, feed);
+        var format = new FormatUpgrade(store, status, members, clock);
+        api = new AdminApi(store, login, status, feed, format, () -> readiness.failure());
     }
 
     /// The real port, if the configured one is 0.
@@ -253,7 +264,12 @@ public final class AdminServer implements AutoCloseable {
             return AdminResponse.error(
                     503,
                     ErrorCode.NOT_READY,
-                    "this metasrv is still starting; its log says what it waits for");
+                    readiness
+                            .failure()
+                            .map(e -> "this metasrv is still starting: " + e.text())
+                            .orElse(
+                                    "this metasrv is still starting; its log says what it waits"
+                                            + " for"));
         }
         var endpoint = AdminEndpoint.of(request.path());
         if (endpoint.isEmpty()) {
@@ -326,5 +342,6 @@ public final class AdminServer implements AutoCloseable {
         }
         server.stop();
         leaderProxy.close();
+        members.close();
     }
 }

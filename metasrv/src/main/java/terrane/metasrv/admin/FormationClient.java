@@ -1,5 +1,6 @@
 package terrane.metasrv.admin;
 
+import terrane.core.FormatLevel;
 import terrane.core.formation.FolderState;
 import terrane.metasrv.raft.CatalogStore.Member;
 import terrane.metasrv.raft.FormationDriver;
@@ -14,7 +15,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// Asks other metasrvs for the state of their folders, through their admin API.
-public final class FormationClient implements FormationDriver.FolderStateClient, AutoCloseable {
+public final class FormationClient
+        implements FormationDriver.FolderStateClient, FormatUpgrade.MemberLevels, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
@@ -37,6 +39,15 @@ public final class FormationClient implements FormationDriver.FolderStateClient,
 
     @Override
     public Optional<FolderState> folderState(Member member) throws InterruptedException {
+        return document(member).flatMap(text -> FormationDocument.parse(member.id(), text));
+    }
+
+    @Override
+    public Optional<FormatLevel> levelOf(Member member) throws InterruptedException {
+        return document(member).flatMap(text -> FormationDocument.parseLevel(member.id(), text));
+    }
+
+    private Optional<String> document(Member member) throws InterruptedException {
         var uri = URI.create(scheme + member.http() + FormationDocument.PATH);
         var request = HttpRequest.newBuilder(uri).timeout(REPLY_TIMEOUT).build();
         try {
@@ -44,9 +55,7 @@ public final class FormationClient implements FormationDriver.FolderStateClient,
                     client.send(
                             request,
                             BodyHandlers.limiting(BodyHandlers.ofString(), REPLY_BYTES_MAX));
-            return response.statusCode() == 200
-                    ? FormationDocument.parse(member.id(), response.body())
-                    : Optional.empty();
+            return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty(); // it does not run yet
         }

@@ -1,5 +1,6 @@
 package terrane.metasrv.admin;
 
+import terrane.core.FormatLevel;
 import terrane.core.formation.FolderState;
 
 import tools.jackson.core.JacksonException;
@@ -12,10 +13,11 @@ import java.util.UUID;
 
 /// Tells a metasrv with a blank folder the state of another metasrv's folder: the id of that
 /// metasrv, and either `folder`, the id of its blank folder, or `formed`, the folders that its
-/// cluster was formed of.
+/// cluster was formed of. It also tells the leader the highest format level that the metasrv knows.
 final class FormationDocument {
     static final String PATH = "/admin/formation";
 
+    private static final String LEVEL = "format_level";
     private static final JsonMapper MAPPER = new JsonMapper();
 
     private FormationDocument() {}
@@ -29,7 +31,17 @@ final class FormationDocument {
                 folders.forEach((id, folder) -> formed.put(id, folder.toString()));
             }
         }
+        document.put(LEVEL, FormatLevel.CURRENT.number());
         return AdminResponse.json(AdminJson.write(document));
+    }
+
+    /// The highest format level that the metasrv knows.
+    ///
+    /// @return empty if the text is not such a document, or comes from another metasrv
+    static Optional<FormatLevel> parseLevel(String metasrvId, String text) {
+        return parse(metasrvId, text)
+                .map(_ -> MAPPER.readTree(text).path(LEVEL).asInt(FormatLevel.RELEASE_2.number()))
+                .map(FormatLevel::new);
     }
 
     /// @return empty if the text is not such a document, or comes from another metasrv

@@ -11,6 +11,7 @@ import terrane.metasrv.procedure.MaintenanceManager;
 import terrane.metasrv.procedure.RegionMigrationManager;
 import terrane.wire.message.NodeReport;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,11 @@ public interface MetasrvStatus {
 
     /// Empty while this metasrv does not lead.
     Optional<QuarantineReporter> quarantineReporter();
+
+    /// For how long this metasrv has led; zero while it does not.
+    default Duration leadingFor() {
+        return Duration.ZERO;
+    }
 
     /// The metrics in the text format of Prometheus.
     String metrics();

@@ -2,10 +2,12 @@ package terrane.metasrv.heartbeat;
 
 import terrane.core.Epoch;
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.Node;
 import terrane.core.PeerId;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
+import terrane.core.catalog.Catalog;
 import terrane.core.catalog.Change;
 import terrane.core.catalog.ChangeResult;
 import terrane.core.catalog.NodeRecord;
@@ -73,6 +75,14 @@ public final class DatanodeRegistry implements Mailbox {
     DatanodeRequest.Registered register(DatanodeRequest.Register request, RpcPeer connection)
             throws InterruptedException {
         var node = request.node();
+        var formatLevel = store.read(Catalog::formatLevel);
+        if (!FormatLevel.ofProgram(request.version()).isAtLeast(formatLevel)) {
+            // Before it displaces a datanode of its peer id, or waits for one.
+            throw new TerraneException.Rejected(
+                    ErrorCode.FORMAT_TOO_NEW,
+                    formatLevel.refusalOf("datanode " + node.peer(), request.version()),
+                    null);
+        }
         long deadline = clock.nanosAfter(REGISTER_TIMEOUT);
         // After a change of the leader all datanodes register again, and the catalog has them all.
         // They need neither a commit nor the storage, which may be slow or unreachable. If this

@@ -2,6 +2,7 @@ package terrane.metasrv.raft;
 
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -22,6 +23,7 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.FormatLevel;
 import terrane.core.catalog.Catalog;
 import terrane.core.catalog.ChangeResult;
 import terrane.core.catalog.EntryCodec;
@@ -48,6 +50,8 @@ final class CatalogStateMachine extends BaseStateMachine {
     private final Runnable leadershipMayHaveChanged;
     private final CompletableFuture<Throwable> logFailure = new CompletableFuture<>();
     private Catalog catalog = new Catalog();
+    private volatile @Nullable Path memberFolder;
+    private FormatLevel savedLevel = FormatLevel.RELEASE_2; // guarded by lock
     private volatile boolean mayHaveSnapshot = true;
 
     /// @param leadershipMayHaveChanged returns at once
@@ -111,6 +115,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage raftStorage)
             throws IOException {
         super.initialize(server, group, raftStorage);
+        memberFolder = raftStorage.getStorageDir().getRoot().toPath().getParent();
         getLifeCycle()
                 .startAndTransition(
                         () -> {
@@ -158,6 +163,7 @@ final class CatalogStateMachine extends BaseStateMachine {
         lock.lock();
         try {
             catalog = loaded;
+            saveLevel();
             setLastAppliedTermIndex(
                     SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file.toFile()));
             changed.signalAll();
@@ -218,6 +224,7 @@ final class CatalogStateMachine extends BaseStateMachine {
         try {
             long before = catalog.version();
             var results = changes.stream().map(catalog::apply).toList();
+            saveLevel();
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             if (catalog.version() != before) {
                 changed.signalAll();
@@ -225,6 +232,26 @@ final class CatalogStateMachine extends BaseStateMachine {
             return results;
         } finally {
             lock.unlock();
+        }
+    }
+
+    private void saveLevel() {
+        var folder = memberFolder;
+        if (folder != null && !savedLevel.equals(catalog.formatLevel())) {
+            savedLevel = catalog.formatLevel();
+            try {
+                FolderLevel.raise(folder, savedLevel);
+            } catch (IOException e) {
+                logFailure.complete(e);
+            }
+        }
+    }
+
+    /// Ratis closes the member after any error of this class, and leaves the process running.
+    @Override
+    public void notifyServerShutdown(RoleInfoProto role, boolean isWholeServer) {
+        if (!isWholeServer) {
+            logFailure.complete(new IllegalStateException("Raft has stopped; see the log above"));
         }
     }
 

@@ -38,6 +38,8 @@ public final class FormationDriver {
 
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
+    private static final FoundingCheck NO_CHECK = () -> {};
+
     private final RaftCatalogStore.Config config;
     private final MemberFolder folder;
     private final FolderStateClient others;
@@ -47,6 +49,13 @@ public final class FormationDriver {
     public interface FolderStateClient {
         /// Empty if the metasrv does not reply within a second or two.
         Optional<FolderState> folderState(Member member) throws InterruptedException;
+    }
+
+    /// The last check before a cluster is founded. Only the metasrv that forms it makes the check:
+    /// when the others hear of the cluster, it may have used the shared storage already.
+    public interface FoundingCheck {
+        /// @throws TerraneException.Rejected if no cluster may be founded
+        void run() throws InterruptedException;
     }
 
     private FormationDriver(
@@ -72,12 +81,23 @@ public final class FormationDriver {
             FolderStateClient others,
             Clock clock)
             throws InterruptedException {
+        await(config, folder, others, NO_CHECK, clock);
+    }
+
+    /// The same, with a check that may refuse a new cluster. The folder then stays blank.
+    public static void await(
+            RaftCatalogStore.Config config,
+            MemberFolder folder,
+            FolderStateClient others,
+            FoundingCheck check,
+            Clock clock)
+            throws InterruptedException {
         if (folder.state() instanceof FolderState.Blank blank) {
-            new FormationDriver(config, folder, others, clock).run(blank);
+            new FormationDriver(config, folder, others, clock).run(blank, check);
         }
     }
 
-    private void run(FolderState.Blank blank) throws InterruptedException {
+    private void run(FolderState.Blank blank, FoundingCheck check) throws InterruptedException {
         var ids = new TreeSet<>(config.members().stream().map(Member::id).toList());
         var plan = new Formation.Plan(config.self(), ids, blank.folder());
         var state = Formation.begin(plan);
@@ -86,6 +106,7 @@ public final class FormationDriver {
             state = Formation.next(plan, state, otherFolders());
             switch (state) {
                 case FormationState.Formed(var folders) -> {
+                    (config.self().equals(ids.first()) ? check : NO_CHECK).run();
                     folder.form(folders);
                     LOG.log(Level.INFO, "the cluster is formed: metasrvs={0}", folders.keySet());
                     return;

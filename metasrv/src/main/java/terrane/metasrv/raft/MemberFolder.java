@@ -65,6 +65,11 @@ public final class MemberFolder {
         }
     }
 
+    /// Whether the folder has ever been part of a cluster. Changes nothing.
+    public static boolean hasRaftFiles(Path directory) {
+        return Files.exists(raftFolder(directory));
+    }
+
     static Path raftFolder(Path directory) {
         return directory.resolve(RaftCatalogStore.GROUP.getUuid().toString());
     }

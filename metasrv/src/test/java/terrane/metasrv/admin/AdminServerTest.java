@@ -295,7 +295,8 @@ class AdminServerTest {
                 assertThat(send(starts, "POST", "/admin/formation").statusCode()).isEqualTo(405);
             }
         }
-        assertThat(get("/admin/formation").body()).isEqualTo("{\"metasrv\":\"1\",\"formed\":{}}");
+        assertThat(get("/admin/formation").body())
+                .startsWith("{\"metasrv\":\"1\",\"formed\":{},\"format_level\":");
     }
 
     @Test

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import terrane.core.Address;
 import terrane.core.Randomness;
+import terrane.core.Readiness;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.access.Authenticator;
@@ -115,7 +116,8 @@ class OrderApiTest {
         var status = new Status(drains, maintenance);
         live = new LiveDocument(fixture.store, status, fixture.clock);
         feed = new LiveFeed(live, Optional.empty(), fixture.clock);
-        api = new AdminApi(fixture.store, login, status, feed);
+        var format = new FormatUpgrade(fixture.store, status, _ -> Optional.empty(), fixture.clock);
+        api = new AdminApi(fixture.store, login, status, feed, format, Readiness.ALWAYS);
     }
 
     @AfterEach

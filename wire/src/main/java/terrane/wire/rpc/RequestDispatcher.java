@@ -191,7 +191,7 @@ final class RequestDispatcher {
         } catch (InterruptedException e) {
             return Frame.failure(
                     id, TerraneException.uncertain(ErrorCode.SHUTTING_DOWN, "shutting down"));
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | Error e) {
             LOG.log(System.Logger.Level.ERROR, "request failed unexpectedly", e);
             return Frame.failure(
                     id, TerraneException.uncertain(ErrorCode.INTERNAL, "internal error: %s", e));
