@@ -1,5 +1,6 @@
 package terrane.engine.recovery;
 
+import terrane.core.ClusterId;
 import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
 import terrane.core.ProcedureId;
@@ -64,7 +65,7 @@ public final class CatalogRecovery {
                     throw StorageMark.foreign(owner, source.cluster());
                 });
         var ids = storage.regionIds();
-        var evidence = evidence(storage.regions(ids, source.cluster()).values());
+        var evidence = evidence(source.cluster(), storage.regions(ids, source.cluster()).values());
         var catalog = source.catalog();
         var findings = new ArrayList<>(storage.findings());
         findings.addAll(
@@ -113,9 +114,9 @@ public final class CatalogRecovery {
                 .orElse(TableId.FIRST);
     }
 
-    private SortedMap<RegionId, RegionEvidence> evidence(Collection<StoredRegion> regions)
-            throws InterruptedException {
-        var logs = new LogSurvey(site);
+    private SortedMap<RegionId, RegionEvidence> evidence(
+            ClusterId cluster, Collection<StoredRegion> regions) throws InterruptedException {
+        var logs = new LogSurvey(site, cluster);
         var evidence = new TreeMap<RegionId, RegionEvidence>();
         var intact = new ArrayList<Manifest>();
         for (var region : regions) {

@@ -1,5 +1,7 @@
 package terrane.engine.recovery;
 
+import terrane.core.ClusterId;
+import terrane.core.Epoch;
 import terrane.core.ErrorCode;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
@@ -9,6 +11,8 @@ import terrane.core.table.TableSchema;
 import terrane.core.wal.ReplayRule;
 import terrane.core.wal.WalRecord;
 import terrane.core.wal.WalRecordCodec;
+import terrane.engine.manifest.IdleRange;
+import terrane.engine.manifest.IdleRangeStore;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.wal.Wal;
 
@@ -27,12 +31,17 @@ final class LogSurvey {
     private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(30);
 
     private final RecoverySite site;
+    private final ClusterId cluster;
+    private final IdleRangeStore idleRanges;
     private final Map<String, Optional<String>> ids = new HashMap<>();
     private final Map<WalPartition, WalOffset> ends = new HashMap<>();
 
     /// Read the manifests first: one that is newer than an end of the log may lie above it.
-    LogSurvey(RecoverySite site) {
+    LogSurvey(RecoverySite site, ClusterId cluster) throws InterruptedException {
         this.site = site;
+        this.cluster = cluster;
+        idleRanges = new IdleRangeStore(site.store(), cluster, site.randomness());
+        idleRanges.refresh();
     }
 
     /// @return empty if Kafka has no such topic
@@ -57,7 +66,16 @@ final class LogSurvey {
     /// Whether Kafka has the log that the manifest was written for.
     boolean isIntact(Manifest manifest) throws InterruptedException {
         return topicId(manifest.wal()).equals(Optional.of(manifest.walTopicId()))
-                && !end(manifest.wal()).isBelow(manifest.flushed());
+                && !end(manifest.wal()).isBelow(replay(manifest).from);
+    }
+
+    /// Begins where a leader's would: the log below an idle range's end may be pruned.
+    private Replay replay(Manifest manifest) {
+        var range = idleRanges.find(manifest);
+        return new Replay(
+                range.map(IdleRange::to).orElse(manifest.flushed()),
+                range.map(IdleRange::fenceEpoch).orElse(manifest.fenceEpoch()),
+                manifest.schema());
     }
 
     /// Replays the logs without their rows.
@@ -69,23 +87,20 @@ final class LogSurvey {
         for (var manifest : manifests) {
             byPartition
                     .computeIfAbsent(manifest.wal(), _ -> new TreeMap<>())
-                    .put(manifest.region(), new Replay(manifest));
+                    .put(manifest.region(), replay(manifest));
         }
         var schemas = new TreeMap<RegionId, TableSchema>();
         for (var partition : byPartition.entrySet()) {
-            replay(partition.getKey(), partition.getValue());
+            read(partition.getKey(), partition.getValue());
             partition.getValue().forEach((region, replay) -> schemas.put(region, replay.schema));
         }
         return schemas;
     }
 
-    private void replay(WalPartition partition, Map<RegionId, Replay> regions)
+    private void read(WalPartition partition, Map<RegionId, Replay> regions)
             throws InterruptedException {
         var end = end(partition);
-        var from =
-                regions.values().stream()
-                        .map(each -> each.manifest.flushed())
-                        .reduce(end, WalOffset::min);
+        var from = regions.values().stream().map(each -> each.from).reduce(end, WalOffset::min);
         site.progress()
                 .accept(
                         "reading the log: topic=%s records=%d"
@@ -108,27 +123,25 @@ final class LogSurvey {
         }
     }
 
-    private static void apply(Wal.Entry entry, Map<RegionId, Replay> regions) {
-        var cluster = regions.values().iterator().next().manifest.cluster();
+    private void apply(Wal.Entry entry, Map<RegionId, Replay> regions) {
         WalRecordCodec.ownerOf(entry.record(), cluster)
                 .map(regions::get)
                 .ifPresent(replay -> replay.apply(entry));
     }
 
     private static final class Replay {
-        private final Manifest manifest;
+        private final WalOffset from;
         private ReplayRule rule;
         private TableSchema schema;
 
-        Replay(Manifest manifest) {
-            this.manifest = manifest;
-            this.rule = new ReplayRule(manifest.fenceEpoch());
-            this.schema = manifest.schema();
+        Replay(WalOffset from, Epoch inForce, TableSchema schema) {
+            this.from = from;
+            this.rule = new ReplayRule(inForce);
+            this.schema = schema;
         }
 
         void apply(Wal.Entry entry) {
-            if (entry.offset().isBelow(manifest.flushed())
-                    || WalRecordCodec.isRows(entry.record())) {
+            if (entry.offset().isBelow(from) || WalRecordCodec.isRows(entry.record())) {
                 return;
             }
             WalRecord record;

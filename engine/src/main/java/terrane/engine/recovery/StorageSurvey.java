@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /// Reads what shared storage has of one cluster, and notes what it cannot read.
@@ -85,6 +86,27 @@ final class StorageSurvey {
     List<RegionId> regionIds() throws InterruptedException {
         site.progress().accept("listing the regions on shared storage");
         return RegionPaths.findAll(site.store());
+    }
+
+    /// The cluster of a storage that an earlier release wrote, which has no mark.
+    ///
+    /// @throws TerraneException.Rejected unless the regions are those of one cluster
+    ClusterId owner(List<RegionId> ids) throws InterruptedException {
+        var owners = new TreeSet<ClusterId>();
+        for (var id : ids) {
+            try {
+                owners.add(StoredRegion.read(site.store(), id).manifest().cluster());
+            } catch (TerraneException.Corrupt e) {
+                // `regions` reports it.
+            }
+        }
+        if (owners.size() != 1) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the shared storage is not that of one cluster; check storage.*: clusters=%s",
+                    owners);
+        }
+        return owners.first();
     }
 
     /// Those of the regions that have a readable manifest of this cluster.

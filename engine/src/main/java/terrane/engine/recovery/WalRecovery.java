@@ -70,15 +70,16 @@ public final class WalRecovery {
     /// @throws TerraneException.Rejected if the storage belongs to no cluster
     public Plan plan() throws InterruptedException {
         var storage = new StorageSurvey(site);
-        var cluster = storage.cluster().orElseThrow(WalRecovery::noCluster);
+        var ids = storage.regionIds();
+        var cluster = storage.cluster().isPresent() ? storage.cluster().get() : storage.owner(ids);
         var catalog =
                 storage.copies().stream()
                         .findFirst()
                         .map(NumberedCopy::copy)
                         .filter(CatalogCopy::hasCatalog)
                         .map(CatalogCopy::catalog);
-        var regions = storage.regions(storage.regionIds(), cluster).values();
-        var logs = new LogSurvey(site);
+        var regions = storage.regions(ids, cluster).values();
+        var logs = new LogSurvey(site, cluster);
         var lineages = new TreeMap<WalPartition, Lineage>();
         for (var partition : partitions(cluster, catalog)) {
             lineage(lineages, partition).used.add(partition);
@@ -91,13 +92,6 @@ public final class WalRecovery {
         }
         var level = storage.mark().map(StorageMark::level).orElse(FormatLevel.RELEASE_2);
         return new Plan(cluster, catalog, level, steps, earlier, intact, storage.findings());
-    }
-
-    private static TerraneException noCluster() {
-        return TerraneException.rejected(
-                ErrorCode.INVALID_ARGUMENT,
-                "the shared storage has no mark of a cluster; check storage.*. If an earlier"
-                        + " release wrote it, start the metasrvs of this release first");
     }
 
     private List<WalPartition> partitions(ClusterId cluster, Optional<Catalog> catalog) {

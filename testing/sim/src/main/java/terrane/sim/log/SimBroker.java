@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -28,10 +29,11 @@ public final class SimBroker {
     private final Map<WalPartition, SimPartition> partitions = new LinkedHashMap<>();
     private final List<LogObserver> observers = new ArrayList<>();
     private @Nullable DelayedRecord delay;
+    private int lostCount;
     private boolean down;
     private Duration slowness = Duration.ZERO;
 
-    /// Is called for every record.
+    /// Is called for every record, with Terrane's offsets: see [WalPartition#fromKafka].
     public interface LogObserver {
         /// A producer has taken the record, which has not reached the brokers yet.
         default void sent(WalPartition partition, byte[] record, SimProcess by) {}
@@ -115,7 +117,21 @@ public final class SimBroker {
     }
 
     public void create(WalPartition partition) {
-        partitions.computeIfAbsent(partition, p -> new SimPartition(this, p));
+        var suffix = lostCount == 0 ? "" : "-after-" + lostCount;
+        partitions.computeIfAbsent(
+                partition, p -> new SimPartition(this, p, "id-of-" + p.topic() + suffix));
+    }
+
+    /// Deletes a topic with all its records. One that is created later gets another id.
+    public void lose(WalPartition partition) {
+        lostCount++;
+        Optional.ofNullable(partitions.remove(partition)).ifPresent(SimPartition::lose);
+    }
+
+    /// Returns empty if there is no such topic.
+    public Optional<String> topicId(String topic) {
+        return Optional.ofNullable(partitions.get(new WalPartition(topic, 0)))
+                .map(SimPartition::topicId);
     }
 
     public boolean has(WalPartition partition) {
@@ -133,7 +149,7 @@ public final class SimBroker {
 
     public void prune(WalPartition partition, WalOffset below) {
         partition(partition).prune(below);
-        observers.forEach(observer -> observer.pruned(partition, below));
+        observers.forEach(observer -> observer.pruned(partition, partition.fromKafka(below)));
     }
 
     void sent(WalPartition partition, byte[] record, SimProcess by) {
@@ -142,6 +158,7 @@ public final class SimBroker {
 
     void landed(WalPartition partition, WalOffset offset, byte[] record, SimProcess by) {
         world.trace().add(record);
-        observers.forEach(observer -> observer.landed(partition, offset, record, by));
+        observers.forEach(
+                observer -> observer.landed(partition, partition.fromKafka(offset), record, by));
     }
 }

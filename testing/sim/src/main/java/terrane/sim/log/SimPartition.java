@@ -20,13 +20,29 @@ public final class SimPartition {
     private final TreeMap<Long, byte[]> records = new TreeMap<>();
 
     private final List<WaitPoint> readers = new ArrayList<>();
+    private final String topicId;
+    private boolean isLost;
     private long floor;
     private long end;
     private int gapPercent;
 
-    SimPartition(SimBroker broker, WalPartition name) {
+    SimPartition(SimBroker broker, WalPartition name, String topicId) {
+        this.topicId = topicId;
         this.broker = broker;
         this.name = name;
+    }
+
+    String topicId() {
+        return topicId;
+    }
+
+    /// From now on its producers and readers get no reply.
+    void lose() {
+        isLost = true;
+    }
+
+    boolean isLost() {
+        return isLost;
     }
 
     void setGapPercent(int percent) {

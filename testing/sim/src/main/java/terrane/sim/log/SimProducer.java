@@ -112,7 +112,7 @@ final class SimProducer implements Wal.Producer {
                 pumpAfter(sent.arrivesNanos - now);
                 return;
             }
-            if (process.isPaused() || !broker.isReachableFrom(process)) {
+            if (process.isPaused() || partition.isLost() || !broker.isReachableFrom(process)) {
                 if (now > sent.deadlineNanos && process.isRunning()) {
                     fail("delivery timed out");
                     return;
@@ -189,7 +189,7 @@ final class SimProducer implements Wal.Producer {
     private void landLate(byte[] record) {
         if (broker.isDown()) {
             broker.world().after(RETRY_DELAY_NANOS, () -> landLate(record));
-        } else {
+        } else if (!partition.isLost()) {
             partition.append(record, process);
         }
     }

@@ -57,7 +57,7 @@ final class SimReader implements Wal.Reader {
     }
 
     private List<Wal.Entry> fetch() {
-        if (!broker.isReachableFrom(process) || !broker.canReplyTo(process)) {
+        if (partition.isLost() || !broker.isReachableFrom(process) || !broker.canReplyTo(process)) {
             return List.of();
         }
         if (position.value() < partition.floor() || partition.end().isBelow(position)) {

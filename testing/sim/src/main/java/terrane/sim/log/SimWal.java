@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
+import terrane.core.wal.WalErrors;
 import terrane.engine.wal.Wal;
 import terrane.sim.world.SimProcess;
 import terrane.sim.world.WaitPoint;
@@ -48,17 +49,22 @@ public final class SimWal implements Wal {
     @Override
     public WalOffset end(WalPartition partition) throws InterruptedException {
         var result = new ArrayList<WalOffset>();
-        call(() -> result.add(broker.partition(partition).end()));
-        return result.getFirst();
+        call(() -> {
+            if (broker.has(partition)) {
+                result.add(broker.partition(partition).end());
+            }
+        });
+        return result.stream().findFirst().orElseThrow(() -> missing(partition.topic()));
     }
 
     @Override
     public String topicId(String topic) throws InterruptedException {
         call();
-        if (!broker.has(new WalPartition(topic, 0))) {
-            throw TerraneException.unavailable(ErrorCode.WAL_UNAVAILABLE, "no topic %s", topic);
-        }
-        return "id-of-" + topic;
+        return broker.topicId(topic).orElseThrow(() -> missing(topic));
+    }
+
+    private static TerraneException missing(String topic) {
+        return WalErrors.lost(topic, "it does not exist");
     }
 
     private void call() throws InterruptedException {

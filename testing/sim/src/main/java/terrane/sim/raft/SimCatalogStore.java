@@ -32,7 +32,7 @@ public final class SimCatalogStore implements CatalogStore {
     private final List<Member> members;
     private final Runnable leadershipMayHaveChanged;
     private final List<WaitPoint> waiters = new ArrayList<>();
-    private Catalog catalog = new Catalog();
+    private Catalog catalog;
     private int applied;
     private int readyAt = Integer.MAX_VALUE;
     private long believedTerm;
@@ -50,6 +50,7 @@ public final class SimCatalogStore implements CatalogStore {
         this.beliefNanos = raft.world().random().between(0, BELIEF_MAX_NANOS);
         this.members = List.copyOf(members);
         this.leadershipMayHaveChanged = leadershipMayHaveChanged;
+        this.catalog = raft.initialCatalog();
         load();
         raft.joined(this);
         process.onDeath(() -> raft.left(this));

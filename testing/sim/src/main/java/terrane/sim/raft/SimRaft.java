@@ -2,6 +2,10 @@ package terrane.sim.raft;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.Invariant;
+import terrane.core.catalog.Catalog;
+import terrane.core.catalog.ChangeCodec;
+import terrane.core.recovery.CatalogCopy;
 import terrane.sim.net.Network;
 import terrane.sim.world.World;
 
@@ -10,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// The Raft group as one object: its log, its leader and term, and its running members.
 ///
@@ -27,6 +32,8 @@ public final class SimRaft {
     private final List<byte[]> log = new ArrayList<>();
     private final Map<String, SimCatalogStore> members = new LinkedHashMap<>();
     private @Nullable SimCatalogStore leader;
+    private Optional<CatalogCopy> initial = Optional.empty();
+    private boolean hasFolders = true;
     private long term;
     private long electionAtNanos;
     private int unknownPercent;
@@ -78,6 +85,35 @@ public final class SimRaft {
         if (leader == member) {
             leaderLost();
         }
+    }
+
+    /// Returns the catalog before the first entry of the log.
+    Catalog initialCatalog() {
+        return initial.map(CatalogCopy::catalog).orElseGet(Catalog::new);
+    }
+
+    /// Returns the catalog after the last committed entry.
+    public Catalog committed() {
+        var catalog = initialCatalog();
+        log.forEach(change -> catalog.apply(ChangeCodec.decode(change)));
+        return catalog;
+    }
+
+    /// Empties the folders of all members, none of which may run.
+    public void loseFolders() {
+        Invariant.check(members.isEmpty(), "members still run");
+        log.clear();
+        hasFolders = false;
+    }
+
+    public void recoverFolders(CatalogCopy recovered) {
+        initial = Optional.of(recovered);
+        hasFolders = true;
+    }
+
+    /// Whether members can start.
+    public boolean hasFolders() {
+        return hasFolders;
     }
 
     List<byte[]> log() {

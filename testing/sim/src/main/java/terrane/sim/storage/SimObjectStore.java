@@ -99,7 +99,7 @@ public final class SimObjectStore implements ObjectStore {
                 () -> {
                     for (var name : storage.names(prefix)) {
                         long size = storage.content(name).orElseThrow().length;
-                        found.add(new ObjectInfo(name, size, storage.modified()));
+                        found.add(new ObjectInfo(name, size, storage.modified(name)));
                     }
                 });
         return List.copyOf(found);

@@ -11,7 +11,9 @@ import terrane.sim.world.World;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -43,11 +45,18 @@ public final class SimStorage {
     private final World world;
     private final Network network;
     private final TreeMap<String, byte[]> objects = new TreeMap<>();
+    private final Map<String, Instant> storedAt = new HashMap<>();
     private final List<BiConsumer<String, byte[]>> onCreate = new ArrayList<>();
     private final List<Consumer<String>> onDelete = new ArrayList<>();
     private int faultPercent;
     private boolean down;
     private Duration slowness = Duration.ZERO;
+
+    /// The calls under way, by host.
+    private final Map<String, Integer> running = new TreeMap<>();
+
+    private long callCount;
+    private int concurrentCallsMax;
 
     public SimStorage(World world, Network network) {
         this.world = world;
@@ -89,7 +98,23 @@ public final class SimStorage {
                 .toList();
     }
 
-    Instant modified() {
+    /// Returns how many calls have begun.
+    public long callCount() {
+        return callCount;
+    }
+
+    /// Returns the most calls that one host has had under way at a time.
+    public int concurrentCallsMax() {
+        return concurrentCallsMax;
+    }
+
+    /// When an object was stored.
+    Instant modified(String name) {
+        return storedAt.getOrDefault(name, now());
+    }
+
+    /// By the storage's clock.
+    public Instant now() {
         return Instant.EPOCH.plusNanos(world.nowNanos());
     }
 
@@ -98,6 +123,17 @@ public final class SimStorage {
     ///
     /// @throws TerraneException.Unavailable if there is no reply in time; `effect` may have run
     void call(SimProcess process, Runnable effect) throws InterruptedException {
+        callCount++;
+        var host = process.host();
+        concurrentCallsMax = Math.max(concurrentCallsMax, running.merge(host, 1, Integer::sum));
+        try {
+            awaitCall(process, effect);
+        } finally {
+            running.merge(host, -1, Integer::sum);
+        }
+    }
+
+    private void awaitCall(SimProcess process, Runnable effect) throws InterruptedException {
         boolean faulty = world.random().percent(faultPercent);
         var answered = new WaitPoint();
         long there = delayNanos();
@@ -170,12 +206,14 @@ public final class SimStorage {
         if (objects.putIfAbsent(name, content.clone()) != null) {
             return ObjectStore.CreateResult.REFUSED;
         }
+        storedAt.put(name, now());
         onCreate.forEach(observer -> observer.accept(name, content));
         return ObjectStore.CreateResult.CREATED;
     }
 
     void put(String name, byte[] content) {
         objects.put(name, content);
+        storedAt.put(name, now());
     }
 
     void deleteNow(String name) {
@@ -183,6 +221,7 @@ public final class SimStorage {
             onDelete.forEach(observer -> observer.accept(name));
         }
         objects.remove(name);
+        storedAt.remove(name);
     }
 
     private long delayNanos() {
