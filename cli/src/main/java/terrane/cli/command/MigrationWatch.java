@@ -4,6 +4,7 @@ import terrane.cli.client.AdminClient;
 import terrane.cli.client.ProcedureView;
 import terrane.cli.process.ExitCode;
 import terrane.core.TerraneException;
+import terrane.core.migration.WriteGapWait;
 import terrane.core.time.Clock;
 
 import tools.jackson.databind.JsonNode;
@@ -17,8 +18,6 @@ public final class MigrationWatch {
 
     /// Longer than a cluster needs to recover by itself.
     private static final Duration METASRV_TIMEOUT = Duration.ofMinutes(2);
-
-    private static final Duration WRITE_GAP_TIMEOUT = Duration.ofSeconds(2);
 
     private final AdminClient admin;
     private final Screen screen;
@@ -121,11 +120,14 @@ public final class MigrationWatch {
     /// Frontends report the write gap shortly after the target leads; without writers there is
     /// none.
     private ProcedureView awaitWriteGap(ProcedureView ended) throws InterruptedException {
-        long deadline = clock.nanosAfter(WRITE_GAP_TIMEOUT);
+        var wait = new WriteGapWait(clock.nanos());
         var procedure = ended;
         while (procedure.isDone()
-                && procedure.writeGapMillis().isEmpty()
-                && !clock.passed(deadline)) {
+                && !wait.isOver(
+                        procedure
+                                .writeGapMillis()
+                                .map(millis -> Duration.ofNanos(Math.round(millis * 1e6))),
+                        clock.nanos())) {
             clock.sleep(CHECK_INTERVAL);
             procedure = admin.procedure(ended.id());
         }

@@ -107,6 +107,9 @@ final class RegionBatchSender {
 
     private @Nullable TerraneException last;
 
+    /// Of the leader that was known at the beginning; NONE if there was none.
+    private @Nullable Epoch firstEpoch;
+
     /// Whether the deadline has passed.
     private boolean isOver;
 
@@ -139,21 +142,36 @@ final class RegionBatchSender {
             long began = dependencies.clock().nanos();
             var under = repeatUntilWritten();
             long now = dependencies.clock().nanos();
-            traffic.gaps.acknowledged(sent, under, attempts == 1, now);
+            if (isBeingReplaced(under)) {
+                traffic.gaps.held(sent, now);
+            }
+            traffic.gaps.acknowledged(sent, under, under.equals(firstEpoch), now);
             dependencies.meters().written(batch.rowCount(), now - began);
             done = true;
             return under;
         } finally {
             if (!done) {
+                if (isOver) {
+                    traffic.gaps.held(sent, dependencies.clock().nanos());
+                }
                 traffic.gaps.failed(sent);
                 dependencies.meters().failed();
             }
         }
     }
 
+    private boolean isBeingReplaced(Epoch epoch) {
+        return dependencies
+                .cache()
+                .leader(batch.region())
+                .filter(known -> known.handingOver() || known.epoch().isAbove(epoch))
+                .isPresent();
+    }
+
     /// @return the epoch under which it was acknowledged
     private Epoch repeatUntilWritten() throws InterruptedException {
         while (true) {
+            checkLog();
             var epoch = Epoch.NONE;
             try {
                 var known = awaitLeader();
@@ -175,6 +193,17 @@ final class RegionBatchSender {
         }
     }
 
+    /// Does not even try while Kafka has lost the log: after a failed append the leader would drop
+    /// the rows in its memory, which a flush can still save.
+    private void checkLog() {
+        var lost = dependencies.cache().lostLog(batch.region());
+        if (lost.isPresent()) {
+            throw unknown
+                    ? new Uncertain(ErrorCode.OUTCOME_UNKNOWN, lost.get().text(), lost.get())
+                    : lost.get();
+        }
+    }
+
     private record Known(Epoch epoch, TableRoute.Leader leader) {}
 
     private Known awaitLeader() throws InterruptedException {
@@ -187,9 +216,13 @@ final class RegionBatchSender {
                         batch.table());
             }
             var leader = known.get().leader();
+            if (firstEpoch == null) {
+                firstEpoch = leader.isPresent() ? known.get().epoch() : Epoch.NONE;
+            }
             if (leader.isPresent()) {
                 return new Known(known.get().epoch(), leader.get());
             }
+            checkLog();
             checkDeadline();
             var below = new Epoch(Math.max(0, known.get().epoch().value() - 1));
             dependencies

@@ -1,14 +1,20 @@
 package terrane.frontend.write;
 
 import terrane.core.TerraneException;
+import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.MetasrvClient;
+import terrane.frontend.write.RegionBatchSender.RegionTraffic;
 import terrane.wire.message.FrontendRequest.ReportWriteGap;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// Reports to the metasrv how long clients waited when a leader changed. A report may get lost, for
 /// example when this frontend dies. No write ever waits for a report.
@@ -17,14 +23,18 @@ public final class WriteGapReporter implements AutoCloseable {
 
     /// One for each region that moves at the same time. When the queue is full, reports are dropped
     /// and logged.
-    private static final int QUEUE_MAX = 1_024;
+    private static final int QUEUE_MAX = 16_384;
 
-    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
+    /// Outlasts an election of the metasrvs, which may be what made the gap long.
+    private static final Duration REPORT_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final Duration WATCH_INTERVAL = Duration.ofMillis(100);
 
     private final ArrayBlockingQueue<WriteGapMeter.Gap> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
     private final MetasrvClient metasrv;
     private final WriteMeters meters;
     private final Thread loop;
+    private final List<Thread> watchers = new CopyOnWriteArrayList<>();
 
     public WriteGapReporter(MetasrvClient metasrv, WriteMeters meters) {
         this.metasrv = metasrv;
@@ -34,6 +44,41 @@ public final class WriteGapReporter implements AutoCloseable {
 
     void report(WriteGapMeter.Gap gap) {
         meters.gap(gap.longest());
+        enqueue(gap);
+    }
+
+    /// Reports what is known of a gap as soon as the catalog names a new leader. A slow client's
+    /// next write may come long after the migration has ended.
+    void watch(CatalogCache cache, Clock clock, Collection<RegionTraffic> regions) {
+        long version = cache.version();
+        watchers.add(Threads.virtual("gap-watch", () -> watch(cache, clock, regions, version)));
+    }
+
+    private void watch(
+            CatalogCache cache, Clock clock, Collection<RegionTraffic> regions, long since) {
+        long seen = since;
+        try {
+            while (true) {
+                clock.sleep(WATCH_INTERVAL);
+                long version = cache.version();
+                if (version != seen) {
+                    seen = version;
+                    regions.forEach(region -> reportInterim(region.gaps, cache, clock));
+                }
+            }
+        } catch (InterruptedException e) {
+            LOG.log(Level.DEBUG, "write gap watch ends");
+        }
+    }
+
+    private void reportInterim(WriteGapMeter meter, CatalogCache cache, Clock clock) {
+        cache.leader(meter.region())
+                .filter(known -> known.leader().isPresent())
+                .flatMap(known -> meter.interim(known.epoch(), clock.nanos()))
+                .ifPresent(this::enqueue);
+    }
+
+    private void enqueue(WriteGapMeter.Gap gap) {
         if (!queue.offer(gap)) {
             LOG.log(Level.WARNING, () -> "write gap dropped, queue is full: " + gap);
         }
@@ -63,5 +108,6 @@ public final class WriteGapReporter implements AutoCloseable {
     @Override
     public void close() {
         loop.interrupt();
+        watchers.forEach(Thread::interrupt);
     }
 }

@@ -43,7 +43,7 @@ class WriteGapMeterTest {
     }
 
     @Test
-    void writeUnderTheOldEpochIsNoPartOfTheGap() {
+    void writeUnderTheOldEpochThatWasNotHeldIsNoPartOfTheGap() {
         acknowledge(meter.sent(at(0)), 1, 1);
         var slow = meter.sent(at(1));
         var caught = meter.sent(at(2));
@@ -81,6 +81,71 @@ class WriteGapMeterTest {
         acknowledge(caught, 2, 5);
         meter.failed(failing);
         assertThat(told).extracting(Gap::writes).containsExactly(1L);
+    }
+
+    @Test
+    void slowWriterIsToldBeforeItsNextWrite() {
+        acknowledge(meter.sent(at(0)), 1, 4);
+        assertThat(meter.interim(new Epoch(1), at(100))).isEmpty();
+        assertThat(meter.interim(new Epoch(2), at(9_000)).map(Gap::longest))
+                .contains(Duration.ZERO);
+        assertThat(meter.interim(new Epoch(2), at(9_100))).isEmpty();
+        acknowledge(meter.sent(at(10_000)), 2, 10_007);
+        assertThat(told).extracting(Gap::longest).containsExactly(Duration.ofMillis(7));
+    }
+
+    @Test
+    void writeLongAfterTheChangeLeavesItsGapAlone() {
+        acknowledge(meter.sent(at(0)), 1, 4);
+        assertThat(meter.interim(new Epoch(2), at(1_000))).isPresent();
+        acknowledge(meter.sent(at(15_000)), 2, 15_900);
+        assertThat(told).isEmpty();
+        assertThat(meter.interim(new Epoch(3), at(90_000))).isEmpty();
+    }
+
+    @Test
+    void writeThatStillWaitsIsToldMeanwhile() {
+        acknowledge(meter.sent(at(0)), 1, 4);
+        var waiting = meter.sent(at(60_000));
+        assertThat(meter.interim(new Epoch(2), at(71_000)).map(Gap::longest))
+                .contains(Duration.ofSeconds(11));
+        meter.acknowledged(waiting, new Epoch(2), false, at(71_600));
+        assertThat(told).extracting(Gap::longest).containsExactly(Duration.ofMillis(11_600));
+    }
+
+    @Test
+    void writeThatTheOldLeaderHeldDuringTheHandoverCounts() {
+        acknowledge(meter.sent(at(0)), 1, 4);
+        var held = meter.sent(at(1_000));
+        meter.held(held, at(12_600));
+        acknowledge(held, 1, 12_600);
+        acknowledge(meter.sent(at(14_000)), 2, 14_005);
+        acknowledge(meter.sent(at(15_000)), 3, 15_006);
+        assertThat(told)
+                .extracting(Gap::longest)
+                .containsExactly(Duration.ofMillis(11_600), Duration.ofMillis(6));
+    }
+
+    @Test
+    void writeThatTimedOutCountsOnlyIfAChangeEndedTheOutage() {
+        acknowledge(meter.sent(at(0)), 1, 4);
+        timeOut(1_000, 41_000);
+        acknowledge(meter.sent(at(41_000)), 1, 41_004);
+        timeOut(42_000, 72_000);
+        meter.acknowledged(meter.sent(at(72_000)), new Epoch(2), false, at(73_000));
+        assertThat(told).extracting(Gap::longest).containsExactly(Duration.ofSeconds(30));
+    }
+
+    private void timeOut(long sentMillis, long millis) {
+        var sent = meter.sent(at(sentMillis));
+        meter.held(sent, at(millis));
+        meter.failed(sent);
+    }
+
+    @Test
+    void firstWriteOfAFrontendCountsIfItWaitedForTheLeader() {
+        meter.acknowledged(meter.sent(at(0)), new Epoch(4), false, at(6_000));
+        assertThat(told).extracting(Gap::longest).containsExactly(Duration.ofSeconds(6));
     }
 
     @Test

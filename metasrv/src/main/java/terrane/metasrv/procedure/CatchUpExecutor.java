@@ -6,6 +6,7 @@ import terrane.core.catalog.Change;
 import terrane.core.catalog.Leadership;
 import terrane.core.catalog.MigrationMetrics;
 import terrane.core.catalog.Procedure.Migrating;
+import terrane.core.catalog.WriteGapHistory;
 import terrane.core.migration.MigrationOutcome;
 import terrane.core.time.Clock;
 import terrane.core.time.Durations;
@@ -400,8 +401,10 @@ final class CatchUpExecutor {
     private static final long RECORDS_PER_SECOND_DEFAULT = 10_000;
 
     /// Returns how long writes would wait if the region were handed over now: for two consecutive
-    /// appends, one redirect, and the replay of the records that the target lacks.
-    private static Duration predictWriteGap(Position source, Progress target) {
+    /// appends and one redirect, or as long as in the last handovers if that is longer; and for the
+    /// replay of the records that the target lacks. The last handovers show what no datanode can
+    /// measure before: cold code and connections, and busy processors.
+    private Duration predictWriteGap(Position source, Progress target) {
         var append = source.appendLatency().isZero() ? APPEND_DEFAULT : source.appendLatency();
         long speed =
                 target.recordsPerSecond() > 0
@@ -410,6 +413,11 @@ final class CatchUpExecutor {
         long lag = Math.max(0, source.applied().minus(target.applied()));
         var replay =
                 Duration.ofSeconds(lag / speed).plusNanos(lag % speed * 1_000_000_000L / speed);
-        return append.multipliedBy(2).plus(REDIRECT).plus(replay);
+        var least = append.multipliedBy(2).plus(REDIRECT);
+        var history = store.read(catalog -> new WriteGapHistory(catalog.procedures()));
+        return history.typicalGap(clock.now())
+                .filter(typical -> typical.compareTo(least) > 0)
+                .orElse(least)
+                .plus(replay);
     }
 }

@@ -20,6 +20,7 @@ import terrane.core.migration.Migration;
 import terrane.core.migration.MigrationOutcome.Selection;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.migration.MigrationState;
+import terrane.core.migration.WriteGapWait;
 import terrane.core.time.Clock;
 import terrane.metasrv.heartbeat.Mailbox;
 import terrane.metasrv.raft.CatalogStore;
@@ -329,11 +330,26 @@ public final class RegionMigrationManager {
     ///
     /// @return whether it has ended
     public boolean awaitEnd(ProcedureId id, Duration timeout) throws InterruptedException {
-        return await(
-                timeout,
+        BooleanSupplier hasEnded =
                 () ->
                         store.read(catalog ->
-                                catalog.procedure(id).map(Procedure::finished).orElse(true)));
+                                catalog.procedure(id).map(Procedure::finished).orElse(true));
+        if (!await(timeout, hasEnded)) {
+            return false;
+        }
+        awaitWriteGap(id);
+        return true;
+    }
+
+    /// Frontends report the gap after the region has its new leader.
+    private void awaitWriteGap(ProcedureId id) throws InterruptedException {
+        var wait = new WriteGapWait(clock.nanos());
+        while (store.read(catalog -> catalog.procedure(id)).orElse(null)
+                        instanceof Procedure.Migrating migration
+                && migration.given().isPresent()
+                && !wait.isOver(migration.measured().writeGap(), clock.nanos())) {
+            clock.sleep(CHECK_INTERVAL);
+        }
     }
 
     private boolean await(Duration timeout, BooleanSupplier condition) throws InterruptedException {

@@ -12,11 +12,13 @@ import static terrane.metasrv.procedure.MetasrvFixture.THIRD;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import terrane.core.Epoch;
 import terrane.core.Incarnation;
 import terrane.core.Node;
 import terrane.core.ProcedureId;
 import terrane.core.catalog.Change;
 import terrane.core.catalog.Stage;
+import terrane.core.catalog.WriteGapHistory;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.migration.MigrationPlan.Limits;
 import terrane.core.migration.MigrationState;
@@ -28,6 +30,7 @@ import terrane.wire.message.Instruction;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /// Runs one migration at a time with fake datanodes: without faults, and with each fault that can
@@ -136,6 +139,26 @@ class MigrationProcedureTest {
         fixture.nodes.refuse(Instruction.WarmCaches.class, SECOND);
         assertThat(migrate(Limits.DEFAULT)).isEqualTo(new Completed());
         assertLeads(SECOND);
+    }
+
+    @Test
+    void predictionLearnsFromTheLastHandovers() throws InterruptedException {
+        var first = fixture.submit(FIRST, SECOND, Limits.DEFAULT);
+        run(first);
+        var region = fixture.migrating(first).plan().region();
+        var gap = Duration.ofMillis(40);
+        fixture.store.commit(new Change.RecordWriteGap(region, fixture.epoch(), gap));
+        var second = fixture.submit(SECOND, FIRST, Limits.DEFAULT);
+        run(second);
+        assertThat(fixture.migrating(second).measured().predictedGap()).contains(gap);
+        var history =
+                new WriteGapHistory(List.of(fixture.migrating(first), fixture.migrating(second)));
+        var ended = fixture.migrating(first).stages().getLast().began();
+        assertThat(history.typicalGap(ended.plus(Duration.ofHours(1)))).isEmpty();
+        // An epoch that a procedure allocated before its last one.
+        assertThat(history.lastEpochOf(region, Epoch.NONE))
+                .isEqualTo(fixture.migrating(first).given());
+        assertThat(history.lastEpochOf(region, fixture.epoch())).contains(fixture.epoch());
     }
 
     @Test
