@@ -291,6 +291,7 @@ public final class FakeCluster implements RpcClient {
             case FrontendRequest.RenameTable _,
                     FrontendRequest.CloneTable _,
                     FrontendRequest.GetSnapshot _,
+                    FrontendRequest.GetCluster _,
                     FrontendRequest.RestoreTable _,
                     FrontendRequest.UndropTable _ ->
                     throw new UnsupportedOperationException("no test renames a table here");

@@ -8,11 +8,11 @@ import picocli.CommandLine.Parameters;
 import terrane.cli.command.StorageCommand.StorageOptions;
 import terrane.cli.command.TextTable.Align;
 import terrane.cli.process.ExitCode;
+import terrane.core.ClusterId;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.TableName;
 import terrane.engine.backup.Backup;
-import terrane.engine.backup.Backup.TableBackup;
 import terrane.engine.backup.BackupStore;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.storage.StorageConfig;
@@ -26,14 +26,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// `terrane backup`.
 @Command(
         name = "backup",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        description = "Copies tables to another bucket or folder, and brings them back.",
-        subcommands = {BackupRun.class, BackupRestore.class},
+        description = "Copies a cluster to another bucket or folder, and brings it back.",
+        subcommands = {BackupRun.class, BackupRestore.class, BackupPrune.class},
         footer = {"", ExitCode.HELP})
 public final class BackupCommand {
     private static final String TARGET = "BACKUPS";
@@ -68,13 +71,38 @@ public final class BackupCommand {
 
         /// @param exists whether there must be a backup already
         ObjectStore openBackups(boolean exists) throws InterruptedException {
-            var settings = new ArrayList<>(place(target));
-            settings.addAll(overrides);
-            var config = config(settings);
+            var config = backupConfig(target);
             if (exists) {
                 checkExists(config, "backups", "the folder has no backups");
             }
             return ObjectStore.open(config);
+        }
+
+        /// @param place as on the command line
+        StorageConfig backupConfig(String place) {
+            var settings = new ArrayList<>(place(place));
+            settings.addAll(overrides);
+            return config(settings);
+        }
+
+        /// The place of the backups; a folder without `..` and without links.
+        String absoluteTarget() {
+            if (!(backupConfig(target) instanceof StorageConfig.Folder(Path root))) {
+                return target;
+            }
+            var path = root.toAbsolutePath();
+            var existing = path;
+            while (!Files.exists(existing) && existing.getParent() != null) {
+                existing = existing.getParent();
+            }
+            try {
+                return existing.toRealPath()
+                        .resolve(existing.relativize(path))
+                        .normalize()
+                        .toString();
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot read the folder " + existing, e);
+            }
         }
 
         /// Opening a folder creates it, which must not happen to one that was mistyped.
@@ -139,14 +167,18 @@ public final class BackupCommand {
                             .column("backup", Align.LEFT)
                             .column("tables", Align.LEFT)
                             .column("rows", Align.RIGHT)
-                            .column("bytes", Align.RIGHT);
+                            .column("bytes", Align.RIGHT)
+                            .column("cluster", Align.LEFT)
+                            .column("with", Align.LEFT);
             for (var backup : backups) {
                 table.row(
                         List.of(
                                 backup.name(),
                                 String.join(", ", tables(backup)),
                                 Long.toString(backup.rowCount()),
-                                Long.toString(backup.sizeBytes())));
+                                Long.toString(backup.sizeBytes()),
+                                backup.cluster().toString(),
+                                String.join(", ", contents(backup).phrases())));
             }
             System.out.print(table.draw());
         }
@@ -154,13 +186,25 @@ public final class BackupCommand {
     }
 
     static List<String> tables(Backup backup) {
-        return backup.tables().stream()
-                .map(part -> part.table().name())
-                .map(name ->
-                        name.schema().equals(TableName.SCHEMA)
-                                ? name.table()
-                                : name.schema() + "." + name.table())
-                .toList();
+        return backup.tables().stream().map(part -> shortName(part.table().name())).toList();
+    }
+
+    static String shortName(TableName name) {
+        return name.schema().equals(TableName.SCHEMA)
+                ? name.table()
+                : name.schema() + "." + name.table();
+    }
+
+    static BackupContents contents(Backup backup) {
+        return new BackupContents(backup.objects(), backup.users().map(List::size).orElse(0));
+    }
+
+    static String lastOfEachCluster(List<Backup> backups) {
+        var last = new TreeMap<ClusterId, String>();
+        backups.forEach(backup -> last.put(backup.cluster(), backup.name()));
+        return last.entrySet().stream()
+                .map(each -> "cluster=%s last_backup=%s".formatted(each.getKey(), each.getValue()))
+                .collect(Collectors.joining(", "));
     }
 
     static ObjectNode json(Backup backup) {
@@ -174,7 +218,7 @@ public final class BackupCommand {
                         .put("bytes", backup.sizeBytes());
         var tables = json.putArray("tables");
         tables(backup).forEach(tables::add);
-        return json;
+        return contents(backup).addTo(json);
     }
 
     @Command(
@@ -227,22 +271,17 @@ public final class BackupCommand {
         }
     }
 
+    /// Reads no other index, so that a damaged one is no obstacle.
     static Backup find(BackupStore backups, String name) throws InterruptedException {
-        return backups.list().stream()
-                .filter(backup -> name.isEmpty() || backup.name().equals(name))
-                .reduce((_, last) -> last)
+        var found =
+                backups.names().stream()
+                        .filter(each -> name.isEmpty() || each.equals(name))
+                        .reduce((_, last) -> last);
+        return (found.isPresent() ? backups.read(found.get()) : Optional.<Backup>empty())
                 .orElseThrow(() ->
                         TerraneException.rejected(
                                 ErrorCode.INVALID_ARGUMENT,
                                 "no such backup; 'terrane backup list' shows them: '%s'",
                                 name));
-    }
-
-    static BackupStore.Progress progress(Screen screen, TableBackup part) {
-        var table = part.table().name().table();
-        return (done, size) ->
-                screen.progress(
-                        "%s: %d of %d MiB"
-                                .formatted(table, done >> 20, Math.max(size, done) >> 20));
     }
 }

@@ -4,13 +4,13 @@ import terrane.core.ClusterId;
 import terrane.core.ErrorCode;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
+import terrane.core.time.ParallelTasks;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.Manifest.DataFile;
 import terrane.engine.manifest.RegionPaths;
 import terrane.engine.manifest.RegionVerifier;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.storage.ObjectStore.CreateResult;
-import terrane.engine.storage.Transfers;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,9 +18,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
@@ -28,9 +32,12 @@ import java.util.stream.Collectors;
 ///
 ///     backups/<name>                                   the index of a backup
 ///     files/<cluster>/regions/<table>/<region>/data/…  a data file, which several backups may need
+///     locks/…                                          see [BackupLock]
+///
+/// Several threads may use it at once.
 public final class BackupStore {
-    /// Each takes room for one file on the local disk.
-    private static final int TRANSFERS_AT_ONCE_MAX = 4;
+    /// Of all tables together. Each takes room for one file on the local disk.
+    private static final int TRANSFERS_AT_ONCE_MAX = 8;
 
     /// The outcome of a create is sometimes unknown; then the same one is tried again.
     private static final int CREATE_ATTEMPTS_MAX = 10;
@@ -38,6 +45,12 @@ public final class BackupStore {
     private static final String BACKUPS = "backups/";
 
     private final ObjectStore store;
+    private final Semaphore transfers = new Semaphore(TRANSFERS_AT_ONCE_MAX);
+
+    /// The sizes of the files in the store, for [#copy]. A cluster's files are listed once.
+    private final Map<String, Long> storedSizes = new ConcurrentHashMap<>();
+
+    private final Set<ClusterId> listed = new HashSet<>(); // guarded by itself
 
     /// Learns how far a backup, a verification or a restore is.
     @FunctionalInterface
@@ -59,7 +72,7 @@ public final class BackupStore {
         }
 
         String name() {
-            return "files/" + cluster.value() + "/" + new RegionPaths(region).object(file);
+            return folder(cluster) + new RegionPaths(region).object(file);
         }
     }
 
@@ -69,16 +82,30 @@ public final class BackupStore {
 
     // ------------------------------------------------------------ indexes
 
+    static String index(String name) {
+        return BACKUPS + name;
+    }
+
+    /// The names of the backups, the oldest first. Reads no index.
+    public List<String> names() throws InterruptedException {
+        return store.list(BACKUPS).stream()
+                .map(object -> object.name().substring(BACKUPS.length()))
+                .toList();
+    }
+
+    /// @param name one of [#names]
+    /// @throws TerraneException.Corrupt if the index is damaged
+    public Optional<Backup> read(String name) throws InterruptedException {
+        return store.read(index(name)).map(bytes -> decode(index(name), bytes));
+    }
+
     /// The oldest first.
     ///
     /// @throws TerraneException.Corrupt if an index is damaged
     public List<Backup> list() throws InterruptedException {
         var backups = new ArrayList<Backup>();
-        for (var object : store.list(BACKUPS)) {
-            var bytes = store.read(object.name());
-            if (bytes.isPresent()) {
-                backups.add(decode(object.name(), bytes.get()));
-            }
+        for (var name : names()) {
+            read(name).ifPresent(backups::add);
         }
         return backups;
     }
@@ -122,25 +149,33 @@ public final class BackupStore {
 
     // ------------------------------------------------------------ files
 
+    static String folder(ClusterId cluster) {
+        return "files/" + cluster.value() + "/";
+    }
+
     /// Copies the files that the store does not have. A snapshot must keep them in the cluster's
-    /// store meanwhile.
+    /// store meanwhile, and a [BackupLock] those in this store, from the first call on.
     ///
     /// @param folder for one file per transfer; nothing is left there
     public Copied copy(
             ObjectStore cluster, List<Manifest> manifests, Path folder, Progress progress)
             throws InterruptedException {
-        var stored = sizes();
+        for (var manifest : manifests) {
+            listOnce(manifest.cluster());
+        }
         var missing =
                 manifests.stream()
                         .flatMap(manifest -> StoredFile.of(manifest).stream())
-                        .filter(file -> !isStored(stored, file))
+                        .filter(file -> !isStored(storedSizes, file))
                         .toList();
         long sizeBytes = missing.stream().mapToLong(file -> file.file().sizeBytes()).sum();
         var done = new AtomicLong();
-        inBatches(
+        ParallelTasks.forEach(
                 missing,
+                TRANSFERS_AT_ONCE_MAX,
                 file -> {
                     var local = folder.resolve(file.region() + "-" + localName(file.file()));
+                    transfers.acquire();
                     try {
                         download(
                                 cluster,
@@ -148,7 +183,9 @@ public final class BackupStore {
                                 file.file(),
                                 local);
                         store.upload(file.name(), local);
+                        storedSizes.put(file.name(), file.file().sizeBytes());
                     } finally {
+                        transfers.release();
                         delete(local);
                     }
                     progress.update(done.addAndGet(file.file().sizeBytes()), sizeBytes);
@@ -156,8 +193,17 @@ public final class BackupStore {
         return new Copied(missing.size(), sizeBytes);
     }
 
-    private Map<String, Long> sizes() throws InterruptedException {
-        return store.list("files/").stream()
+    private void listOnce(ClusterId cluster) throws InterruptedException {
+        synchronized (listed) {
+            if (!listed.contains(cluster)) {
+                storedSizes.putAll(sizes(folder(cluster)));
+                listed.add(cluster);
+            }
+        }
+    }
+
+    private Map<String, Long> sizes(String prefix) throws InterruptedException {
+        return store.list(prefix).stream()
                 .collect(
                         Collectors.toMap(
                                 ObjectStore.ObjectInfo::name, ObjectStore.ObjectInfo::sizeBytes));
@@ -166,20 +212,6 @@ public final class BackupStore {
     private static boolean isStored(Map<String, Long> sizes, StoredFile file) {
         return Optional.of(file.file().sizeBytes())
                 .equals(Optional.ofNullable(sizes.get(file.name())));
-    }
-
-    interface FileTask {
-        void run(StoredFile file) throws InterruptedException;
-    }
-
-    static void inBatches(List<StoredFile> files, FileTask task) throws InterruptedException {
-        for (int at = 0; at < files.size(); at += TRANSFERS_AT_ONCE_MAX) {
-            int end = Math.min(files.size(), at + TRANSFERS_AT_ONCE_MAX);
-            Transfers.runAll(
-                    files.subList(at, end).stream()
-                            .map(file -> (Transfers.Transfer) () -> task.run(file))
-                            .toList());
-        }
     }
 
     static String localName(DataFile file) {
@@ -220,9 +252,28 @@ public final class BackupStore {
         download(store, file.name(), file.file(), local);
     }
 
+    /// Lets a restore fail before it has changed anything. Reads no file.
+    ///
+    /// @throws TerraneException.Corrupt if a file of the tables is missing
+    public void checkPresent(List<Backup.TableBackup> tables) throws InterruptedException {
+        for (var manifest : tables.stream().flatMap(table -> table.regions().stream()).toList()) {
+            listOnce(manifest.cluster());
+            for (var file : StoredFile.of(manifest)) {
+                if (!isStored(storedSizes, file)) {
+                    throw TerraneException.corrupt(
+                            ErrorCode.CORRUPT_FILE,
+                            "a data file of the backup is missing, or has another size; see"
+                                    + " 'terrane backup verify', and choose another backup or"
+                                    + " single tables: object=%s",
+                            file.name());
+                }
+            }
+        }
+    }
+
     /// Reads every byte of a backup.
     public List<Problem> verify(Backup backup, Progress progress) throws InterruptedException {
-        var stored = sizes();
+        var stored = sizes("files/");
         var problems = new HashMap<String, String>();
         long sizeBytes = backup.sizeBytes();
         long[] done = {0};

@@ -3,11 +3,14 @@ package terrane.engine.backup;
 import terrane.core.Epoch;
 import terrane.core.Incarnation;
 import terrane.core.Randomness;
+import terrane.core.RegionId;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 import terrane.core.table.TableSchema;
+import terrane.core.time.ParallelTasks;
 import terrane.core.wal.IdempotencyWindow;
 import terrane.engine.backup.BackupStore.StoredFile;
+import terrane.engine.backup.FileVersions.Ranked;
 import terrane.engine.compaction.Compactor;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.Manifest.DataFile;
@@ -19,12 +22,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /// Writes the files of a table's backup to the shared storage of a cluster, where new regions take
 /// them from.
@@ -32,7 +35,13 @@ import java.util.concurrent.atomic.AtomicLong;
 /// The versions of the rows are offsets in the log of the old cluster. So each file is written
 /// again, with a small number as the version of all its rows, which keeps the order of files that
 /// share times. That also reads every byte.
+///
+/// Several threads may restore different tables at once.
 public final class TableRestorer {
+    /// Of all tables together. Each takes a processor, memory, and room for two files.
+    private static final int REWRITES_AT_ONCE_MAX = 4;
+
+    private final Semaphore rewrites = new Semaphore(REWRITES_AT_ONCE_MAX);
     private final BackupStore backups;
     private final ObjectStore cluster;
     private final Path folder;
@@ -47,10 +56,21 @@ public final class TableRestorer {
         this.randomness = randomness;
     }
 
+    /// Restores a table that no flow continues to read.
+    public void restore(Backup.TableBackup table, String target, BackupStore.Progress progress)
+            throws InterruptedException {
+        restore(table, _ -> List.of(), target, progress);
+    }
+
     /// Writes each region to a folder that is named after its number, as manifest version 1.
     ///
+    /// @param flowOffsets as [Backup#flowOffsets]
     /// @param target with a slash at its end; no other restore uses it
-    public void restore(Backup.TableBackup table, String target, BackupStore.Progress progress)
+    public void restore(
+            Backup.TableBackup table,
+            Function<RegionId, List<WalOffset>> flowOffsets,
+            String target,
+            BackupStore.Progress progress)
             throws InterruptedException {
         long sizeBytes = table.files().mapToLong(DataFile::sizeBytes).sum();
         var done = new AtomicLong();
@@ -60,19 +80,21 @@ public final class TableRestorer {
             var files =
                     files(
                             manifest,
+                            new FileVersions(manifest.files(), flowOffsets.apply(manifest.region()))
+                                    .all(),
                             table.table().schema(),
                             regionFolder,
                             count -> progress.update(done.addAndGet(count), sizeBytes));
             var restored = manifest(manifest, table.table().schema(), files);
-            upload(ManifestCodec.encode(restored), RegionPaths.manifest(regionFolder, 1));
+            upload(restored, RegionPaths.manifest(regionFolder, 1));
         }
     }
 
     /// Only this restore uses the name, so an upload, which overwrites, does no harm.
-    private void upload(byte[] manifest, String object) throws InterruptedException {
-        var local = folder.resolve("manifest");
+    private void upload(Manifest manifest, String object) throws InterruptedException {
+        var local = folder.resolve(manifest.region() + "-manifest");
         try {
-            Files.write(local, manifest);
+            Files.write(local, ManifestCodec.encode(manifest));
             cluster.upload(object, local);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write a temporary file: " + local, e);
@@ -86,49 +108,30 @@ public final class TableRestorer {
     }
 
     private List<DataFile> files(
-            Manifest manifest, TableSchema schema, String target, Counter counter)
+            Manifest manifest,
+            List<Ranked> ranked,
+            TableSchema schema,
+            String target,
+            Counter counter)
             throws InterruptedException {
-        var ranked = rank(manifest.files());
         var restored = new ConcurrentHashMap<String, DataFile>();
-        BackupStore.inBatches(
-                StoredFile.of(manifest),
-                file -> {
-                    long version = version(ranked, file.file());
-                    rewrite(file, version, ranked, schema, target)
-                            .ifPresent(result -> restored.put(file.file().name(), result));
-                    counter.add(file.file().sizeBytes());
+        ParallelTasks.forEach(
+                ranked,
+                REWRITES_AT_ONCE_MAX,
+                each -> {
+                    var file = new StoredFile(manifest.cluster(), manifest.region(), each.file());
+                    rewrites.acquire();
+                    try {
+                        rewrite(file, each.version(), ranked, schema, target)
+                                .ifPresent(result -> restored.put(each.file().name(), result));
+                    } finally {
+                        rewrites.release();
+                    }
+                    counter.add(each.file().sizeBytes());
                 });
         return manifest.files().stream()
                 .flatMap(file -> Optional.ofNullable(restored.get(file.name())).stream())
                 .toList();
-    }
-
-    /// @param version that all its rows get
-    record Ranked(DataFile file, long version) {}
-
-    /// Gives each file a version above those of all older files that share times with it.
-    static List<Ranked> rank(List<DataFile> files) {
-        var ranked = new ArrayList<Ranked>();
-        files.stream()
-                .sorted(Comparator.comparing(DataFile::lastOffset))
-                .forEach(file -> {
-                    long version =
-                            ranked.stream()
-                                    .filter(older -> older.file().times().overlaps(file.times()))
-                                    .mapToLong(older -> older.version() + 1)
-                                    .max()
-                                    .orElse(0);
-                    ranked.add(new Ranked(file, version));
-                });
-        return ranked;
-    }
-
-    private static long version(List<Ranked> ranked, DataFile file) {
-        return ranked.stream()
-                .filter(each -> each.file().equals(file))
-                .mapToLong(Ranked::version)
-                .findFirst()
-                .orElseThrow();
     }
 
     /// @return empty if the file had only deletes, of rows that no older file has

@@ -118,6 +118,7 @@ public final class MetasrvClient {
                             FrontendRequest.DropSnapshot _,
                             FrontendRequest.ListSnapshots _,
                             FrontendRequest.GetSnapshot _,
+                            FrontendRequest.GetCluster _,
                             FrontendRequest.ReportWriteGap _ ->
                             ATTEMPT_TIMEOUT;
                 };

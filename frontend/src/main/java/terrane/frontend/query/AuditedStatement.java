@@ -77,6 +77,9 @@ final class AuditedStatement {
     }
 
     private static String call(Statement.Admin call) {
+        if (BackupFunctions.has(call)) {
+            return "ADMIN " + call.function();
+        }
         return call.arguments().stream()
                 .map(SqlValue::text)
                 .collect(Collectors.joining(", ", "ADMIN " + call.function() + "(", ")"));

@@ -53,6 +53,7 @@ public final class StatementExecutor {
     private final SnapshotStatements snapshots;
     private final Randomness randomness;
     private final UserExecutor users;
+    private final BackupFunctions backups;
     private final AuditLog audit;
     private final Clock clock;
     private final FlowScheduler flows;
@@ -81,6 +82,7 @@ public final class StatementExecutor {
         this.snapshots = new SnapshotStatements(catalog.metasrv(), randomness);
         this.randomness = randomness;
         this.users = new UserExecutor(catalog.metasrv(), catalog.cache(), randomness, clock);
+        this.backups = new BackupFunctions(catalog, users);
         this.flows =
                 new FlowScheduler(
                         new FlowRun.Dependencies(
@@ -168,7 +170,10 @@ public final class StatementExecutor {
         int number = 0;
         var statements =
                 StatementParser.parse(
-                        SqlParameters.bind(sql, parameters), session.schema(), session.timeZone());
+                        SqlParameters.bind(sql, parameters),
+                        session.schema(),
+                        session.timeZone(),
+                        catalog.cache().dialect());
         sink.expect(statements.size());
         for (var statement : statements) {
             var requestKeys = keys(key, number++);
@@ -319,7 +324,7 @@ public final class StatementExecutor {
             case Statement.InsertQuery insert -> inserts.insertQuery(insert, session, keys);
             case Statement.Delete delete -> deletes.delete(delete, session, keys);
             case Statement.Truncate truncate -> deletes.truncate(truncate, session, keys);
-            case Statement.Admin order -> admin.run(order, session.schema());
+            case Statement.Admin order -> admin(order, session);
             case Statement.OfObject object -> objects.run(object, session);
             case Statement.ShowTables show -> ShowStatements.tables(show, readable(session));
             case Statement.ShowDatabases show -> ShowStatements.databases(show, readable(session));
@@ -394,6 +399,13 @@ public final class StatementExecutor {
                     name.table(),
                     storage.get().physical().name().table());
         }
+    }
+
+    private StatementResult admin(Statement.Admin call, Session session)
+            throws InterruptedException {
+        return BackupFunctions.has(call)
+                ? backups.run(call, session.client())
+                : admin.run(call, session.schema());
     }
 
     private StatementResult snapshot(Statement.CreateSnapshot create) throws InterruptedException {

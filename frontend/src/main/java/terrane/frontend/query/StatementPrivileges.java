@@ -74,8 +74,7 @@ final class StatementPrivileges {
                             on(Privilege.WRITE, s.table()));
             case Statement.DropSnapshot _, Statement.CopyTo _, Statement.ShowSnapshots _ ->
                     List.of(new Grant(Privilege.OPERATE, EVERYTHING));
-            case Statement.Admin s ->
-                    List.of(new Grant(Privilege.OPERATE, scope(s, session.schema())));
+            case Statement.Admin s -> ofFunction(s, session);
             case Statement.ShowCreateObject s ->
                     List.of(new Grant(Privilege.READ, s.key().scope()));
             case Statement.OfObject s -> List.of(new Grant(Privilege.DEFINE, s.key().scope()));
@@ -84,6 +83,11 @@ final class StatementPrivileges {
             case Statement.CreateToken s -> isSelf(s.user(), session) ? List.of() : manageUsers();
             case Statement.ChangeUsers s -> isOwnTokens(s, session) ? List.of() : manageUsers();
         };
+    }
+
+    private static List<Grant> ofFunction(Statement.Admin call, Session session) {
+        return BackupFunctions.needs(call)
+                .orElse(List.of(new Grant(Privilege.OPERATE, scope(call, session.schema()))));
     }
 
     private static boolean isOwnTokens(Statement.ChangeUsers statement, Session session) {

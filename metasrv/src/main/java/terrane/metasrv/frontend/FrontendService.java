@@ -7,6 +7,7 @@ import terrane.core.TerraneException;
 import terrane.core.balance.Verdict;
 import terrane.core.catalog.Change;
 import terrane.core.catalog.ChangeResult;
+import terrane.core.catalog.WriteGapHistory;
 import terrane.core.time.Clock;
 import terrane.metasrv.heartbeat.DatanodeRegistry;
 import terrane.metasrv.heartbeat.RegionLoads;
@@ -103,6 +104,11 @@ public final class FrontendService {
             case FrontendRequest.DropSnapshot r -> snapshots.drop(r);
             case FrontendRequest.ListSnapshots _ -> snapshots.list();
             case FrontendRequest.GetSnapshot r -> snapshots.get(r);
+            case FrontendRequest.GetCluster _ ->
+                    store.read(catalog ->
+                            new FrontendRequest.ClusterIdentity(
+                                    catalog.cluster().orElseThrow(),
+                                    catalog.formatLevel().number()));
             case FrontendRequest.RestoreTable r -> ddlManager.restore(r);
             case FrontendRequest.MigrateRegion r -> migrate(r);
             case FrontendRequest.CancelProcedure r -> cancel(r);
@@ -227,7 +233,11 @@ public final class FrontendService {
 
     /// The catalog ignores a report about an epoch that belongs to no procedure that it still has.
     private Reply recordWriteGap(FrontendRequest.ReportWriteGap r) throws InterruptedException {
-        store.commit(new Change.RecordWriteGap(r.region(), r.epoch(), r.gap()));
+        var epoch =
+                store.read(catalog ->
+                        new WriteGapHistory(catalog.procedures())
+                                .lastEpochOf(r.region(), r.epoch()));
+        store.commit(new Change.RecordWriteGap(r.region(), epoch.orElse(r.epoch()), r.gap()));
         return new Reply.Ack();
     }
 }

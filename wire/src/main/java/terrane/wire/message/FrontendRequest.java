@@ -1,6 +1,7 @@
 package terrane.wire.message;
 
 import terrane.core.Address;
+import terrane.core.ClusterId;
 import terrane.core.Epoch;
 import terrane.core.Incarnation;
 import terrane.core.PeerId;
@@ -156,6 +157,12 @@ public sealed interface FrontendRequest<R extends Reply> extends Request<R> {
 
     /// Asks which manifest versions a snapshot keeps, for a backup.
     record GetSnapshot(String name) implements FrontendRequest<SnapshotContent> {}
+
+    /// Asks which cluster this is, for a command that is about to use shared storage. A metasrv of
+    /// format level 2 replies with a failure.
+    record GetCluster() implements FrontendRequest<ClusterIdentity> {}
+
+    record ClusterIdentity(ClusterId cluster, int formatLevel) implements Reply {}
 
     /// Creates a table with rows from a backup, which are in a folder of shared storage. The
     /// metasrv replies as to [CreateTable].

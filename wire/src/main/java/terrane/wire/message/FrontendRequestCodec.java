@@ -1,5 +1,6 @@
 package terrane.wire.message;
 
+import terrane.core.ClusterId;
 import terrane.core.access.AccessCodec;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
@@ -381,7 +382,20 @@ final class FrontendRequestCodec {
                         117,
                         FrontendRequest.SnapshotContent.class,
                         (out, m) -> out.bytes(m.snapshot()),
-                        in -> new FrontendRequest.SnapshotContent(in.bytes())));
+                        in -> new FrontendRequest.SnapshotContent(in.bytes())),
+                MessageType.request(
+                        150,
+                        FrontendRequest.GetCluster.class,
+                        FrontendRequest.ClusterIdentity.class,
+                        (out, m) -> {},
+                        in -> new FrontendRequest.GetCluster()),
+                MessageType.reply(
+                        151,
+                        FrontendRequest.ClusterIdentity.class,
+                        (out, m) -> out.uuid(m.cluster().value()).i32(m.formatLevel()),
+                        in ->
+                                new FrontendRequest.ClusterIdentity(
+                                        new ClusterId(in.uuid()), in.i32())));
     }
 
     private static void snapshot(ByteWriter out, FrontendRequest.SnapshotReport m) {

@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 /// Every message comes back as it went, its bytes are those of the golden file, and bytes that are
 /// no message are called corrupt and nothing else.
 class MessageCodecTest {
-    private static final String GOLDEN = "/terrane/wire/message/messages-1.golden";
+    /// One for each format level that has added messages.
+    private static final List<String> GOLDEN = List.of("messages-1.golden", "messages-3.golden");
 
     /// The golden file's labels of messages whose classes have other names now. Names are not sent.
     private static final Map<Class<?>, String> LABELS =
@@ -90,7 +91,7 @@ class MessageCodecTest {
 
     @Test
     void bytesAreThoseOfTheGoldenFile() throws IOException {
-        assertThat(String.join("\n", goldenLines()) + "\n").isEqualTo(golden());
+        assertThat(goldenLines()).containsExactlyInAnyOrderElementsOf(golden().lines().toList());
     }
 
     private static List<String> goldenLines() {
@@ -108,10 +109,14 @@ class MessageCodecTest {
     }
 
     private static String golden() throws IOException {
-        try (var in = MessageCodecTest.class.getResourceAsStream(GOLDEN)) {
-            assertThat(in).as(GOLDEN).isNotNull();
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        var text = new StringBuilder();
+        for (var name : GOLDEN) {
+            try (var in = MessageCodecTest.class.getResourceAsStream(name)) {
+                assertThat(in).as(name).isNotNull();
+                text.append(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            }
         }
+        return text.toString();
     }
 
     @Test
