@@ -1,5 +1,7 @@
 package terrane.cli.bench;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -64,7 +66,7 @@ final class IngestCommand implements Callable<Integer> {
     private int rows;
 
     @Option(
-            names = "--connections",
+            names = {"--connections", "--clients"},
             paramLabel = "N",
             defaultValue = "2",
             description =
@@ -86,6 +88,9 @@ final class IngestCommand implements Callable<Integer> {
             defaultValue = "60s",
             description = "how long to measure; default ${DEFAULT-VALUE}")
     private String duration = "";
+
+    @Option(names = "--seconds", paramLabel = "N", description = "instead of --duration")
+    private @Nullable Integer seconds;
 
     @Option(names = "--json", description = "print one JSON object, for scripts")
     private boolean json;
@@ -121,7 +126,9 @@ final class IngestCommand implements Callable<Integer> {
                 rows,
                 connections,
                 Durations.parse("--warm-up", warmUp),
-                Durations.parse("--duration", duration));
+                seconds == null
+                        ? Durations.parse("--duration", duration)
+                        : Durations.parse("--seconds", seconds + "s"));
     }
 
     private static void check(String option, int value, int most) {

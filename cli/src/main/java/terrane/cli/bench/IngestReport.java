@@ -1,6 +1,7 @@
 package terrane.cli.bench;
 
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.util.Locale;
 import java.util.Map;
@@ -83,8 +84,13 @@ record IngestReport(
         return failedRequests == 0 && lostRows == 0;
     }
 
+    /// The last two fields are those that scripts for the first release read.
     String json() {
-        return new ObjectMapper().writeValueAsString(this);
+        var mapper = new ObjectMapper();
+        ObjectNode object = mapper.valueToTree(this);
+        object.put("mebibytesPerSecond", textBytes / seconds / (1 << 20));
+        object.set("write", object.path("request"));
+        return mapper.writeValueAsString(object);
     }
 
     String text() {

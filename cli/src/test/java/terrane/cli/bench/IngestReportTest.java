@@ -65,7 +65,10 @@ class IngestReportTest {
                                 + "\"compactionMicrosPerRow\":0.5,\"writesPerRow\":2.0,"
                                 + "\"flushedBytes\":4000000,\"compactionWrittenBytes\":3000000,"
                                 + "\"bytesPerRow\":3.0,\"files\":1,\"windows\":1,"
-                                + "\"filesPerWindowMax\":2.5}}");
+                                + "\"filesPerWindowMax\":2.5},"
+                                + "\"mebibytesPerSecond\":143.0511474609375,"
+                                + "\"write\":{\"count\":9,\"p50\":2.0,\"p90\":3.0,\"p99\":4.0,"
+                                + "\"max\":5.0}}");
     }
 
     @Test
