@@ -180,7 +180,7 @@ public final class FormatUpgrade {
         older.forEach((address, node) ->
                 obstacles.add(
                         new Obstacle(
-                                "the frontend at %s runs the older release %s; start it with the new one"
+                                "the frontend at %s runs the older release %s; upgrade it"
                                         .formatted(address, node.version().orElse("")),
                                 true)));
         return obstacles;
