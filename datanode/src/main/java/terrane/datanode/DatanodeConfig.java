@@ -38,32 +38,6 @@ public record DatanodeConfig(
         metasrvs = List.copyOf(metasrvs);
     }
 
-    /// With the default limits of flushes.
-    public DatanodeConfig(
-            PeerId peer,
-            Address rpcBind,
-            Address rpcAdvertised,
-            Address httpBind,
-            BrowserRequestCheck browsers,
-            List<Address> metasrvs,
-            Path folder,
-            AckMode ack,
-            Limits limits,
-            Cleanup cleanup) {
-        this(
-                peer,
-                rpcBind,
-                rpcAdvertised,
-                httpBind,
-                browsers,
-                metasrvs,
-                folder,
-                ack,
-                limits,
-                cleanup,
-                FlushLimits.DEFAULT);
-    }
-
     /// How far the files of a region may lag behind its log.
     ///
     /// @param age rows are flushed before they are this old

@@ -8,6 +8,7 @@ import terrane.core.WalOffset;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.engine.compaction.CompactionPicker;
+import terrane.engine.compaction.SmallFilePicker;
 import terrane.engine.manifest.Manifest.DataFile;
 import terrane.engine.manifest.RegionPaths;
 import terrane.engine.region.FlushedFile;
@@ -250,7 +251,10 @@ final class CompactionScheduler implements AutoCloseable {
             return false;
         }
         history.isPaused = false;
-        var picked = picker.pick(replica.data().files(), quiet);
+        var files = replica.data().files();
+        var schema = replica.data().schema();
+        var small = new SmallFilePicker(schema.timeIndex().type(), schema.ttl());
+        var picked = picker.pick(files, quiet).or(() -> small.pick(files));
         if (picked.isEmpty()) {
             history.doneVersion = manifest.version();
             history.doneQuiet = quiet;

@@ -10,6 +10,7 @@ import terrane.datanode.DatanodeConfig.FlushLimits;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /// Flushes the regions that [FlushDeadlines] finds due. It has a thread of its own, so that a flush
@@ -23,11 +24,20 @@ final class DeadlineFlusher implements AutoCloseable {
     /// a second, and leave most connections to queries.
     private static final int FLUSHES_MAX = 4;
 
+    /// A failed flush is tried again after this part of the age limit: 15 s by default. Each try
+    /// may upload files and logs a warning, for hundreds of regions if storage is away.
+    private static final int FAILED_DELAY_PARTS = 40;
+
     private final RegionMap regionMap;
     private final FlushScheduler flushScheduler;
     private final Supplier<Map<WalPartition, WalOffset>> ends;
     private final FlushDeadlines deadlines;
     private final Clock clock;
+    private final Duration failedDelay;
+
+    /// Until when a region is left alone after a failed flush.
+    private final Map<RegionReplica, Long> failedUntilNanos = new ConcurrentHashMap<>();
+
     private volatile boolean isClosed;
 
     /// @param ends where each partition of the log has ended a short while ago; must not block
@@ -41,6 +51,7 @@ final class DeadlineFlusher implements AutoCloseable {
         this.flushScheduler = flushScheduler;
         this.ends = ends;
         this.deadlines = new FlushDeadlines(limits, clock.nanos());
+        this.failedDelay = limits.age().dividedBy(FAILED_DELAY_PARTS);
         this.clock = clock;
     }
 
@@ -59,10 +70,10 @@ final class DeadlineFlusher implements AutoCloseable {
         }
     }
 
-    /// A region whose flush fails is due again at the next call.
-    void flushDue() throws InterruptedException {
+    private void flushDue() throws InterruptedException {
         try {
             var due = deadlines.findDue(regionMap.leading(), ends.get(), clock.nanos());
+            failedUntilNanos.values().removeIf(clock::passed);
             ParallelTasks.forEach(due, FLUSHES_MAX, this::flush);
         } catch (RuntimeException e) {
             LOG.log(Level.ERROR, "cannot flush the regions with old rows; this is tried again", e);
@@ -71,8 +82,13 @@ final class DeadlineFlusher implements AutoCloseable {
 
     /// A region that is being handed over is left to its next leader.
     private void flush(RegionReplica replica) throws InterruptedException {
-        if (!isClosed && !replica.manifestLock().isFrozen()) {
-            var _ = flushScheduler.flushQuietly(replica);
+        if (isClosed
+                || replica.manifestLock().isFrozen()
+                || failedUntilNanos.containsKey(replica)) {
+            return;
+        }
+        if (!flushScheduler.flushQuietly(replica)) {
+            failedUntilNanos.put(replica, clock.nanosAfter(failedDelay));
         }
     }
 

@@ -95,10 +95,14 @@ final class FlushDeadlines {
     private static long epochsOutlived(RegionReplica replica) {
         var manifest = replica.data().manifest();
         return replica.role() instanceof RegionRole.Leading leading
-                        && !leading.report().unflushed().equals(UnflushedSum.NOTHING)
+                        && hasReplayedRows(leading)
                         && manifest.fenceEpoch().value() < leading.epoch().value()
                 ? leading.epoch().value() - manifest.fenceEpoch().value()
                 : 0;
+    }
+
+    private static boolean hasReplayedRows(RegionRole.Leading leading) {
+        return !leading.report().unflushed().equals(UnflushedSum.NOTHING);
     }
 
     /// Whether the region moves too often for a leader to flush it in the background.

@@ -32,6 +32,10 @@ public record TimeWindow(long number, int doublings) {
         return Math.floorDiv(time, WIDTH.toSeconds() * type.unitsPerSecond());
     }
 
+    static Duration width(int doublings) {
+        return WIDTH.multipliedBy(1L << doublings);
+    }
+
     /// The first time of a 2 h window.
     static long start(long number, ColumnType type) {
         return number * WIDTH.toSeconds() * type.unitsPerSecond();

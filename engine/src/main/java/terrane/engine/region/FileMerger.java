@@ -1,6 +1,7 @@
 package terrane.engine.region;
 
 import terrane.core.Invariant;
+import terrane.core.WalOffset;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Threads;
@@ -34,6 +35,9 @@ final class FileMerger implements AutoCloseable {
         long startNanos = threads.getCurrentThreadCpuTime();
         var files = sources.stream().map(SourceFile::file).toList();
         var paths = sources.stream().map(SourceFile::path).toList();
+        // The files of one flush have different times, and parts of the log that overlap.
+        var firstOffset =
+                files.stream().map(each -> each.firstOffset()).reduce(WalOffset::min).orElseThrow();
         var lastOffset = files.getLast().lastOffset();
         var output = Compactor.merge(paths, older, schema, lastOffset, target);
         long cpuNanos = threads.getCurrentThreadCpuTime() - startNanos;
@@ -47,7 +51,7 @@ final class FileMerger implements AutoCloseable {
                         output.rowCount(),
                         output.times().from(),
                         output.times().to(),
-                        files.getFirst().firstOffset(),
+                        firstOffset,
                         lastOffset,
                         schema.version(),
                         output.hasState());

@@ -8,8 +8,10 @@ import terrane.core.WalOffset;
 import terrane.core.table.ColumnType;
 import terrane.engine.manifest.Manifest.DataFile;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 class CompactionPickerTest {
@@ -21,6 +23,7 @@ class CompactionPickerTest {
 
     private final List<DataFile> files = new ArrayList<>();
     private long rewritten;
+    private Optional<SmallFilePicker> small = Optional.empty();
 
     private static DataFile file(long rows, long from, long to, long first, long last) {
         return new DataFile(
@@ -42,7 +45,9 @@ class CompactionPickerTest {
 
     private void compact(WalOffset quietBelow) {
         while (true) {
-            var picked = PICKER.pick(files, quietBelow);
+            var picked =
+                    PICKER.pick(files, quietBelow)
+                            .or(() -> small.flatMap(each -> each.pick(files)));
             if (picked.isEmpty()) {
                 return;
             }
@@ -60,7 +65,10 @@ class CompactionPickerTest {
                         picked.stream().mapToLong(DataFile::rowCount).sum(),
                         picked.stream().mapToLong(DataFile::minTime).min().orElseThrow(),
                         picked.stream().mapToLong(DataFile::maxTime).max().orElseThrow(),
-                        picked.getFirst().firstOffset().value(),
+                        picked.stream()
+                                .mapToLong(each -> each.firstOffset().value())
+                                .min()
+                                .orElseThrow(),
                         picked.getLast().lastOffset().value());
         for (var other : files) {
             boolean meets =
@@ -139,9 +147,45 @@ class CompactionPickerTest {
         assertThat(past).isLessThanOrEqualTo(2 * 6 * 12L);
     }
 
+    /// A flush of ten rows every hour. The leader changes too often for a window to be quiet.
+    private int trickle(int days, Optional<Duration> ttl) {
+        small = Optional.of(new SmallFilePicker(ColumnType.TIMESTAMP_SECOND, ttl));
+        int most = 0;
+        for (int i = 0; i < days * 24; i++) {
+            flush(i, 10, i * HOUR, (i + 1) * HOUR - 1);
+            compact(NEVER);
+            most = Math.max(most, files.size());
+        }
+        return most;
+    }
+
+    @Test
+    void aTricklingTableKeepsFewFilesForHalfAYear() {
+        assertThat(trickle(182, Optional.empty())).isLessThanOrEqualTo(40);
+        assertThat(rewritten).isLessThan(6 * 182 * 24 * 10L);
+    }
+
+    @Test
+    void mergedFilesCoverAQuarterOfTheTtlAtMost() {
+        trickle(10, Optional.of(Duration.ofDays(2)));
+        assertThat(files.stream().mapToLong(file -> file.maxTime() - file.minTime()).max())
+                .hasValue(8 * HOUR - 1);
+    }
+
+    @Test
+    void largeFilesOfDifferentWindowsStayApart() {
+        for (int i = 0; i < 100; i++) {
+            flush(i, 2 << 20, 2L * i * HOUR, (2L * i + 1) * HOUR);
+        }
+        assertThat(new SmallFilePicker(ColumnType.TIMESTAMP_SECOND, Optional.empty()).pick(files))
+                .isEmpty();
+    }
+
     @Test
     void noOrderOfFlushesMixesVersions() {
-        for (int seed = 0; seed < 100; seed++) {
+        var acrossWindows = new SmallFilePicker(ColumnType.TIMESTAMP_SECOND, Optional.empty());
+        for (int seed = 0; seed < 130; seed++) {
+            small = seed < 100 ? Optional.empty() : Optional.of(acrossWindows);
             var random = new SplittableRandom(seed);
             files.clear();
             for (int i = 0; i < 120; i++) {

@@ -23,6 +23,7 @@ import terrane.frontend.query.Session;
 import terrane.frontend.tcp.PortContext;
 import terrane.frontend.write.ProtoMessage;
 import terrane.frontend.write.TableRows;
+import terrane.frontend.write.WriteDeadline;
 import terrane.query.statement.TableOptions;
 import terrane.wire.message.FrontendRequest;
 
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Takes the rows of GreptimeDB's ingesters, in single requests and in streams.
@@ -98,6 +100,8 @@ final class IngesterService {
                     ErrorCode.UNSUPPORTED,
                     "this service inserts and deletes rows; send statements by Flight SQL or HTTP");
         }
+        var writes = context.executor().writes();
+        var deadline = writes.writer().deadline();
         var bound = new ArrayList<TableRows>();
         try (var _ = reserve(context, request.length())) {
             var tables = new ArrayList<IngesterRows>();
@@ -109,12 +113,14 @@ final class IngesterService {
                                 new AccessScope.OneTable(
                                         TableName.of(session.schema(), tables.getLast().table())));
             }
+            var provided = provide(tables, session, isDelete, deadline).iterator();
             for (var rows : tables) {
-                bound.add(
-                        rows.bind(table(rows, session, isDelete), isDelete, context.clock().now()));
+                bound.add(rows.bind(provided.next(), isDelete, context.clock().now()));
             }
         }
-        return context.executor().write(bound);
+        return writes.writer()
+                .writeBatches(writes.writer().split(bound), writes.keys().fresh(), deadline)
+                .rows();
     }
 
     private Session session(ProtoMessage header) throws IOException, InterruptedException {
@@ -135,18 +141,27 @@ final class IngesterService {
     }
 
     /// As with line protocol, a client that may write to a table may have it created or extended.
-    private Table table(IngesterRows rows, Session session, boolean isDelete)
+    private List<Table> provide(
+            List<IngesterRows> parts, Session session, boolean isDelete, WriteDeadline deadline)
             throws InterruptedException {
-        var name = TableName.of(session.schema(), rows.table());
         var hints = TableOptions.hints(GrpcCall.current()::header);
         if ("false".equals(hints.remove("auto_create_table")) || isDelete) {
-            return context.tables().existing(name);
+            var existing = new ArrayList<Table>();
+            for (var rows : parts) {
+                existing.add(
+                        context.tables().existing(TableName.of(session.schema(), rows.table())));
+            }
+            return existing;
         }
-        var schema = TableOptions.schema(rows.columns(), hints);
-        return context.tables()
-                .provide(
-                        new FrontendRequest.CreateTable(
-                                name, schema, PartitionRule.SINGLE, schema.options(), true));
+        var wanted = new ArrayList<FrontendRequest.CreateTable>();
+        for (var rows : parts) {
+            var name = TableName.of(session.schema(), rows.table());
+            var schema = TableOptions.schema(rows.columns(), new TreeMap<>(hints));
+            wanted.add(
+                    new FrontendRequest.CreateTable(
+                            name, schema, PartitionRule.SINGLE, schema.options(), true));
+        }
+        return context.tables().provide(wanted, deadline);
     }
 
     /// A `GreptimeResponse`: a header with an empty status, which means success, and the rows.

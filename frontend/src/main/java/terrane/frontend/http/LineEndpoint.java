@@ -22,11 +22,10 @@ import terrane.frontend.write.AutoSchema;
 import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.frontend.write.Inserter;
 import terrane.frontend.write.TableRows;
+import terrane.frontend.write.WriteDeadline;
 
 import tools.jackson.databind.ObjectMapper;
 
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -36,9 +35,6 @@ public final class LineEndpoint {
     /// The epoch of each region's leader, for clients that measure how long a change of leader
     /// takes.
     private static final HeaderName EPOCHS = HeaderNames.create("Terrane-Epochs");
-
-    /// How long a request that has arrived waits to be parsed: as long as a write may take.
-    private static final Duration PARSE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String JSON = "application/json; charset=utf-8";
 
@@ -79,7 +75,9 @@ public final class LineEndpoint {
             var precision = Precision.parse(Parameters.query(request, "precision").orElse(""));
             var clientKey = Parameters.idempotencyKey(request);
             List<List<RegionBatch>> batches;
+            WriteDeadline deadline;
             try (var body = Body.read(request, response, budget, clock, buffers)) {
+                deadline = writer.deadline();
                 batches =
                         read(
                                 client,
@@ -87,14 +85,16 @@ public final class LineEndpoint {
                                 body,
                                 precision,
                                 clientKey.isPresent(),
-                                request.remotePeer().port());
+                                request.remotePeer().port(),
+                                deadline);
             }
             if (!batches.isEmpty()) {
                 var requestKeys =
                         clientKey
                                 .map(key -> IdempotencyKeyFactory.ofClient(key, 0))
                                 .orElseGet(keys::fresh);
-                response.header(EPOCHS, writer.writeBatches(batches, requestKeys).epochs());
+                response.header(
+                        EPOCHS, writer.writeBatches(batches, requestKeys, deadline).epochs());
             }
             response.status(204).send();
         } catch (TerraneException e) {
@@ -113,7 +113,8 @@ public final class LineEndpoint {
             Body body,
             Precision precision,
             boolean isRepeatable,
-            int clientPort)
+            int clientPort,
+            WriteDeadline deadline)
             throws InterruptedException {
         var now = clock.now();
         long nanos = now.getEpochSecond() * 1_000_000_000L + now.getNano();
@@ -125,7 +126,7 @@ public final class LineEndpoint {
         if (batches.isPresent()) {
             return checked(client, schema, batches.get());
         }
-        try (var _ = parsing.reserve(2L * body.length(), clock, PARSE_TIMEOUT)) {
+        try (var _ = parsing.reserve(2L * body.length(), clock, deadline.remaining())) {
             if (!isRepeatable) {
                 // Another request may have created the table while this one waited.
                 batches = parsers.parse(clientPort, schema, bytes, body.length(), precision, nanos);
@@ -136,7 +137,8 @@ public final class LineEndpoint {
                             bind(
                                     client,
                                     schema,
-                                    LineParser.parse(bytes, body.length(), precision, nanos)));
+                                    LineParser.parse(bytes, body.length(), precision, nanos),
+                                    deadline));
         }
     }
 
@@ -154,17 +156,14 @@ public final class LineEndpoint {
     }
 
     /// Creates missing tables and checks every row before the first row is written.
-    private List<TableRows> bind(Session.Client client, String schema, List<Points> points)
+    private List<TableRows> bind(
+            Session.Client client, String schema, List<Points> points, WriteDeadline deadline)
             throws InterruptedException {
         for (var measurement : points) {
             checkWrite(client, schema, measurement.measurement());
             tables.check(schema, measurement);
         }
-        var rows = new ArrayList<TableRows>(points.size());
-        for (var measurement : points) {
-            rows.add(tables.bind(schema, measurement));
-        }
-        return rows;
+        return tables.bind(schema, points, deadline);
     }
 
     /// Replies for clients of both versions: one reads `error`, the other `message`.

@@ -12,6 +12,7 @@ import terrane.frontend.query.Session;
 import terrane.frontend.query.StatementExecutor;
 import terrane.frontend.write.AutoSchema;
 import terrane.frontend.write.TableRows;
+import terrane.frontend.write.WriteDeadline;
 import terrane.query.statement.TableOptions;
 import terrane.wire.message.FrontendRequest;
 
@@ -51,6 +52,8 @@ public record LogWriter(StatementExecutor executor, AutoSchema tables, Clock clo
             boolean isStrict,
             Session session)
             throws InterruptedException {
+        var writes = executor.writes();
+        var deadline = writes.writer().deadline();
         var batches = convert(rows, session);
         var refused = new LinkedHashMap<LogRow, String>();
         batches.values().forEach(batch -> refused.putAll(batch.refused()));
@@ -62,15 +65,13 @@ public record LogWriter(StatementExecutor executor, AutoSchema tables, Clock clo
                     rows.indexOf(first.getKey()) + 1,
                     first.getValue());
         }
+        batches.values().removeIf(batch -> batch.rows().isEmpty());
+        var provided = provide(batches, options, deadline).iterator();
         var bound = new ArrayList<TableRows>();
-        for (var entry : batches.entrySet()) {
-            if (!entry.getValue().rows().isEmpty()) {
-                var table = provide(entry.getKey(), entry.getValue(), options);
-                bound.add(entry.getValue().bind(table, clock.now()));
-            }
-        }
+        batches.values().forEach(batch -> bound.add(batch.bind(provided.next(), clock.now())));
         if (!bound.isEmpty()) {
-            executor.write(bound);
+            writes.writer()
+                    .writeBatches(writes.writer().split(bound), writes.keys().fresh(), deadline);
         }
         return refused;
     }
@@ -98,14 +99,20 @@ public record LogWriter(StatementExecutor executor, AutoSchema tables, Clock clo
         return batches;
     }
 
-    private Table provide(
-            TableName name, LogBatch batch, Function<String, Map<String, String>> options)
+    private List<Table> provide(
+            Map<TableName, LogBatch> batches,
+            Function<String, Map<String, String>> options,
+            WriteDeadline deadline)
             throws InterruptedException {
-        var schema = TableOptions.schema(batch.columns(), options.apply(name.table()));
-        try {
-            return tables.provide(
+        var wanted = new ArrayList<FrontendRequest.CreateTable>();
+        batches.forEach((name, batch) -> {
+            var schema = TableOptions.schema(batch.columns(), options.apply(name.table()));
+            wanted.add(
                     new FrontendRequest.CreateTable(
                             name, schema, PartitionRule.SINGLE, schema.options(), true));
+        });
+        try {
+            return tables.provide(wanted, deadline);
         } catch (TerraneException.Rejected e) {
             if (e.code() != ErrorCode.TYPE_MISMATCH) {
                 throw e;

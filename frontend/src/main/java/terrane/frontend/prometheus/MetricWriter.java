@@ -20,6 +20,7 @@ import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.query.Session;
 import terrane.frontend.query.StatementExecutor;
 import terrane.frontend.write.TableRows;
+import terrane.frontend.write.WriteDeadline;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
 import terrane.wire.message.FrontendRequest;
@@ -90,7 +91,8 @@ public final class MetricWriter {
     /// @return how many samples were written
     public long write(MetricSamples samples, Session session, String physical)
             throws InterruptedException {
-        long written = writeSamples(samples, session, physical);
+        var deadline = writes.writer().deadline();
+        long written = writeSamples(samples, session, physical, deadline);
         var due =
                 samples.metadata().stream()
                         .filter(labels -> isDue(labels.with("db", session.schema())))
@@ -106,7 +108,7 @@ public final class MetricWriter {
                 metadata.series(labels);
                 metadata.add(clock.now().toEpochMilli(), 1);
             }
-            writeSamples(metadata, session, physical);
+            writeSamples(metadata, session, physical, deadline);
             if (described.size() > METADATA_MAX) {
                 described.clear();
             }
@@ -123,7 +125,8 @@ public final class MetricWriter {
         return until == null || clock.passed(until);
     }
 
-    private long writeSamples(MetricSamples samples, Session session, String physical)
+    private long writeSamples(
+            MetricSamples samples, Session session, String physical, WriteDeadline deadline)
             throws InterruptedException {
         var shapes = samples.shapes();
         if (!session.client()
@@ -136,7 +139,7 @@ public final class MetricWriter {
         }
         var tables = shapes.stream().map(shape -> find(shape, session)).toList();
         if (tables.contains(Optional.empty())) {
-            provide(shapes, session, physical);
+            deadline.await(() -> provide(shapes, session, physical));
             tables = shapes.stream().map(shape -> find(shape, session)).toList();
         }
         var dataIds = new LinkedHashMap<TableId, Map<Integer, String>>();
@@ -157,7 +160,8 @@ public final class MetricWriter {
                                 cache.table(id).orElseThrow(MetricWriter::dropped), ofShapes)));
         long written =
                 writes.writer()
-                        .writeBatches(writes.writer().splitStored(rows), writes.keys().fresh())
+                        .writeBatches(
+                                writes.writer().splitStored(rows), writes.keys().fresh(), deadline)
                         .rows();
         samples.refuse(samples.count() - written, "");
         return written;

@@ -7,6 +7,7 @@ import terrane.core.table.PartitionRule;
 import terrane.core.table.Table;
 import terrane.core.table.TableAlteration;
 import terrane.core.table.TableName;
+import terrane.core.time.ParallelTasks;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.lineprotocol.Points;
@@ -15,22 +16,39 @@ import terrane.frontend.lineprotocol.PointsBinder;
 import terrane.wire.message.FrontendRequest.AlterTable;
 import terrane.wire.message.FrontendRequest.CreateTable;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
-/// Creates the tables and columns that arriving points need.
+/// Creates the tables and columns that arriving rows need. The tables of one request are changed at
+/// the same time, so that they share the entries of the Raft log, the heartbeats that bring their
+/// leases, and the reads of Kafka.
 public final class AutoSchema {
     /// Other frontends may change the same table at the same time. Each round is one of their
     /// changes that came first.
     private static final int ROUNDS_MAX = 8;
 
+    /// Changes under way. The metasrv takes 1,024 requests of one frontend at a time.
+    private static final int CHANGES_MAX = 768;
+
+    /// The same for one request, which leaves room for others.
+    private static final int REQUEST_CHANGES_MAX = 512;
+
     private final CatalogCache cache;
     private final DdlClient changer;
+    private final Semaphore permits = new Semaphore(CHANGES_MAX, true);
 
-    /// One change at a time: a thousand clients that send the same new field cause one change.
-    private final ReentrantLock changing = new ReentrantLock();
+    /// One change of a table at a time: a thousand clients that send the same new field cause one
+    /// change. The latch opens when the change has ended.
+    private final Map<TableName, CountDownLatch> changing = new ConcurrentHashMap<>();
 
     public AutoSchema(CatalogCache cache, DdlClient changer) {
         this.cache = cache;
@@ -52,25 +70,78 @@ public final class AutoSchema {
         }
     }
 
-    /// The points as rows of their table, which has every column afterwards.
+    /// The points as rows of their tables, which have every column afterwards.
     ///
-    /// @throws TerraneException.Rejected if a column exists with another type; nothing is changed
-    public TableRows bind(String schema, Points points) throws InterruptedException {
-        var name = TableName.of(schema, points.measurement());
-        for (int round = 0; round < ROUNDS_MAX; round++) {
-            var table = cache.table(name);
-            if (table.isPresent() && missing(points, table.get()).isEmpty()) {
-                return new TableRows(table.get(), PointsBinder.bind(points, table.get().schema()));
+    /// @throws TerraneException.Rejected if a column exists with another type
+    /// @throws TerraneException.Unavailable if the tables are not ready in time
+    public List<TableRows> bind(String schema, List<Points> all, WriteDeadline deadline)
+            throws InterruptedException {
+        Function<Points, TableName> nameOf = points -> TableName.of(schema, points.measurement());
+        for (int round = 0; ; round++) {
+            var tables = new ArrayList<Table>(all.size());
+            var unfit = new ArrayList<Points>();
+            for (var points : all) {
+                cache.table(nameOf.apply(points))
+                        .filter(table -> missing(points, table).isEmpty())
+                        .ifPresentOrElse(tables::add, () -> unfit.add(points));
             }
-            changing.lockInterruptibly();
-            try {
-                change(points, name);
-            } finally {
-                changing.unlock();
+            if (unfit.isEmpty()) {
+                return IntStream.range(0, all.size())
+                        .mapToObj(i -> bind(all.get(i), tables.get(i)))
+                        .toList();
             }
+            if (round == ROUNDS_MAX) {
+                throw TerraneException.unavailable(
+                        ErrorCode.OVERLOADED,
+                        "table '%s' changes all the time",
+                        unfit.getFirst().measurement());
+            }
+            changeAll(unfit, nameOf, points -> change(points, nameOf.apply(points)), deadline);
         }
-        throw TerraneException.unavailable(
-                ErrorCode.OVERLOADED, "table '%s' changes all the time", points.measurement());
+    }
+
+    private static TableRows bind(Points points, Table table) {
+        return new TableRows(table, PointsBinder.bind(points, table.schema()));
+    }
+
+    /// Changes different tables at the same time, and one table in the order of the list.
+    private <T> void changeAll(
+            List<T> needs,
+            Function<T, TableName> nameOf,
+            ParallelTasks.Task<T> change,
+            WriteDeadline deadline)
+            throws InterruptedException {
+        var byTable = new LinkedHashMap<TableName, List<T>>();
+        needs.forEach(need ->
+                byTable.computeIfAbsent(nameOf.apply(need), _ -> new ArrayList<>()).add(need));
+        deadline.await(() ->
+                ParallelTasks.forEach(
+                        List.copyOf(byTable.entrySet()),
+                        REQUEST_CHANGES_MAX,
+                        table -> changeAlone(table.getKey(), table.getValue(), change)));
+    }
+
+    private <T> void changeAlone(TableName name, List<T> needs, ParallelTasks.Task<T> change)
+            throws InterruptedException {
+        var ended = new CountDownLatch(1);
+        for (var other = changing.putIfAbsent(name, ended);
+                other != null;
+                other = changing.putIfAbsent(name, ended)) {
+            other.await();
+        }
+        try {
+            permits.acquire();
+            try {
+                for (var need : needs) {
+                    change.run(need);
+                }
+            } finally {
+                permits.release();
+            }
+        } finally {
+            changing.remove(name);
+            ended.countDown();
+        }
     }
 
     /// See [DdlClient#existing].
@@ -78,25 +149,35 @@ public final class AutoSchema {
         return changer.existing(name);
     }
 
-    /// Creates a table, or adds the columns that it lacks. It adds none if a column has another
-    /// type.
-    public Table provide(CreateTable wanted) throws InterruptedException {
-        var known = cache.table(wanted.name()).filter(table -> additions(wanted, table).isEmpty());
-        if (known.isPresent()) {
-            return known.get();
+    /// Creates tables, or adds the columns that they lack. It adds none to a table in which a
+    /// column has another type.
+    ///
+    /// @return the table for each element of `wanted`
+    /// @throws TerraneException.Unavailable if the tables are not ready in time
+    public List<Table> provide(List<CreateTable> wanted, WriteDeadline deadline)
+            throws InterruptedException {
+        var unfit = wanted.stream().filter(each -> findFitting(each).isEmpty()).toList();
+        if (!unfit.isEmpty()) {
+            changeAll(unfit, CreateTable::name, this::change, deadline);
         }
-        changing.lockInterruptibly();
-        try {
-            if (cache.table(wanted.name()).isEmpty()) {
-                changer.create(wanted);
-            }
-            var additions = additions(wanted, existing(wanted.name()));
-            if (!additions.isEmpty()) {
-                changer.alter(new AlterTable(wanted.name(), additions));
-            }
-            return existing(wanted.name());
-        } finally {
-            changing.unlock();
+        var tables = new ArrayList<Table>(wanted.size());
+        for (var each : wanted) {
+            tables.add(existing(each.name()));
+        }
+        return tables;
+    }
+
+    private Optional<Table> findFitting(CreateTable wanted) {
+        return cache.table(wanted.name()).filter(table -> additions(wanted, table).isEmpty());
+    }
+
+    private void change(CreateTable wanted) throws InterruptedException {
+        if (cache.table(wanted.name()).isEmpty()) {
+            changer.create(wanted);
+        }
+        var additions = additions(wanted, existing(wanted.name()));
+        if (!additions.isEmpty()) {
+            changer.alter(new AlterTable(wanted.name(), additions));
         }
     }
 

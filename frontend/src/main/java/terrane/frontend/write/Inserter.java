@@ -63,6 +63,11 @@ public final class Inserter {
         return writeBatches(split(tables), keys);
     }
 
+    /// Begins the time of a request that may have to create tables before it writes.
+    public WriteDeadline deadline() {
+        return WriteDeadline.after(limits.deadline(), dependencies.clock());
+    }
+
     /// The rows as [#writeBatches] takes them.
     public List<List<RegionBatch>> split(List<TableRows> tables) {
         return splitStored(tables.stream().map(LogicalRows::toStored).toList());
@@ -79,6 +84,15 @@ public final class Inserter {
     public WriteResult writeBatches(
             List<List<RegionBatch>> regions, IdempotencyKeyFactory.RequestKeys keys)
             throws InterruptedException {
+        return writeBatches(regions, keys, deadline());
+    }
+
+    /// As [#writeBatches(List, IdempotencyKeyFactory.RequestKeys)], in the time that is left.
+    public WriteResult writeBatches(
+            List<List<RegionBatch>> regions,
+            IdempotencyKeyFactory.RequestKeys keys,
+            WriteDeadline deadline)
+            throws InterruptedException {
         long bytes =
                 regions.stream()
                         .flatMap(List::stream)
@@ -86,7 +100,7 @@ public final class Inserter {
                         .sum();
         // The text of these rows took more memory, and was let in.
         try (var _ = budget.take(bytes)) {
-            var reports = sendAll(regions, keys);
+            var reports = sendAll(regions, keys, deadline.nanos());
             PartialWriteReport.check(reports);
             return new WriteResult(
                     reports.stream().mapToLong(RegionReport::writtenRows).sum(),
@@ -112,7 +126,7 @@ public final class Inserter {
                         .map(id ->
                                 List.of(new RegionBatch(id, name, 0, 0, schema.version(), bytes)))
                         .toList();
-        PartialWriteReport.checkTruncate(name, sendAll(regions, keys));
+        PartialWriteReport.checkTruncate(name, sendAll(regions, keys, deadline().nanos()));
     }
 
     /// Returns the pruner of this version of the table.
@@ -129,9 +143,8 @@ public final class Inserter {
     }
 
     private List<RegionReport> sendAll(
-            List<List<RegionBatch>> regions, IdempotencyKeyFactory.RequestKeys keys)
+            List<List<RegionBatch>> regions, IdempotencyKeyFactory.RequestKeys keys, long deadline)
             throws InterruptedException {
-        long deadline = dependencies.clock().nanosAfter(limits.deadline());
         if (regions.size() == 1) {
             return List.of(send(regions.getFirst(), keys, deadline));
         }

@@ -32,6 +32,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /// Creates, alters and drops tables. Procedures do what takes long; this class submits them and
@@ -99,15 +100,16 @@ final class DdlManager {
 
     private Optional<TableId> tryCreate(FrontendRequest.CreateTable request)
             throws InterruptedException {
-        var change =
-                new Change.CreateTable(
-                        request.name(),
-                        request.schema(),
-                        request.partitions(),
-                        request.options(),
-                        peerAllocator.choose(request.partitions().regionCount()),
-                        clock.now());
-        return switch (store.commit(change)) {
+        Function<List<Change.Placement>, Change> change =
+                placements ->
+                        new Change.CreateTable(
+                                request.name(),
+                                request.schema(),
+                                request.partitions(),
+                                request.options(),
+                                placements,
+                                clock.now());
+        return switch (peerAllocator.commit(request.partitions().regionCount(), change)) {
             case ChangeResult.Created created -> Optional.of(created.table());
             case ChangeResult.Done _, ChangeResult.Repeated _, ChangeResult.Stale _ ->
                     Optional.empty();
@@ -215,15 +217,16 @@ final class DdlManager {
     private Table create(TableName name, Table table, List<RegionOrigin> origins, long deadline)
             throws InterruptedException {
         while (true) {
-            var change =
-                    new Change.CreateTable(
-                            name,
-                            table.schema(),
-                            table.partitions(),
-                            table.options(),
-                            placements(origins),
-                            clock.now());
-            switch (store.commit(change)) {
+            Function<List<Change.Placement>, Change> change =
+                    chosen ->
+                            new Change.CreateTable(
+                                    name,
+                                    table.schema(),
+                                    table.partitions(),
+                                    table.options(),
+                                    placements(chosen, origins),
+                                    clock.now());
+            switch (peerAllocator.commit(origins.size(), change)) {
                 case ChangeResult.Created created -> {
                     return store.read(catalog -> catalog.table(created.table()))
                             .orElseThrow(() -> dropped(name))
@@ -238,8 +241,8 @@ final class DdlManager {
         }
     }
 
-    private List<Change.Placement> placements(List<RegionOrigin> origins) {
-        var chosen = peerAllocator.choose(origins.size());
+    private static List<Change.Placement> placements(
+            List<Change.Placement> chosen, List<RegionOrigin> origins) {
         return IntStream.range(0, origins.size())
                 .mapToObj(i ->
                         new Change.Placement(

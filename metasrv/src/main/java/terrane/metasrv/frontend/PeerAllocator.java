@@ -7,6 +7,7 @@ import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.catalog.Catalog;
 import terrane.core.catalog.Change;
+import terrane.core.catalog.ChangeResult;
 import terrane.core.catalog.Leadership;
 import terrane.core.catalog.NodeRecord;
 import terrane.core.catalog.RegionRecord;
@@ -17,7 +18,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Chooses the datanodes that lead the regions of a new table: for each region the one that leads
 /// the fewest.
@@ -26,14 +32,39 @@ final class PeerAllocator {
     private final Mailbox mailbox;
     private final Randomness randomness;
 
+    private final ReentrantLock choosing = new ReentrantLock();
+
+    /// Placements that are being committed. Without them, tables that are created at the same time
+    /// would all go to the same datanode.
+    private final Set<Change.Placement> pending = ConcurrentHashMap.newKeySet();
+
     PeerAllocator(CatalogStore store, Mailbox mailbox, Randomness randomness) {
         this.store = store;
         this.mailbox = mailbox;
         this.randomness = randomness;
     }
 
+    /// Chooses datanodes and commits the change that places regions on them.
+    ///
     /// @throws TerraneException.Unavailable if no datanode is alive
-    List<Change.Placement> choose(int regionCount) {
+    ChangeResult commit(int regionCount, Function<List<Change.Placement>, Change> change)
+            throws InterruptedException {
+        List<Change.Placement> placements;
+        choosing.lockInterruptibly();
+        try {
+            placements = choose(regionCount);
+            pending.addAll(placements);
+        } finally {
+            choosing.unlock();
+        }
+        try {
+            return store.commit(change.apply(placements));
+        } finally {
+            placements.forEach(pending::remove);
+        }
+    }
+
+    private List<Change.Placement> choose(int regionCount) {
         var fit =
                 store.read(catalog ->
                         catalog.nodes().stream()
@@ -48,7 +79,7 @@ final class PeerAllocator {
                             + " registered=%d",
                     fit.size());
         }
-        var regionCounts = store.read(PeerAllocator::regionCounts);
+        var regionCounts = store.read(this::regionCounts);
         var placements = new ArrayList<Change.Placement>();
         for (int i = 0; i < regionCount; i++) {
             var node =
@@ -74,9 +105,13 @@ final class PeerAllocator {
         return others.isEmpty() ? alive : others;
     }
 
-    private static Map<Node, Long> regionCounts(Catalog catalog) {
-        return catalog.regions().stream()
-                .collect(Collectors.groupingBy(PeerAllocator::nextLeader, Collectors.counting()));
+    private Map<Node, Long> regionCounts(Catalog catalog) {
+        return Stream.concat(
+                        catalog.regions().stream().map(PeerAllocator::nextLeader),
+                        pending.stream()
+                                .filter(each -> catalog.procedure(each.procedure()).isEmpty())
+                                .map(Change.Placement::claimant))
+                .collect(Collectors.groupingBy(node -> node, Collectors.counting()));
     }
 
     /// The datanode that leads the region, or will lead it soon.

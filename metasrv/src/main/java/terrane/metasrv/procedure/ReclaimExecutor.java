@@ -10,10 +10,12 @@ import terrane.core.catalog.Catalog;
 import terrane.core.catalog.MigrationMetrics;
 import terrane.core.catalog.NodeRecord;
 import terrane.core.catalog.Procedure.Migrating;
+import terrane.core.catalog.RecoveryChanges;
 import terrane.core.lease.LeaseLedger;
 import terrane.core.migration.HandoverCertificate;
 import terrane.core.migration.MigrationOutcome;
 import terrane.core.migration.MigrationStep;
+import terrane.core.recovery.LostLog;
 import terrane.core.time.Clock;
 import terrane.metasrv.heartbeat.Mailbox;
 import terrane.metasrv.procedure.InstructionSender.Result;
@@ -102,9 +104,7 @@ final class ReclaimExecutor {
             return new StepResult(aborted.get());
         }
         var region = store.read(catalog -> Selector.region(catalog, migration.plan().region()));
-        var schema =
-                store.read(catalog ->
-                        catalog.table(region.id().table()).orElseThrow().table().schema());
+        var schema = store.read(catalog -> RecoveryChanges.schemaForClaim(catalog, region));
         var claim =
                 new Instruction.Claim(
                         migration.id(),
@@ -224,6 +224,9 @@ final class ReclaimExecutor {
                     return new StepResult(outcome);
                 }
                 case Result.Failed<ClaimReply>(var reason) -> {
+                    if (LostLog.isReason(reason)) {
+                        quarantine.addLostLog(step.region(), instruction.wal(), step.claimant());
+                    }
                     return refused(migration, step, reason);
                 }
             }
