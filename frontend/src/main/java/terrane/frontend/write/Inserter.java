@@ -51,6 +51,7 @@ public final class Inserter {
         this.limits = limits;
         this.budget = budget;
         this.gaps = gaps::report;
+        gaps.watch(cache, clock, traffic.values());
     }
 
     /// Blocks until every row is in the log of its region.
