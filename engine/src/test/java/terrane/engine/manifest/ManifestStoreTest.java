@@ -92,6 +92,29 @@ class ManifestStoreTest {
     }
 
     @Test
+    void deniedCreateFailsWithItsReasonAndLeavesTheManifestSettled() throws InterruptedException {
+        var next = edit(claimed(FIRST, Manifests.A), FIRST, Manifests.A);
+        store.setDenying(true);
+        assertThatThrownBy(() -> manifests.create(next)).hasMessageContaining("denied");
+        assertThatThrownBy(() -> claimed(SECOND, Manifests.B)).hasMessageContaining("denied");
+        assertThat(manifests.isSettled()).isTrue();
+        store.setDenying(false);
+        assertThat(created(manifests.create(next))).isEqualTo(next);
+    }
+
+    @Test
+    void denialAfterAnUnknownOutcomeSettlesOnlyWhenTheVersionIsRead() throws InterruptedException {
+        var next = edit(claimed(FIRST, Manifests.A), FIRST, Manifests.A);
+        store.failNext(FaultyObjectStore.Fault.LATE);
+        store.setDenying(true);
+        assertThat(manifests.create(next)).isInstanceOf(ManifestWriteResult.Unknown.class);
+        assertThat(manifests.create(next)).isInstanceOf(ManifestWriteResult.Unknown.class);
+        assertThat(manifests.isSettled()).isFalse();
+        store.deliverLate();
+        assertThat(created(manifests.create(next))).isEqualTo(next);
+    }
+
+    @Test
     void ofManyRacingWritersOneWins() throws Exception {
         var base = claimed(FIRST, Manifests.A);
         var start = new CountDownLatch(1);

@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,6 +35,7 @@ public final class FaultyObjectStore implements ObjectStore {
     private final Deque<Fault> script = new ArrayDeque<>();
     private final List<Runnable> late = new ArrayList<>();
     private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
+    private boolean isDenying;
 
     /// @param percent of the calls that fail
     public FaultyObjectStore(ObjectStore inner, long seed, int percent) {
@@ -45,6 +47,11 @@ public final class FaultyObjectStore implements ObjectStore {
     /// Scripts the faults of the next creates, in order.
     public void failNext(Fault... faults) {
         script.addAll(List.of(faults));
+    }
+
+    /// Denies the creates that follow the scripted ones, as a store without the permission does.
+    public void setDenying(boolean denying) {
+        isDenying = denying;
     }
 
     public void clearScript() {
@@ -74,6 +81,13 @@ public final class FaultyObjectStore implements ObjectStore {
 
     @Override
     public CreateResult create(String name, byte[] content) throws InterruptedException {
+        if (isDenying && script.isEmpty()) {
+            throw new TerraneException.Unavailable(
+                    ErrorCode.STORAGE_UNAVAILABLE,
+                    "denied by the test",
+                    Duration.ZERO,
+                    new StorageDeniedException(unavailable()));
+        }
         if (percent > 0 && !late.isEmpty() && random.nextInt(3) == 0) {
             late.remove(random.nextInt(late.size())).run();
         }
