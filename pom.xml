@@ -43,6 +43,9 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <awssdk.version>2.56.0</awssdk.version>
+    <azure-blob.version>12.35.1</azure-blob.version>
+    <!-- Asks for the same azure-core as azure-storage-blob. -->
+    <azure-http.version>1.1.6</azure-http.version>
     <duckdb.version>2.0.0.1</duckdb.version>
     <!-- As the driver calls it; other machines than this one in the profiles below. -->
     <duckdb.library>libduckdb_java.so_linux_amd64</duckdb.library>
@@ -309,6 +312,41 @@
           <exclusion>
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>url-connection-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <!-- On the JDK's HTTP client instead of an older Netty, and on the newer Jackson 2 that Arrow brings. -->
+      <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-storage-blob</artifactId>
+        <version>${azure-blob.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.azure</groupId>
+            <artifactId>azure-core-http-netty</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.fasterxml.jackson.datatype</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-core-http-jdk-httpclient</artifactId>
+        <version>${azure-http.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.fasterxml.jackson.datatype</groupId>
+            <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
       </dependency>

@@ -76,15 +76,21 @@ public record SharedResources(
                                     settings.text(SettingKey.S3_SSE),
                                     settings.text(SettingKey.S3_SSE_KMS_KEY_ID),
                                     settings.flag(SettingKey.S3_SSE_BUCKET_KEY)));
+            case "azblob" -> AzblobSettings.read(settings);
+            case "gcs" ->
+                    throw TerraneException.rejected(
+                            ErrorCode.UNSUPPORTED,
+                            "Google Cloud Storage is not supported; set storage.kind to local, s3"
+                                    + " or azblob");
             default ->
                     throw TerraneException.rejected(
                             ErrorCode.INVALID_ARGUMENT,
-                            "storage.kind must be local or s3, not '%s'",
+                            "storage.kind must be local, s3 or azblob, not '%s'",
                             settings.text(SettingKey.STORAGE_KIND));
         };
     }
 
-    private static String prefix(String text) {
+    static String prefix(String text) {
         return text.isEmpty() || text.endsWith("/") ? text : text + "/";
     }
 

@@ -15,13 +15,15 @@ import java.util.Optional;
 public interface ObjectStore extends AutoCloseable {
     /// Opens the store that a configuration names.
     ///
-    /// @throws terrane.core.TerraneException.Unavailable if a folder cannot be used; a store on S3
-    ///   gets its first request later, with the first call
+    /// @throws terrane.core.TerraneException.Unavailable if a folder cannot be used; any other
+    ///   store gets its first request later, with the first call
     static ObjectStore open(StorageConfig config) throws InterruptedException {
         return switch (config) {
             case StorageConfig.Folder folder ->
                     new LocalObjectStore(folder.root(), Randomness.system());
             case StorageConfig.S3 s3 -> S3ObjectStore.open(s3);
+            case StorageConfig.Azblob azblob ->
+                    new AzureBlobStore(azblob, AzureBlobStore.Sizes.DEFAULT);
         };
     }
 
@@ -44,7 +46,7 @@ public interface ObjectStore extends AutoCloseable {
 
     /// Copies an object within the store, without moving its bytes through this machine. The new
     /// name must be one that no other caller uses for other content, so that the call can be
-    /// repeated.
+    /// repeated. Until a call has succeeded, the store may show an empty object under the new name.
     ///
     /// @return false if there is no such object
     boolean copy(String name, String copy) throws InterruptedException;

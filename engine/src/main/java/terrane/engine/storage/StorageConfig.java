@@ -50,6 +50,38 @@ public sealed interface StorageConfig {
         }
     }
 
+    /// A container of Azure Blob Storage.
+    ///
+    /// @param endpoint of the account
+    /// @param root stands before every name; empty, or ends with a slash
+    /// @param timeout as for [S3]
+    record Azblob(
+            URI endpoint,
+            String accountName,
+            String container,
+            String root,
+            AzureCredential credential,
+            Duration timeout)
+            implements StorageConfig {}
+
+    /// Each omits its secret when it is printed.
+    sealed interface AzureCredential {
+        record AccountKey(String key) implements AzureCredential {
+            @Override
+            public String toString() {
+                return "AccountKey";
+            }
+        }
+
+        /// @param token the query of a URL, without the question mark
+        record SasToken(String token) implements AzureCredential {
+            @Override
+            public String toString() {
+                return "SasToken";
+            }
+        }
+    }
+
     sealed interface Credentials {
         /// Credentials from the environment, searched in the order of the AWS SDK: system
         /// properties, environment variables, web identity, profile, container, instance.
