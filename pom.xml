@@ -100,6 +100,8 @@
     <terrane.test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</terrane.test.jvm>
     <!-- Minutes of broken brokers, storage and networks, and long searches: only with terrane.soak. -->
     <terrane.groups.excluded>soak</terrane.groups.excluded>
+    <!-- bin/verify runs the tests with processes in a stage of their own. -->
+    <terrane.unit.skip>false</terrane.unit.skip>
     <terrane.warnings>-Werror</terrane.warnings>
     <!-- MissingSummary: `@param` lines alone may say all there is to say (docs/style.md, comments). -->
     <errorprone.off>-Xep:MissingSummary:OFF</errorprone.off>
@@ -809,6 +811,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${terrane.jvm} ${terrane.test.jvm}</argLine>
+            <skip>${terrane.unit.skip}</skip>
             <failIfNoTests>false</failIfNoTests>
             <includes>
               <include>**/*Test.java</include>
@@ -865,7 +868,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
-      <!-- The formatter runs once, over the whole tree; `bin/format` repairs what it complains about. -->
+      <!-- The jars of `bin/format`, which asks for them by the id of this execution. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -873,7 +876,7 @@
         <executions>
           <execution>
             <id>formatter</id>
-            <phase>verify</phase>
+            <phase>none</phase>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -910,26 +913,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <inherited>false</inherited>
-        <executions>
-          <execution>
-            <id>format-check</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${project.basedir}/bin/format</executable>
-              <arguments>
-                <argument>--check</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -952,6 +935,14 @@
       <id>warnings</id>
       <properties>
         <terrane.warnings>-Xdiags:compact</terrane.warnings>
+      </properties>
+    </profile>
+    <!-- For bin/test: compiles several times as fast. -->
+    <profile>
+      <id>unchecked</id>
+      <properties>
+        <terrane.warnings>-Xdiags:compact</terrane.warnings>
+        <errorprone.off>-XepDisableAllChecks</errorprone.off>
       </properties>
     </profile>
     <profile>
