@@ -82,6 +82,7 @@ public final class RegionCopy {
         long deadline = clock.nanosAfter(timeout);
         var present =
                 store.list(paths.dataFolder()).stream()
+                        .filter(object -> object.sizeBytes() > 0) // Azure's unfinished copies
                         .map(ObjectStore.ObjectInfo::name)
                         .collect(Collectors.toSet());
         var missing =

@@ -17,7 +17,6 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /// Keeps a recent copy of the catalog on shared storage, during one leadership. It makes no request
 /// while the catalog's outline stays the same.
@@ -40,7 +39,7 @@ public final class CatalogArchiver {
     private final CatalogStore store;
     private final RecoveryRecords records;
     private final CopyMode mode;
-    private final BooleanSupplier isStorageOwn;
+    private final RecoveryConfig.Ownership ownership;
     private final Clock clock;
 
     /// Of the last copy that this leadership has created; 0 before the first.
@@ -67,7 +66,7 @@ public final class CatalogArchiver {
         this.store = store;
         this.records = config.records();
         this.mode = config.mode();
-        this.isStorageOwn = config.isStorageOwn();
+        this.ownership = config.ownership();
         this.clock = clock;
     }
 
@@ -86,9 +85,7 @@ public final class CatalogArchiver {
     ///
     /// @throws TerraneException.NotLeader if this metasrv no longer leads
     public void run() throws InterruptedException {
-        while (!isStorageOwn.getAsBoolean()) {
-            clock.sleep(PAUSE);
-        }
+        ownership.await();
         boolean hasWarned = false;
         while (true) {
             try {
