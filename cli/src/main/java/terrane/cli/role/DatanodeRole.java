@@ -13,7 +13,6 @@ import terrane.datanode.DatanodeConfig;
 import terrane.datanode.DatanodeDependencies;
 import terrane.datanode.HostPlatform;
 import terrane.engine.storage.ObjectStore;
-import terrane.engine.storage.StorageCheck;
 import terrane.engine.wal.Wal;
 import terrane.metasrv.raft.CatalogStore.Member;
 
@@ -50,7 +49,7 @@ public record DatanodeRole(
             var storage =
                     new DependencyCheck(
                             DependencyCheck.Dependency.STORAGE,
-                            () -> StorageCheck.checkAccess(store),
+                            () -> DependencyCheck.checkStorage(store),
                             shared.clock());
             var kafka =
                     new DependencyCheck(

@@ -6,6 +6,8 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.engine.storage.ObjectStore;
+import terrane.engine.storage.StorageCheck;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -60,6 +62,18 @@ public final class DependencyCheck implements AutoCloseable {
         this.dependency = dependency;
         this.check = check;
         this.clock = clock;
+    }
+
+    /// Reads the object that this node has seen at its start. So it also notices a store that
+    /// replies and is empty, such as a folder that is no longer mounted.
+    static void checkStorage(ObjectStore store) throws InterruptedException {
+        if (store.read(StorageCheck.OBJECT).isEmpty()) {
+            throw TerraneException.unavailable(
+                    ErrorCode.STORAGE_UNAVAILABLE,
+                    "the shared storage has lost an object; mount it again, or if only that object"
+                            + " was deleted, restart a node: object=%s",
+                    StorageCheck.OBJECT);
+        }
     }
 
     /// Why the dependency does not work. Returns at once if there is a recent result, and otherwise

@@ -13,7 +13,6 @@ import terrane.core.access.Protection;
 import terrane.core.formation.FolderState;
 import terrane.core.time.Clock;
 import terrane.engine.storage.ObjectStore;
-import terrane.engine.storage.StorageCheck;
 import terrane.metasrv.MetasrvServer;
 import terrane.metasrv.admin.AdminLogin;
 import terrane.metasrv.admin.AdminServer;
@@ -145,7 +144,7 @@ public final class MetasrvRole implements ServerRole {
                         DependencyCheck.Dependency.STORAGE,
                         () -> {
                             guard.checkOwned();
-                            StorageCheck.checkAccess(store);
+                            DependencyCheck.checkStorage(store);
                         },
                         shared.clock());
         closers.push(storage::close);

@@ -14,6 +14,7 @@ import terrane.wire.message.NodeReport;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -139,7 +140,7 @@ public final class FormatUpgrade {
                                     .formatted(peer, node.rpc(), node.version(), peer),
                             false));
         }
-        obstacles.addAll(frontendObstacles());
+        obstacles.addAll(ofFrontends(status.nodes(), status.leadingFor(), clock.now()));
         return obstacles;
     }
 
@@ -158,18 +159,18 @@ public final class FormatUpgrade {
                         false));
     }
 
-    private List<Obstacle> frontendObstacles() {
+    static List<Obstacle> ofFrontends(List<NodeReport> nodes, Duration leadingFor, Instant now) {
         var obstacles = new ArrayList<Obstacle>();
-        if (status.leadingFor().compareTo(FRONTEND_TIMEOUT) < 0) {
+        if (leadingFor.compareTo(FRONTEND_TIMEOUT) < 0) {
             obstacles.add(
                     new Obstacle(
                             "the metasrv leader is new, and may not know all frontends yet; try"
                                     + " again in some seconds",
                             true));
         }
-        var since = clock.now().minus(FRONTEND_TIMEOUT);
+        var since = now.minus(FRONTEND_TIMEOUT);
         var older = new LinkedHashMap<Address, NodeReport>();
-        for (var node : status.nodes()) {
+        for (var node : nodes) {
             if (node.kind().equals("FRONTEND")
                     && node.lastSeen().filter(since::isBefore).isPresent()
                     && !FormatLevel.ofProgram(node.version().orElse(""))
