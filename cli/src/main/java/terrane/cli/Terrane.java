@@ -30,6 +30,7 @@ import terrane.cli.process.ExitCode;
 import terrane.cli.process.FileErrors;
 import terrane.cli.process.Logs;
 import terrane.cli.process.ShutdownHandler;
+import terrane.cli.recover.RecoverCommand;
 import terrane.cli.role.BrokerRole;
 import terrane.cli.role.RoleCommand;
 import terrane.cli.role.StandaloneRole;
@@ -80,6 +81,7 @@ public final class Terrane {
         line.addSubcommand(new UserCommand());
         line.addSubcommand(new CertCommand());
         line.addSubcommand(new StorageCommand());
+        line.addSubcommand(new RecoverCommand());
         line.addSubcommand(new ServiceCommand());
         addRoles(line, shutdownHandler);
         line.registerConverter(int.class, Terrane::parseInteger);

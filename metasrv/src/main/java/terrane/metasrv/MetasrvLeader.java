@@ -19,18 +19,22 @@ import terrane.metasrv.heartbeat.SharedStorageCheck;
 import terrane.metasrv.heartbeat.StorageProbe;
 import terrane.metasrv.procedure.BalanceDriver;
 import terrane.metasrv.procedure.DrainManager;
+import terrane.metasrv.procedure.LostLogWatcher;
 import terrane.metasrv.procedure.MaintenanceManager;
 import terrane.metasrv.procedure.ProcedureManager;
 import terrane.metasrv.procedure.RegionMigrationManager;
 import terrane.metasrv.procedure.RetryLoop;
 import terrane.metasrv.procedure.SnapshotManager;
 import terrane.metasrv.raft.CatalogStore;
+import terrane.metasrv.recovery.CatalogArchiver;
+import terrane.metasrv.recovery.RecoveryConfig;
 import terrane.metasrv.wal.WalPruner;
 import terrane.metasrv.wal.WalSetup;
 import terrane.metasrv.wal.WalTopics;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// Everything that a metasrv does only while it leads the Raft group: it registers datanodes and
 /// grants leases, answers frontends, runs procedures and failovers, and prunes the log.
@@ -48,6 +52,7 @@ public final class MetasrvLeader implements AutoCloseable {
     private final FrontendService frontendService;
     private final RetryLoop retryLoop;
     private final List<Thread> threads;
+    private final List<Thread> recoveryThreads;
 
     /// Settings and services that all leaderships of one metasrv share.
     record Dependencies(
@@ -55,6 +60,7 @@ public final class MetasrvLeader implements AutoCloseable {
             Duration dropKeep,
             StorageProbe storage,
             WalTopics topics,
+            Optional<RecoveryConfig> recovery,
             ClusterInfo.ThisMetasrv thisMetasrv) {}
 
     private MetasrvLeader(
@@ -111,6 +117,18 @@ public final class MetasrvLeader implements AutoCloseable {
                         new SnapshotManager(store, registry, clock),
                         new WalSetup(store, dependencies.topics(), clock),
                         new WalPruner(store, dependencies.topics(), clock));
+        recoveryThreads = startRecovery(store, dependencies, clock);
+    }
+
+    private List<Thread> startRecovery(CatalogStore store, Dependencies uses, Clock clock) {
+        if (uses.recovery().isEmpty()) {
+            return List.of();
+        }
+        var config = uses.recovery().get();
+        var watcher = new LostLogWatcher(store, uses.topics(), config.records(), procedures, clock);
+        return List.of(
+                start("catalog-copies", new CatalogArchiver(store, config, clock)::run),
+                start("lost-topics", watcher::run));
     }
 
     private List<Thread> start(
@@ -138,7 +156,7 @@ public final class MetasrvLeader implements AutoCloseable {
 
     /// Begins a leadership. First commits what must be in the catalog before any lease is granted:
     /// the format level and id of a new cluster, and the longest lease. Blocks for these commits at
-    /// most.
+    /// most, and once after a recovery for the shared storage.
     ///
     /// @throws TerraneException.NotLeader if the leadership is already over
     /// @throws TerraneException.Uncertain if it may be over
@@ -151,6 +169,9 @@ public final class MetasrvLeader implements AutoCloseable {
             throws InterruptedException {
         // The previous leader granted no lease after this moment.
         long since = clock.nanos();
+        if (dependencies.recovery().isPresent()) {
+            new CatalogArchiver(store, dependencies.recovery().get(), clock).beginEra();
+        }
         var longestBefore = store.read(Catalog::longestLease);
         if (store.read(Catalog::cluster).isEmpty()) {
             // First, so that a cluster that has an id and an old level is never a new one.
@@ -204,5 +225,6 @@ public final class MetasrvLeader implements AutoCloseable {
         datanodeService.close();
         procedures.close();
         threads.forEach(Thread::interrupt);
+        recoveryThreads.forEach(Thread::interrupt);
     }
 }

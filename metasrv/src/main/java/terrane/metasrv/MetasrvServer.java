@@ -22,6 +22,7 @@ import terrane.metasrv.procedure.RegionMigrationManager;
 import terrane.metasrv.raft.CatalogStore;
 import terrane.metasrv.raft.CatalogStore.Member;
 import terrane.metasrv.raft.RaftCatalogStore;
+import terrane.metasrv.recovery.RecoveryConfig;
 import terrane.metasrv.wal.WalTopics;
 import terrane.wire.Reply;
 import terrane.wire.Request;
@@ -103,8 +104,21 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
             Transport transport,
             StorageProbe storage,
             WalTopics topics,
+            Optional<RecoveryConfig> recovery,
             Clock clock,
-            Randomness randomness) {}
+            Randomness randomness) {
+
+        /// For a metasrv that keeps nothing for recoveries.
+        public Dependencies(
+                CatalogStore.Opener storeOpener,
+                Transport transport,
+                StorageProbe storage,
+                WalTopics topics,
+                Clock clock,
+                Randomness randomness) {
+            this(storeOpener, transport, storage, topics, Optional.empty(), clock, randomness);
+        }
+    }
 
     private MetasrvServer(
             Config config,
@@ -122,6 +136,7 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
                         config.dropKeep(),
                         dependencies.storage(),
                         dependencies.topics(),
+                        dependencies.recovery(),
                         new ClusterInfo.ThisMetasrv(config.self(), config.version(), clock.now()));
         this.frontendAdmission = new FrontendAdmission(store);
         this.electionWait = new ElectionWait(store, config.leases().duration(), clock);

@@ -11,7 +11,9 @@ import terrane.core.TerraneException;
 import terrane.core.access.Authenticator;
 import terrane.core.access.Protection;
 import terrane.core.formation.FolderState;
+import terrane.core.recovery.CopyMode;
 import terrane.core.time.Clock;
+import terrane.engine.recovery.RecoveryStore;
 import terrane.engine.storage.ObjectStore;
 import terrane.metasrv.MetasrvServer;
 import terrane.metasrv.admin.AdminLogin;
@@ -24,6 +26,7 @@ import terrane.metasrv.raft.FolderLevel;
 import terrane.metasrv.raft.FormationDriver;
 import terrane.metasrv.raft.MemberFolder;
 import terrane.metasrv.raft.RaftCatalogStore;
+import terrane.metasrv.recovery.RecoveryConfig;
 import terrane.metasrv.wal.WalSetup;
 import terrane.wire.tls.NodeTls;
 
@@ -98,6 +101,9 @@ public final class MetasrvRole implements ServerRole {
         closers.push(store::close);
         var guard = new StorageGuard(store, clock, shared.randomness());
         admin.dependOn(guard::lastFailure);
+        var copy = SettingKey.METASRV_CATALOG_COPY;
+        var mode = CopyMode.parse(copy.key(), settings.text(copy));
+        var recovery = new RecoveryConfig(new RecoveryStore(store), mode, guard::awaitOwned);
         var others = new FormationClient(tls);
         closers.push(others::close);
         FormationDriver.await(config.raft(), folder, others, guard::checkBeforeFounding, clock);
@@ -112,6 +118,7 @@ public final class MetasrvRole implements ServerRole {
                                 shared.transport(),
                                 guard,
                                 topics,
+                                Optional.of(recovery),
                                 clock,
                                 shared.randomness()));
         closers.push(server::close);
