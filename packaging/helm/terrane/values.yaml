@@ -18,6 +18,12 @@ secretName: ""
 # Annotations for all pods' service account, such as a role for S3. Empty: the default account.
 serviceAccountName: ""
 
+# More volumes and mounts for all pods, as Kubernetes writes them: truststores, keytabs, or jars in /opt/terrane/plugins.
+# Init containers can fill them. Each role takes these three lists too, for its pods alone.
+extraVolumes: []
+extraVolumeMounts: []
+initContainers: []
+
 # Resources, nodeSelector, tolerations, affinity and env (a list) of each role are those of Kubernetes.
 metasrv:
   replicas: 3  # 1 or 3; cannot be changed later

@@ -35,6 +35,20 @@ volume (the source of its folder; none if the StatefulSet has a template for it)
 */}}
 {{- define "terrane.pod" -}}
 {{- $values := index .root.Values .role -}}
+{{- $volumes := concat (.root.Values.extraVolumes | default list) ($values.extraVolumes | default list) -}}
+{{- $mounts := concat (.root.Values.extraVolumeMounts | default list) ($values.extraVolumeMounts | default list) -}}
+{{- $names := list "settings" "data" "tmp" -}}
+{{- range $volumes -}}
+{{- if has .name $names -}}
+{{- fail (printf "extraVolumes: the %s has a volume called '%s' already; choose another name" $.role .name) -}}
+{{- end -}}
+{{- $names = append $names .name -}}
+{{- end -}}
+{{- range $mounts -}}
+{{- if not (has .name $names) -}}
+{{- fail (printf "extraVolumeMounts: the %s has no volume called '%s'; add it to extraVolumes" $.role .name) -}}
+{{- end -}}
+{{- end -}}
 metadata:
   labels:
     {{- include "terrane.selector" . | nindent 4 }}
@@ -60,6 +74,10 @@ spec:
     fsGroup: 10001
     seccompProfile:
       type: RuntimeDefault
+  {{- with concat (.root.Values.initContainers | default list) ($values.initContainers | default list) }}
+  initContainers:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
   containers:
     - name: {{ .role }}
       image: "{{ .root.Values.image.repository }}:{{ .root.Values.image.tag | default .root.Chart.AppVersion }}"
@@ -107,12 +125,18 @@ spec:
           mountPath: /var/lib/terrane
         - name: tmp
           mountPath: /tmp
+        {{- with $mounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumes:
     - name: settings
       configMap:
         name: {{ .root.Release.Name }}-settings
     - name: tmp
       emptyDir: {}
+    {{- with $volumes }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
     {{- with .volume }}
     - name: data
       {{- . | nindent 6 }}

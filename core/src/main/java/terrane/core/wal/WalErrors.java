@@ -69,7 +69,7 @@ public final class WalErrors {
                 "Kafka has lost a topic of the log: %s; check that kafka.bootstrap.servers names"
                                 .formatted(evidence)
                         + " the right Kafka; if the topic is gone for good, flush the tables that"
-                        + " can still be read, stop the cluster and run `terrane recover wal`:"
+                        + " can still be read, and run `terrane recover wal`:"
                         + " topic="
                         + topic,
                 RETRY_DELAY,
