@@ -1,5 +1,6 @@
 package terrane.engine.wal;
 
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
@@ -7,6 +8,7 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import terrane.core.RepeatFilter;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
+import terrane.core.time.Threads;
 import terrane.core.wal.WalErrors;
 
 import java.lang.System.Logger.Level;
@@ -44,6 +46,20 @@ final class KafkaFailures {
             }
         }
         return Optional.empty();
+    }
+
+    /// A client that has failed may throw its failure again when it is closed. That must not end
+    /// the thread, and with it the process.
+    static void closeInBackground(Runnable close) {
+        Threads.virtual(
+                "wal-close",
+                () -> {
+                    try {
+                        close.run();
+                    } catch (KafkaException e) {
+                        LOG.log(Level.DEBUG, "a Kafka client failed while it was closed", e);
+                    }
+                });
     }
 
     TerraneException.Unavailable logged(TerraneException.Unavailable error) {

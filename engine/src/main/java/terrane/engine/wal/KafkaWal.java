@@ -22,7 +22,6 @@ import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 import terrane.core.time.Clock;
-import terrane.core.time.Threads;
 import terrane.core.wal.WalErrors;
 
 import java.time.Duration;
@@ -78,7 +77,7 @@ public final class KafkaWal implements Wal {
         try {
             awaitMetadata(producer, partition);
         } catch (RuntimeException e) {
-            Threads.virtual("wal-close", () -> producer.close(Duration.ZERO));
+            KafkaFailures.closeInBackground(() -> producer.close(Duration.ZERO));
             throw e;
         }
         return new KafkaWalProducer(producer, partition, nodeLimiter, failures);
@@ -257,7 +256,7 @@ public final class KafkaWal implements Wal {
         var current = admin;
         if (current != null) {
             admin = null;
-            Threads.virtual("wal-close", () -> current.close(Duration.ZERO));
+            KafkaFailures.closeInBackground(() -> current.close(Duration.ZERO));
         }
     }
 

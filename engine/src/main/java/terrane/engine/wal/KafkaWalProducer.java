@@ -12,7 +12,6 @@ import terrane.core.MemoryLimiter;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
-import terrane.core.time.Threads;
 
 import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -214,7 +213,7 @@ final class KafkaWalProducer implements Wal.Producer {
         if (isClosing.compareAndSet(false, true)) {
             // In another thread, because this waits for Kafka's thread, which may be in a callback
             // that waits for the caller.
-            Threads.virtual("wal-close", () -> kafka.close(Duration.ZERO));
+            KafkaFailures.closeInBackground(() -> kafka.close(Duration.ZERO));
         }
     }
 }

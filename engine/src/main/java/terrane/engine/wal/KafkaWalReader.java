@@ -14,7 +14,6 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
-import terrane.core.time.Threads;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -157,7 +156,7 @@ final class KafkaWalReader implements Wal.Reader {
         }
         isClosed = true;
         kafka.wakeup();
-        Threads.virtual("wal-close", this::closeWhenUnused);
+        KafkaFailures.closeInBackground(this::closeWhenUnused);
     }
 
     private void closeWhenUnused() {

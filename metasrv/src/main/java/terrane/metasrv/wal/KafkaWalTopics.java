@@ -71,30 +71,6 @@ public final class KafkaWalTopics implements WalTopics {
         this.clock = clock;
     }
 
-    /// For topics that are named after their cluster, whose records the metasrv never touches.
-    public KafkaWalTopics(Map<String, Object> properties, int count, Clock clock) {
-        this(
-                properties,
-                new WalTopicConfig(count, "", java.util.OptionalInt.empty()),
-                new NoRecords(),
-                clock);
-    }
-
-    private static final class NoRecords implements TopicRecords {
-        @Override
-        public List<byte[]> read(WalPartition partition, WalOffset from) {
-            throw new IllegalStateException("the topic is not named after its cluster");
-        }
-
-        @Override
-        public void append(WalPartition partition, byte[] record) {
-            throw new IllegalStateException("the topic is not named after its cluster");
-        }
-
-        @Override
-        public void close() {}
-    }
-
     @Override
     public List<WalPartition> prepare(ClusterId cluster) throws InterruptedException {
         try {

@@ -188,9 +188,14 @@ class ChartTest {
     }
 
     @Test
-    void podsMountTheVolumesOfTheReadmeAndThoseOfTheirRole(@TempDir Path folder) throws IOException {
-        var example = Files.readString(CHART.resolve("README.md")).split("```yaml\n", -1)[1].split("```", -1)[0];
-        var own = """
+    void podsMountTheVolumesOfTheReadmeAndThoseOfTheirRole(@TempDir Path folder)
+            throws IOException {
+        var example =
+                Files.readString(CHART.resolve("README.md"))
+                        .split("```yaml\n", -1)[1]
+                        .split("```", -1)[0];
+        var own =
+                """
                 datanode:
                   extraVolumes: [{name: keytab, secret: {secretName: keytab}}]
                   extraVolumeMounts: [{name: keytab, mountPath: /etc/keytab}]
@@ -198,18 +203,36 @@ class ChartTest {
         var values = Files.writeString(folder.resolve("values.yaml"), example + own);
         var objects = objects(complete().withValuesFile(values));
 
-        var metasrv = find(objects, StatefulSet.class, "metrics-metasrv").getSpec().getTemplate().getSpec();
-        assertThat(metasrv.getVolumes()).extracting(Volume::getName).containsExactly("settings", "tmp", "kafka-ca", "plugins");
-        assertThat(metasrv.getInitContainers()).extracting(Container::getName).containsExactly("plugins");
-        var datanode = find(objects, StatefulSet.class, "metrics-datanode").getSpec().getTemplate().getSpec();
-        assertThat(datanode.getVolumes()).extracting(Volume::getName).contains("kafka-ca", "plugins", "keytab");
-        assertThat(datanode.getContainers().getFirst().getVolumeMounts()).extracting(VolumeMount::getMountPath)
+        var metasrv =
+                find(objects, StatefulSet.class, "metrics-metasrv")
+                        .getSpec()
+                        .getTemplate()
+                        .getSpec();
+        assertThat(metasrv.getVolumes())
+                .extracting(Volume::getName)
+                .containsExactly("settings", "tmp", "kafka-ca", "plugins");
+        assertThat(metasrv.getInitContainers())
+                .extracting(Container::getName)
+                .containsExactly("plugins");
+        var datanode =
+                find(objects, StatefulSet.class, "metrics-datanode")
+                        .getSpec()
+                        .getTemplate()
+                        .getSpec();
+        assertThat(datanode.getVolumes())
+                .extracting(Volume::getName)
+                .contains("kafka-ca", "plugins", "keytab");
+        assertThat(datanode.getContainers().getFirst().getVolumeMounts())
+                .extracting(VolumeMount::getMountPath)
                 .contains("/var/lib/terrane", "/etc/kafka", "/opt/terrane/plugins", "/etc/keytab");
     }
 
     @Test
     void mountWithoutAVolumeAndVolumeWithATakenNameAreRefused() {
-        var mount = complete().set("extraVolumeMounts[0].name", "ca").set("extraVolumeMounts[0].mountPath", "/ca");
+        var mount =
+                complete()
+                        .set("extraVolumeMounts[0].name", "ca")
+                        .set("extraVolumeMounts[0].mountPath", "/ca");
         assertThatThrownBy(mount::call).hasMessageContaining("no volume called 'ca'");
         assertThatThrownBy(() -> complete().set("frontend.extraVolumes[0].name", "data").call())
                 .hasMessageContaining("called 'data' already");
