@@ -1,8 +1,8 @@
 {{- if not (index .Values.settings "kafka.bootstrap.servers") }}
 {{- fail "settings lacks kafka.bootstrap.servers: Terrane keeps its log in a Kafka of yours; see the chart's README" }}
 {{- end }}
-{{- if not (or (index .Values.settings "storage.s3.bucket") (index .Values.settings "storage.local.folder")) }}
-{{- fail "settings lacks storage.s3.bucket: Terrane keeps its files in a bucket of yours; see the chart's README" }}
+{{- if not (or (index .Values.settings "storage.s3.bucket") (index .Values.settings "storage.azblob.container") (index .Values.settings "storage.local.folder")) }}
+{{- fail "settings lacks storage.s3.bucket or storage.azblob.container: Terrane keeps its files in a bucket of yours; see the chart's README" }}
 {{- end -}}
 apiVersion: v1
 kind: ConfigMap

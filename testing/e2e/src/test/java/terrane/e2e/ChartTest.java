@@ -239,6 +239,20 @@ class ChartTest {
     }
 
     @Test
+    void containerOnAzureTakesThePlaceOfABucket() {
+        var command =
+                chart().set("settings.kafka\\.bootstrap\\.servers", "kafka:9092")
+                        .set("settings.storage\\.kind", "azblob")
+                        .set("settings.storage\\.azblob\\.container", "files");
+
+        assertThat(
+                        find(objects(command), ConfigMap.class, "metrics-settings")
+                                .getData()
+                                .get("terrane.conf"))
+                .contains("storage.kind = azblob", "storage.azblob.container = files");
+    }
+
+    @Test
     void singlePodsDoNotBlockTheMaintenanceOfNodes() {
         var command =
                 complete()

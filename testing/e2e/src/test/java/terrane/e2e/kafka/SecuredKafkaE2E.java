@@ -51,6 +51,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -66,11 +68,15 @@ class SecuredKafkaE2E {
     private static final int WRITERS = 4;
     private static final int ROWS = 10;
 
+    /// Kafka's clients log all their settings, and each refused attempt with a stack trace.
+    private static final Logger CLIENT_LOG = Logger.getLogger("org.apache.kafka");
+
     private static Path folder;
     private static SecuredKafka kafka;
 
     @BeforeAll
     static void start() throws Exception {
+        CLIENT_LOG.setLevel(Level.OFF);
         folder = TestCluster.emptyFolder("secured-kafka");
         kafka = new SecuredKafka(folder);
         kafka.start(List.of("manager", "reader", "writer", "vault"), List.of(METASRV, DATANODE));
@@ -79,6 +85,7 @@ class SecuredKafkaE2E {
     @AfterAll
     static void stop() {
         kafka.close();
+        CLIENT_LOG.setLevel(null);
     }
 
     @Test
@@ -244,7 +251,7 @@ class SecuredKafkaE2E {
             SmallCluster cluster, List<LoggedProcess> datanodes) throws Exception {
         var create =
                 "CREATE TABLE IF NOT EXISTS t (ts TIMESTAMP TIME INDEX, n BIGINT) WITH (append_mode"
-                    + " = 'true')";
+                        + " = 'true')";
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             // It fails if adding the ACLs takes longer than a statement may.
             var created = threads.submit(() -> soon().untilAsserted(() -> cluster.sql(create)));

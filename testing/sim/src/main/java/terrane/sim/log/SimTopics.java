@@ -35,9 +35,7 @@ public final class SimTopics implements WalTopics {
     @Override
     public Optional<String> topicId(String topic) throws InterruptedException {
         call();
-        return broker.has(new WalPartition(topic, 0))
-                ? Optional.of("id-of-" + topic)
-                : Optional.empty();
+        return broker.topicId(topic);
     }
 
     @Override
