@@ -182,6 +182,13 @@ public final class KafkaWalTopics implements WalTopics {
                     "the leading metasrv has not set up the Kafka topics yet; see its log");
         }
         var names = flushed.keySet().stream().map(WalPartition::topic).distinct().toList();
+        var firstNames = flushed.keySet().stream().map(wal -> wal.ancestor().topic()).toList();
+        if (!firstNames.containsAll(names(cluster))) {
+            warnOnce(
+                    names.getFirst(),
+                    "it stays in use, although wal.topics and wal.topic.prefix describe other"
+                            + " topics; they are only for a new cluster");
+        }
         var topics = describeKnown(names);
         var settings = admin.settings(names);
         for (var topic : topics.values()) {

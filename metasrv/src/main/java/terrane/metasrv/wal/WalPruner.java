@@ -48,7 +48,7 @@ public final class WalPruner {
         }
     }
 
-    private void prune() throws InterruptedException {
+    void prune() throws InterruptedException {
         var floors = store.read(WalPruner::floors);
         floors.entrySet().removeIf(floor -> floor.getValue().equals(pruned.get(floor.getKey())));
         for (var partition : List.copyOf(floors.keySet())) {
