@@ -13,6 +13,7 @@ import terrane.core.wal.IdempotencyKey;
 import terrane.core.wal.ReplayRule;
 import terrane.core.wal.WalRecord;
 import terrane.core.wal.WalRecordCodec;
+import terrane.engine.manifest.Manifest;
 import terrane.sim.log.SimBroker;
 import terrane.sim.world.SimProcess;
 import terrane.sim.world.World;
@@ -180,6 +181,14 @@ public final class InvariantChecker implements SimBroker.LogObserver {
             log.lastAcknowledged = WalOffset.max(log.lastAcknowledged, written.offset());
             checkNothingSkipped(log, write, written.offset());
         }
+    }
+
+    /// Forgets the records that a recovery has given up: those that this manifest does not have.
+    void giveUpLog(Manifest last) {
+        var log = regions.computeIfAbsent(last.region(), _ -> new RegionLog());
+        log.records.tailMap(last.flushed().value()).clear();
+        log.applied.values().removeIf(offset -> offset >= last.flushed().value());
+        log.rule = new ReplayRule(last.fenceEpoch());
     }
 
     /// Adds an unreadable record of the region.

@@ -67,12 +67,19 @@ final class ManifestChecker {
         if (before != null && before.version() > manifest.version()) {
             return; // a number that was free again; whoever has it finds the higher one
         }
+        if (before != null && !before.wal().equals(manifest.wal())) {
+            invariantChecker.giveUpLog(before);
+        }
         latest.put(manifest.region(), manifest);
         checkWriter(manifest);
         checkContent(manifest);
     }
 
     private void checkRange(IdleRange range) {
+        var manifest = latest.get(range.region());
+        if (manifest != null && !manifest.walTopicId().equals(range.walTopicId())) {
+            return; // of a log that a recovery has given up
+        }
         if (invariantChecker.hasApplied(range.region(), range.from(), range.to())
                 || !invariantChecker
                         .epochAt(range.region(), range.to())
