@@ -46,6 +46,24 @@ class CompactionSchedulerTest {
         assertThat(node.compacted).hasValue(FILES);
     }
 
+    /// The key of a row is its time. Each flush writes the files of five windows.
+    @Test
+    void smallFilesOfSeveralDaysAreMerged() throws Exception {
+        for (int window = 1; window <= 60; window++) {
+            node.leader.write(1, Duration.ofHours(2).toMillis() * (61 - window));
+            if (window % 5 == 0) {
+                node.flush();
+            }
+        }
+        assertThat(node.named()).hasSize(FILES + 60);
+        node.compactor.compactDue();
+        assertThat(node.named()).hasSizeLessThan(48);
+        var files = node.leader.replica.data().files();
+        assertThat(files)
+                .anyMatch(file -> file.maxTime() - file.minTime() > Duration.ofDays(1).toMillis());
+        assertThat(node.leader.replica.data().rowCount()).isEqualTo(FILES + 60);
+    }
+
     @Test
     void regionIsFlushedDuringMerge() throws Exception {
         node.duringMerge =

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import terrane.core.table.TableSchema;
 import terrane.datanode.DatanodeConfig.Cleanup;
+import terrane.engine.manifest.ManifestStore;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,6 +68,17 @@ class OrphanFilesTest {
         housekeeping.cleanUpLeaders();
         housekeeping.cleanUpLeaders();
         assertThat(node.files()).hasSize(2);
+    }
+
+    @Test
+    void oldManifestVersionsAreDeletedAlthoughNoRoundSawARoundNumber() throws Exception {
+        for (int key = 2; key < 70; key++) {
+            node.leader.write(1, key);
+            node.flush();
+        }
+        housekeeping(AT_ONCE).cleanUpLeaders();
+        assertThat(node.leader.replica.manifests().versionCount())
+                .isEqualTo(ManifestStore.VERSIONS_KEPT);
     }
 
     @Test

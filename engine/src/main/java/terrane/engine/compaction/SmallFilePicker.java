@@ -16,9 +16,13 @@ import java.util.Set;
 /// Chooses small files of neighbouring time windows to merge into one. A table with few rows is
 /// flushed by age, and would otherwise keep twelve tiny files for each day.
 ///
-/// Four or more files within a past window of 8 h, 32 h, 5 days, 21 days or 85 days become one, if
-/// they are small together. So each row is rewritten about once for each of these widths.
+/// In a region with 48 files or more, four or more files within a past window of 8 h, 32 h, 5 days,
+/// 21 days or 85 days become one, if they are small together. So each row is rewritten about once
+/// for each of these widths.
 public final class SmallFilePicker {
+    /// Fewer files cost queries little, and a backup would have to copy their rows again.
+    private static final int REGION_FILES_MIN = 48;
+
     private static final int FILES_MIN = 4;
 
     /// As for any merge.
@@ -52,6 +56,9 @@ public final class SmallFilePicker {
     /// @return the files to merge next, from the oldest to the newest; empty if there is nothing to
     ///   do
     public Optional<List<DataFile>> pick(Collection<DataFile> files) {
+        if (files.size() < REGION_FILES_MIN) {
+            return Optional.empty();
+        }
         long newest = files.stream().mapToLong(DataFile::maxTime).max().orElse(0);
         var ordered = files.stream().sorted(Comparator.comparing(DataFile::lastOffset)).toList();
         // The widest first: one merge does what several narrower ones would.

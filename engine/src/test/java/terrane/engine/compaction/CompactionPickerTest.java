@@ -161,7 +161,7 @@ class CompactionPickerTest {
 
     @Test
     void aTricklingTableKeepsFewFilesForHalfAYear() {
-        assertThat(trickle(182, Optional.empty())).isLessThanOrEqualTo(40);
+        assertThat(trickle(182, Optional.empty())).isLessThanOrEqualTo(48);
         assertThat(rewritten).isLessThan(6 * 182 * 24 * 10L);
     }
 
