@@ -178,7 +178,17 @@ public final class LocalCluster implements AutoCloseable {
         long deadline = clock().nanosAfter(REGIONS_TIMEOUT);
         var metasrvs = IntStream.range(0, shape.metasrvs()).mapToObj(shape::metasrvHttp).toList();
         try (var metrics = new MetricsClient(metasrvs)) {
-            while (metrics.read().getOrDefault("terrane_procedures_running", 0.0) > 0) {
+            for (var now = metrics.read();
+                    now.getOrDefault("terrane_procedures_running", 0.0) > 0;
+                    now = metrics.read()) {
+                if (now.getOrDefault("terrane_regions_quarantined", 0.0) > 0) {
+                    events.accept(
+                            "some regions cannot open; /admin/quarantine says why. If the broker"
+                                + " has lost its folder, stop this and run: terrane recover wal"
+                                + " --data "
+                                    + plan.folder());
+                    return;
+                }
                 if (clock().passed(deadline)) {
                     events.accept("some regions may not be open yet; see: terrane procedure list");
                     return;

@@ -3,9 +3,11 @@ package terrane.cli.local;
 import terrane.cli.config.Settings;
 import terrane.cli.role.BrokerMain;
 import terrane.cli.role.BrokerRole;
+import terrane.cli.role.ConfiguredTopics;
 import terrane.core.Address;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.WalPartition;
 import terrane.core.catalog.Catalog;
 import terrane.core.time.Clock;
 import terrane.core.time.Durations;
@@ -86,6 +88,10 @@ public final class MetasrvGroup implements AutoCloseable {
                                 BrokerMain.class.getName(),
                                 data.folder("broker.log"),
                                 clock));
+        try (var topics = ConfiguredTopics.open(settings.metasrv(0), clock)) {
+            var names = catalog.walPartitions().stream().map(WalPartition::topic).toList();
+            topics.create(catalog.cluster().orElseThrow(), names);
+        }
         for (int i = 0; i < METASRVS; i++) {
             CatalogBackup.copy(catalog, data.folder("metasrv-" + i));
             nodes.add(ChildProcessNode.start(program(i, heap, settings.metasrv(i)), clock, events));
