@@ -2,6 +2,7 @@ package terrane.cli.upgrade;
 
 import terrane.cli.upgrade.format1.ConversionStore;
 import terrane.cli.upgrade.format1.MetasrvFolder;
+import terrane.cli.upgrade.format1.OldBackup;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.engine.storage.ObjectStore;
@@ -36,6 +37,17 @@ public enum StoredFormat {
             return CONVERTING;
         }
         return conversion.hasOldManifest() ? FORMAT_1 : OTHER;
+    }
+
+    /// @param text that `terrane metasrv backup` wrote
+    /// @throws TerraneException.Rejected if it has format 1
+    public static void checkBackup(String text) {
+        if (OldBackup.isFormat1(text)) {
+            throw TerraneException.rejected(
+                    ErrorCode.FORMAT_TOO_OLD,
+                    "the backup has format 1; if its cluster is not converted yet, restore it with"
+                            + " release d82b49eb, and then run 'terrane upgrade'");
+        }
     }
 
     /// @param what holds this format, for example `the folder /var/terrane`
