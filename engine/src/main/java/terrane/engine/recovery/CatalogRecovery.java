@@ -1,12 +1,12 @@
 package terrane.engine.recovery;
 
-import terrane.core.ClusterId;
 import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
 import terrane.core.ProcedureId;
 import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
+import terrane.core.catalog.Catalog;
 import terrane.core.catalog.RecoveryChanges;
 import terrane.core.recovery.CatalogCopy;
 import terrane.core.recovery.Era;
@@ -65,9 +65,11 @@ public final class CatalogRecovery {
                     throw StorageMark.foreign(owner, source.cluster());
                 });
         var ids = storage.regionIds();
-        var evidence = evidence(source.cluster(), storage.regions(ids, source.cluster()).values());
+        var logs = new LogSurvey(site, source.cluster());
+        var regions = storage.regions(ids, source.cluster()).values();
         var catalog = source.catalog();
         var findings = new ArrayList<>(storage.findings());
+        var evidence = evidence(regions, logs, catalog, findings);
         findings.addAll(
                 new RecoveryChanges(catalog, evidence, site.clock().now(), site.randomness())
                         .apply(
@@ -115,19 +117,38 @@ public final class CatalogRecovery {
     }
 
     private SortedMap<RegionId, RegionEvidence> evidence(
-            ClusterId cluster, Collection<StoredRegion> regions) throws InterruptedException {
-        var logs = new LogSurvey(site, cluster);
+            Collection<StoredRegion> regions, LogSurvey logs, Catalog copy, List<String> findings)
+            throws InterruptedException {
         var evidence = new TreeMap<RegionId, RegionEvidence>();
         var intact = new ArrayList<Manifest>();
+        int lost = 0;
         for (var region : regions) {
-            evidence.put(region.manifest().region(), evidence(region));
+            var id = region.manifest().region();
+            evidence.put(id, evidence(region));
+            boolean isNew = id.table().compareTo(RecoveryChanges.nextTable(copy)) >= 0;
+            if (!isNew && copy.region(id).isEmpty()) {
+                continue; // it stays unread
+            }
             if (logs.isIntact(region.manifest())) {
                 intact.add(region.manifest());
+            } else {
+                lost++;
             }
         }
-        logs.schemas(intact)
-                .forEach((id, schema) ->
-                        evidence.computeIfPresent(id, (_, known) -> known.withSchema(schema)));
+        var schemas = logs.schemas(intact);
+        schemas.forEach((id, schema) ->
+                evidence.computeIfPresent(id, (_, known) -> known.withSchema(schema)));
+        if (lost > 0) {
+            findings.add(
+                    "Kafka has lost the log of regions; run 'terrane recover wal' too: regions="
+                            + lost);
+        }
+        intact.stream()
+                .filter(manifest -> !schemas.containsKey(manifest.region()))
+                .forEach(manifest ->
+                        findings.add(
+                                "the log of region %s is pruned, so it cannot open: topic=%s"
+                                        .formatted(manifest.region(), manifest.wal().topic())));
         return evidence;
     }
 

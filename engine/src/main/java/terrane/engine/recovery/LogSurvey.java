@@ -36,7 +36,8 @@ final class LogSurvey {
     private final Map<String, Optional<String>> ids = new HashMap<>();
     private final Map<WalPartition, WalOffset> ends = new HashMap<>();
 
-    /// Read the manifests first: one that is newer than an end of the log may lie above it.
+    /// Read the manifests after this, because a newer one may have made its idle range obsolete,
+    /// and before any other call, because a newer one may lie above an end of the log.
     LogSurvey(RecoverySite site, ClusterId cluster) throws InterruptedException {
         this.site = site;
         this.cluster = cluster;
@@ -81,7 +82,8 @@ final class LogSurvey {
     /// Replays the logs without their rows.
     ///
     /// @param manifests whose logs are intact
-    /// @return the schema that each region has at the end
+    /// @return the schema that each region has at the end; none for a region whose log is pruned,
+    ///   as that of a table which no catalog knows will be
     Map<RegionId, TableSchema> schemas(List<Manifest> manifests) throws InterruptedException {
         var byPartition = new TreeMap<WalPartition, Map<RegionId, Replay>>();
         for (var manifest : manifests) {
@@ -91,16 +93,32 @@ final class LogSurvey {
         }
         var schemas = new TreeMap<RegionId, TableSchema>();
         for (var partition : byPartition.entrySet()) {
-            read(partition.getKey(), partition.getValue());
+            readUnlessPruned(partition.getKey(), partition.getValue());
             partition.getValue().forEach((region, replay) -> schemas.put(region, replay.schema));
         }
         return schemas;
     }
 
-    private void read(WalPartition partition, Map<RegionId, Replay> regions)
+    /// Removes the regions that begin below what is left of the log.
+    private void readUnlessPruned(WalPartition partition, Map<RegionId, Replay> regions)
+            throws InterruptedException {
+        var starts = regions.values().stream().map(each -> each.from).distinct().sorted().toList();
+        for (var from : starts) {
+            try {
+                read(partition, from, regions);
+                return;
+            } catch (TerraneException.Corrupt e) {
+                if (e.code() != ErrorCode.WAL_PRUNED) {
+                    throw e;
+                }
+                regions.values().removeIf(each -> each.from.equals(from));
+            }
+        }
+    }
+
+    private void read(WalPartition partition, WalOffset from, Map<RegionId, Replay> regions)
             throws InterruptedException {
         var end = end(partition);
-        var from = regions.values().stream().map(each -> each.from).reduce(end, WalOffset::min);
         site.progress()
                 .accept(
                         "reading the log: topic=%s records=%d"

@@ -78,8 +78,8 @@ public final class WalRecovery {
                         .map(NumberedCopy::copy)
                         .filter(CatalogCopy::hasCatalog)
                         .map(CatalogCopy::catalog);
-        var regions = storage.regions(ids, cluster).values();
         var logs = new LogSurvey(site, cluster);
+        var regions = storage.regions(ids, cluster).values();
         var lineages = new TreeMap<WalPartition, Lineage>();
         for (var partition : partitions(cluster, catalog)) {
             lineage(lineages, partition).used.add(partition);

@@ -5,11 +5,14 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.ErrorCode;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
+import terrane.core.recovery.CopyMode;
+import terrane.engine.recovery.RecoveryStore;
 import terrane.engine.storage.ObjectStore;
 import terrane.metasrv.LeaseConfig;
 import terrane.metasrv.MetasrvLeader;
 import terrane.metasrv.MetasrvServer;
 import terrane.metasrv.heartbeat.StorageProbe;
+import terrane.metasrv.recovery.RecoveryConfig;
 import terrane.sim.log.SimTopics;
 import terrane.sim.net.SimTransport;
 import terrane.sim.raft.SimCatalogStore;
@@ -38,6 +41,10 @@ public final class MetasrvHost extends SimHost {
 
     @Override
     void run(SimProcess started) {
+        if (!environment.raft().hasFolders()) {
+            throw TerraneException.rejected(ErrorCode.CATALOG_LOST, "the folder is empty");
+        }
+        var records = new RecoveryStore(new SimObjectStore(environment.storage(), started));
         var member = SimEnvironment.member(name());
         var config =
                 new MetasrvServer.Config(
@@ -66,6 +73,7 @@ public final class MetasrvHost extends SimHost {
                                         randomness),
                                 new SimTopics(
                                         environment.broker(), started, environment.partitions()),
+                                Optional.of(new RecoveryConfig(records, CopyMode.ALL, () -> {})),
                                 started.clock(),
                                 randomness));
     }

@@ -1,6 +1,7 @@
 package terrane.sim.mutation;
 
 import terrane.sim.Scenarios;
+import terrane.sim.cluster.RecoveryRun;
 import terrane.sim.cluster.SimulationRun;
 
 import java.lang.reflect.InvocationTargetException;
@@ -83,7 +84,11 @@ public final class MutatedRun {
         public static String[] run(String scenario, long seed, int number) {
             ActiveMutation.activate(number);
             try {
-                var report = new SimulationRun(Scenarios.named(scenario, seed), seed).execute();
+                var report =
+                        RecoveryRun.SCENARIOS.contains(scenario)
+                                ? new RecoveryRun(scenario, seed).execute()
+                                : new SimulationRun(Scenarios.named(scenario, seed), seed)
+                                        .execute();
                 var result = new ArrayList<String>();
                 result.add(report.digest());
                 result.add(Long.toString(ActiveMutation.reached()));

@@ -16,6 +16,9 @@ record Mutation(String name, List<MethodPatch> cuts) {
     private static final String REGION = "terrane.datanode.region.";
     private static final String STORE = "terrane.engine.manifest.ManifestStore";
     private static final String LEASE = "terrane.core.lease.";
+    private static final String RECOVERY = "terrane.engine.recovery.";
+    private static final String RECOVERY_CHANGES = "terrane.core.catalog.RecoveryChanges";
+    private static final String ARCHIVER = "terrane.metasrv.recovery.CatalogArchiver";
 
     /// One mutation for each check that the protocols need to be safe.
     static final List<Mutation> ALL =
@@ -184,7 +187,92 @@ record Mutation(String name, List<MethodPatch> cuts) {
                                     "terrane.engine.manifest.OrphanFileCleaner",
                                     "sweep",
                                     "Manifest.holds",
-                                    "noHolds")));
+                                    "noHolds")),
+                    of(
+                            "flush-by-age",
+                            cut(
+                                    REGION + "FlushDeadlines",
+                                    "findDue",
+                                    "FlushDeadlines.isOld",
+                                    new False())),
+                    of(
+                            "age-survives-a-change-of-leader",
+                            cut(
+                                    REGION + "FlushDeadlines",
+                                    "epochsOutlived",
+                                    "FlushDeadlines.hasReplayedRows",
+                                    new False())),
+                    of(
+                            "idle-under-a-lease",
+                            cut(
+                                    REGION + "IdleLogReleaser",
+                                    "findIdle",
+                                    "IdleLogReleaser.isQuiet",
+                                    new True())),
+                    of(
+                            "quorum-before-a-copy",
+                            cut(ARCHIVER, "write", "CatalogStore.quorumRound", new Nothing())),
+                    of(
+                            "epochs-are-skipped",
+                            cut(RECOVERY_CHANGES, "unusedEpoch", WHOLE, "lastEpoch")),
+                    of(
+                            "table-ids-are-skipped",
+                            cut(RECOVERY_CHANGES, "begin", "Collections.max", "firstOf"),
+                            cut(RECOVERY_CHANGES, "begin", "TableId.value", "withoutGap")),
+                    of("era-is-marked", cut(ARCHIVER, "beginEra", "Era.isAtStart", new False())),
+                    of(
+                            "one-catalog-for-all",
+                            cut(
+                                    RECOVERY + "CatalogRecovery",
+                                    "plan",
+                                    "Optional.isPresent",
+                                    new False())),
+                    of(
+                            "schemas-from-the-log",
+                            cut(
+                                    RECOVERY + "CatalogRecovery",
+                                    "evidence",
+                                    "LogSurvey.schemas",
+                                    "noSchemas")),
+                    of(
+                            "offsets-go-on",
+                            cut("terrane.core.WalPartition", "firstOffset", WHOLE, "zeroOffset")),
+                    of(
+                            "intact-logs-stay",
+                            cut(
+                                    RECOVERY + "WalRecovery",
+                                    "addRegions",
+                                    "LogSurvey.isIntact",
+                                    new False())),
+                    of(
+                            "replacement-for-this-kafka",
+                            cut(
+                                    "terrane.metasrv.procedure.LostLogWatcher",
+                                    "carryOut",
+                                    "LostLogWatcher.isForThisKafka",
+                                    new True())),
+                    of(
+                            "topic-id-is-checked",
+                            cut(
+                                    REGION + "RegionOpener",
+                                    "claimed",
+                                    "RegionOpener.checkTopic",
+                                    new Nothing())),
+                    of(
+                            "schema-moves-along",
+                            cut(
+                                            REGION + "RegionOpener",
+                                            "moved",
+                                            "TableSchema.version",
+                                            "noVersion")
+                                    .at(2)),
+                    of(
+                            "time-of-the-last-flush",
+                            cut(
+                                    RECOVERY + "FlushHistory",
+                                    "firstWithOffsetOf",
+                                    WHOLE,
+                                    "sameIndex")));
 
     Mutation {
         cuts = List.copyOf(cuts);

@@ -6,8 +6,10 @@ import terrane.core.Epoch;
 import terrane.core.Incarnation;
 import terrane.core.Node;
 import terrane.core.RegionId;
+import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.core.catalog.RegionRecord;
 import terrane.core.rows.PackedBatch;
 import terrane.core.time.Clock;
 import terrane.core.wal.ReplayRule;
@@ -249,6 +251,41 @@ public final class Substitutes {
     /// Cleans up as if there were no snapshots.
     public static Object noHolds(Object manifest, Object cleaner) {
         return List.of();
+    }
+
+    /// Goes on with the epoch that the copy of the catalog knows.
+    public static Object lastEpoch(Object changes, Object region, Object era) {
+        return ((RegionRecord) region).lastEpoch();
+    }
+
+    /// Goes on with the table id that the copy of the catalog knows; with [#withoutGap].
+    public static Object firstOf(Object ids, Object changes) {
+        return ((List<Object>) ids).getFirst();
+    }
+
+    /// Takes away what the product adds.
+    public static int withoutGap(Object id, Object changes) {
+        return ((TableId) id).value() - (1 << 20);
+    }
+
+    /// Takes the schemas of the manifests for the latest ones.
+    public static Object noSchemas(Object logs, Object manifests, Object recovery) {
+        return Map.of();
+    }
+
+    /// Lets a topic that replaces a lost one begin at offset 0.
+    public static Object zeroOffset(Object partition) {
+        return WalOffset.ZERO;
+    }
+
+    /// Takes no schema for newer than another.
+    public static int noVersion(Object schema) {
+        return 0;
+    }
+
+    /// Takes every version of a manifest for a flush.
+    public static int sameIndex(Object history, int index) {
+        return index;
     }
 
     private static boolean isIn(String name, Object role, Object epoch) {

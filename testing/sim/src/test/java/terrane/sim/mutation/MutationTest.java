@@ -29,8 +29,9 @@ class MutationTest {
 
     /// Any change of the product changes what a seed does. If a seed notices nothing any more, the
     /// test tries the next ones: at most this many for all mutations together, of a quarter of a
-    /// second each.
-    private static final int OTHERS_MAX = 100;
+    /// second each. Some mutations are noticed by one seed in seventy, so a table that is old
+    /// throughout takes some hundred.
+    private static final int OTHERS_MAX = 1_500;
 
     private static final MutatedRun RUNS = new MutatedRun();
 
