@@ -91,7 +91,7 @@ final class Demo {
                             .formatted(
                                     i,
                                     moves,
-                                    ProcedurePrinter.migrationResult(migration),
+                                    ProcedurePrinter.migrationResult(migration, i == 1),
                                     ProcedurePrinter.agreement(migration)));
         }
         showWrites(writers, pause);

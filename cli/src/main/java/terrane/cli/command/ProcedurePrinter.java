@@ -105,6 +105,13 @@ public final class ProcedurePrinter {
 
     /// The result of a migration in one line.
     public static String migrationResult(ProcedureView migration) {
+        return migrationResult(migration, false);
+    }
+
+    /// @param isFirst whether the cluster has measured no handover before. Then it predicts only
+    ///   the least time that one takes
+    public static String migrationResult(ProcedureView migration, boolean isFirst) {
+        var predicted = isFirst ? " (predicted at least " : " (predicted ";
         var move =
                 "%s from datanode %s to %s"
                         .formatted(
@@ -130,7 +137,7 @@ public final class ProcedurePrinter {
                                 .orElse("none, no client wrote"),
                         migration
                                 .predictedGapMillis()
-                                .map(gap -> " (predicted " + gap(gap) + ")")
+                                .map(gap -> predicted + gap(gap) + ")")
                                 .orElse(""));
     }
 
