@@ -41,8 +41,7 @@ import java.util.stream.Collectors;
 public final class BackupCommand {
     private static final String TARGET = "BACKUPS";
 
-    private static final String TARGET_HELP =
-            "where the backups are: s3://bucket/prefix, or a folder";
+    private static final String TARGET_HELP = "where the backups are: " + StoreUrl.FORMS;
 
     static final String SETTINGS_HELP =
             "%nThe command reads and writes shared storage itself, so it needs the settings"
@@ -80,7 +79,7 @@ public final class BackupCommand {
 
         /// @param place as on the command line
         StorageConfig backupConfig(String place) {
-            var settings = new ArrayList<>(place(place));
+            var settings = new ArrayList<>(StoreUrl.settings(place));
             settings.addAll(overrides);
             return config(settings);
         }
@@ -112,19 +111,6 @@ public final class BackupCommand {
                 throw TerraneException.rejected(
                         ErrorCode.INVALID_ARGUMENT, "%s; check its name: %s", otherwise, root);
             }
-        }
-
-        static List<String> place(String target) {
-            if (!target.startsWith("s3://")) {
-                var folder = target.startsWith("file://") ? target.substring(7) : target;
-                return List.of("storage.kind=local", "storage.local.folder=" + folder);
-            }
-            var rest = target.substring("s3://".length());
-            int slash = rest.indexOf('/');
-            return List.of(
-                    "storage.kind=s3",
-                    "storage.s3.bucket=" + (slash < 0 ? rest : rest.substring(0, slash)),
-                    "storage.s3.prefix=" + (slash < 0 ? "" : rest.substring(slash + 1)));
         }
     }
 

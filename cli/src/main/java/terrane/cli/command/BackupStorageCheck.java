@@ -21,7 +21,15 @@ import java.util.Set;
 final class BackupStorageCheck {
     /// The folders of shared storage, in which a cluster lists, reads and deletes.
     private static final Set<String> CLUSTER_FOLDERS =
-            Set.of("regions", "cluster", "restores", "probe", "catalog", "idle", "copy");
+            Set.of(
+                    "regions",
+                    "cluster",
+                    "restores",
+                    "probe",
+                    "recovery",
+                    "conversion",
+                    "idle",
+                    "copy");
 
     private BackupStorageCheck() {}
 
@@ -141,7 +149,10 @@ final class BackupStorageCheck {
             return Optional.empty();
         }
         try (var store = ObjectStore.open(config)) {
-            return StorageMark.read(store).map(StorageMark::cluster);
+            // Credentials for backups may allow to list and to write, but not to read.
+            return store.list("cluster/").isEmpty()
+                    ? Optional.empty()
+                    : StorageMark.read(store).map(StorageMark::cluster);
         }
     }
 

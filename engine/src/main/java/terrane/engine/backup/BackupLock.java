@@ -29,6 +29,7 @@ public final class BackupLock implements AutoCloseable {
 
     private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(1);
     private static final String LOCKS = "locks/";
+    private static final String END = "end";
     private static final System.Logger LOG = System.getLogger(BackupLock.class.getName());
 
     public enum Kind {
@@ -94,7 +95,7 @@ public final class BackupLock implements AutoCloseable {
     /// @throws TerraneException.Unavailable if the lock has expired
     public void check() throws InterruptedException {
         renew();
-        if (store.read(name + 0).isEmpty()) {
+        if (store.list(LOCKS).stream().noneMatch(object -> object.name().equals(name + 0))) {
             throw expired();
         }
     }
@@ -129,12 +130,13 @@ public final class BackupLock implements AutoCloseable {
                         .filter(object -> object.name().startsWith(kind.prefix()))
                         .collect(
                                 Collectors.groupingBy(
-                                        object -> object.name().replaceFirst("[0-9]+$", ""),
+                                        object -> object.name().replaceFirst("[^.]+$", ""),
                                         TreeMap::new,
                                         Collectors.toList()));
         boolean isHeld = false;
         for (var lock : locks.values()) {
-            if (lock.stream().anyMatch(object -> object.modified().isAfter(oldest))) {
+            if (lock.stream().anyMatch(object -> object.modified().isAfter(oldest))
+                    && lock.stream().noneMatch(object -> object.name().endsWith(END))) {
                 isHeld = true;
                 continue;
             }
@@ -146,12 +148,13 @@ public final class BackupLock implements AutoCloseable {
         return isHeld;
     }
 
-    /// A lock that cannot be deleted expires. So a backup needs no right to delete.
+    /// Marks the lock as ended before it deletes it, so that a backup needs no right to delete.
     @Override
     public void close() {
         renewal.interrupt();
         try {
             renewal.join();
+            create(store, name + END);
             for (var object : store.list(LOCKS)) {
                 if (object.name().startsWith(name)) {
                     store.delete(object.name());
