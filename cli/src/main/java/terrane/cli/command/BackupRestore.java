@@ -184,8 +184,7 @@ final class BackupRestore implements Callable<Integer> {
         var selection =
                 isAll
                         ? RestoreSelection.all(backup, client.catalog())
-                        : RestoreSelection.metrics(
-                                backup, oldName(), newName(), client.catalog(), journal.read());
+                        : RestoreSelection.metrics(backup, oldName(), newName(), client.catalog());
         List<User> users = isAll && !omitsUsers ? backup.users().orElse(List.of()) : List.of();
         boolean needsAdministrator =
                 !users.isEmpty()

@@ -80,9 +80,8 @@ final class TableRestoreTask {
     }
 
     private String temporaryName(TableBackup part) {
-        return "%s%s_%s_%s"
+        return "restoring_%s_%s_%s"
                 .formatted(
-                        RestoreJournal.TEMPORARY_PREFIX,
                         backup.name().toLowerCase(Locale.ROOT),
                         backup.cluster().toString().substring(0, 8),
                         part.table().id());

@@ -15,9 +15,6 @@ import java.util.stream.Collectors;
 ///     restores/<cluster>-<backup>/done/users
 ///     restores/<cluster>-<backup>/<id in the backup>/<attempt>/…   files on their way
 public final class RestoreJournal {
-    /// Begins the name that a table has until the journal knows it.
-    public static final String TEMPORARY_PREFIX = "restoring_";
-
     private static final String USERS = "users";
 
     /// The journal at one moment.

@@ -7,6 +7,7 @@ import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.CatalogObject.Database;
 import terrane.core.catalog.CatalogObject.LogicalTable;
 import terrane.core.catalog.ObjectKey;
+import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.engine.backup.Backup.TableBackup;
@@ -96,14 +97,13 @@ public record RestoreSelection(List<Target> tables, List<CatalogObject> objects)
     }
 
     /// Selects a physical table with all its logical tables, or one logical table with its physical
-    /// one. In the second case the physical table gets the backup's name as a suffix if the cluster
-    /// has another table of its name.
+    /// one. In the second case the physical table gets the backup's name as a suffix: one under its
+    /// own name is in use, and clients may have changed its rows, also if it came from this backup.
+    ///
+    /// @throws TerraneException.Rejected if the logical table was restored under another name; two
+    ///   names would share their rows
     public static RestoreSelection metrics(
-            Backup backup,
-            TableName name,
-            TableName as,
-            CatalogContent cluster,
-            RestoreJournal.Entries done) {
+            Backup backup, TableName name, TableName as, CatalogContent cluster) {
         var physical = backup.table(name);
         if (physical.isPresent()) {
             return new RestoreSelection(
@@ -116,24 +116,34 @@ public record RestoreSelection(List<Target> tables, List<CatalogObject> objects)
                         .filter(each -> each.table().id().equals(table.physical()))
                         .findFirst()
                         .orElseThrow();
+        var own = part.table().name();
+        var suffix = "_" + backup.name().toLowerCase(Locale.ROOT);
+        var target = new Target(part, TableName.of(own.schema(), own.table() + suffix));
+        checkNoTwin(table, as, target.name(), cluster);
         return new RestoreSelection(
-                List.of(new Target(part, physicalName(backup, part, cluster, done))),
+                List.of(target),
                 List.of(new LogicalTable(as, table.physical(), table.dataId(), table.labels())));
     }
 
-    private static TableName physicalName(
-            Backup backup, TableBackup part, CatalogContent cluster, RestoreJournal.Entries done) {
-        var own = part.table().name();
-        boolean isTaken = false;
-        for (var table : cluster.tables()) {
-            if (done.hasTable(part.table().id(), table.id())
-                    && !table.name().table().startsWith(RestoreJournal.TEMPORARY_PREFIX)) {
-                return table.name();
+    private static void checkNoTwin(
+            LogicalTable table, TableName as, TableName physical, CatalogContent cluster) {
+        var ids =
+                cluster.tables().stream()
+                        .filter(each -> each.name().equals(physical))
+                        .map(Table::id)
+                        .toList();
+        for (var object : cluster.objects()) {
+            if (object instanceof LogicalTable twin
+                    && ids.contains(twin.physical())
+                    && twin.dataId().equals(table.dataId())
+                    && !twin.name().equals(as)) {
+                throw TerraneException.rejected(
+                        ErrorCode.TABLE_EXISTS,
+                        "the table was restored from this backup as '%s' already; use or rename"
+                                + " that one",
+                        twin.name().table());
             }
-            isTaken |= table.name().equals(own);
         }
-        var suffix = "_" + backup.name().toLowerCase(Locale.ROOT);
-        return isTaken ? TableName.of(own.schema(), own.table() + suffix) : own;
     }
 
     private static Stream<LogicalTable> logical(Backup backup) {

@@ -143,10 +143,14 @@ class WholeBackupTest {
         var live = new CatalogContent(List.of(table(CPU, "cpu")), List.of(UP));
         var as = TableName.of("up_old");
         assertThat(RestoreSelection.plainTable(backup, UP.name(), as)).isEmpty();
-        var selection = RestoreSelection.metrics(backup, UP.name(), as, live, journal.read());
+        var selection = RestoreSelection.metrics(backup, UP.name(), as, live);
         var plan = new RestorePlan(backup, selection, live, journal.read());
         assertThat(plan.conflicts()).isEmpty();
         assertThat(plan.tables().getFirst().name().table()).isEqualTo("cpu_20261222t050000z");
+        var twin = new LogicalTable(as, NEW, UP.dataId(), UP.labels());
+        var later = new CatalogContent(List.of(table(NEW, "cpu_20261222t050000z")), List.of(twin));
+        assertThatThrownBy(() -> RestoreSelection.metrics(backup, UP.name(), UP.name(), later))
+                .hasMessageContaining("as 'up_old' already");
     }
 
     @Test

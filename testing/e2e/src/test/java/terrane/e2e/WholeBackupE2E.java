@@ -256,7 +256,6 @@ class WholeBackupE2E {
                 .hasToString("[[\"a\",3],[\"a\",8],[\"z\",20]]");
     }
 
-    /// The cluster has the physical table of this backup already, so no file is copied.
     private void metricComesBackUnderAnotherName(UpProcess cluster) throws Exception {
         sql(cluster, "TRUNCATE TABLE m7");
         succeed(command(cluster, "restore", "--table", "m7", "--as", "m7_old"));
