@@ -61,7 +61,9 @@ public final class Child implements AutoCloseable {
             throws IOException, InterruptedException {
         try (var child = new Child(folder, "refused-" + role, role, 300, List.of(), settings)) {
             child.start();
-            child.awaitEnd();
+            await("the " + role + " ends, see " + child.log)
+                    .atMost(START_TIMEOUT.plus(END_TIMEOUT))
+                    .until(() -> !child.isRunning());
             var output = child.output();
             assertThat(Objects.requireNonNull(child.process).exitValue()).as(output).isNotZero();
             return output;

@@ -117,7 +117,9 @@ record RecordedReply(JsonNode entry) {
     private static Set<String> columns(JsonNode records) {
         var columns = new TreeSet<String>();
         for (var column : records.path("schema").path("column_schemas")) {
-            columns.add(column.path("name").asString() + " " + column.path("data_type").asString());
+            // The column of a call is named after its arguments, which may be ids.
+            var name = column.path("name").asString().replaceAll("\\(.*", "");
+            columns.add(name + " " + column.path("data_type").asString());
         }
         return columns;
     }

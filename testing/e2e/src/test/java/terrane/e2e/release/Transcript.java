@@ -120,8 +120,25 @@ public final class Transcript {
             if (entry.has("sql")) {
                 return calls.sql(up.frontend(), text(entry.path("sql")), headers);
             }
+            if (entry.path("path").asString().equals("/metrics")) {
+                return metricsOfRole(entry.path("port").asInt());
+            }
             var url = "http://" + up.address(entry.path("port").asInt()) + text(entry.path("path"));
             return calls.send(text(entry.path("method")), url, text(entry.path("body")), headers);
+        }
+
+        /// Some metrics are only on the node that leads, which differs from run to run.
+        private HttpCalls.Response metricsOfRole(int port)
+                throws IOException, InterruptedException {
+            var text = new StringBuilder();
+            for (int node = 0; node < (port == 4000 ? 1 : 3); node++) {
+                var response = calls.get("http://" + up.address(port + 10 * node) + "/metrics");
+                if (!response.isSuccess()) {
+                    return response;
+                }
+                text.append(response.body());
+            }
+            return new HttpCalls.Response(200, text.toString(), "");
         }
 
         private Map<String, String> pairs(JsonNode list, String separator) {
