@@ -26,7 +26,8 @@ public final class FormationDriver {
     static final String LOST_FOLDER_ADVICE =
             "If its disk was lost, start it with an id that no metasrv had before, an empty folder"
                     + " and metasrv.join = true, and replace the old id by"
-                    + " POST /admin/member/replace";
+                    + " POST /admin/member/replace. If most metasrvs have lost theirs, run"
+                    + " 'terrane recover catalog'";
 
     private static final System.Logger LOG = System.getLogger(FormationDriver.class.getName());
 
