@@ -29,7 +29,9 @@ final class CommandHelp {
                     new Group(
                             "To operate a cluster",
                             List.of("node", "region", "balance", "maintenance", "procedure")),
-                    new Group("To keep data", List.of("snapshot", "backup", "storage", "upgrade", "recover")),
+                    new Group(
+                            "To keep data",
+                            List.of("snapshot", "backup", "storage", "upgrade", "recover")),
                     new Group("To keep strangers out", List.of("user", "cert")),
                     new Group(
                             "To run a cluster on several machines",
