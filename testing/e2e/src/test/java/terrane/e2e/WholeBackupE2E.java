@@ -183,7 +183,8 @@ class WholeBackupE2E {
         var count = get(cluster, "/v1/prometheus/api/v1/query?time=2&query=" + promql);
         assertThat(count).contains("\"" + 2 * metrics + "\"");
         assertThat(get(cluster, "/v1/prometheus/rules/node.yml")).isEqualTo(RULES);
-        replies.put("pipeline", get(cluster, "/v1/pipelines/words"));
+        var pipeline = JSON.readTree(get(cluster, "/v1/pipelines/words")).required("pipelines");
+        replies.put("pipeline", pipeline.toString());
         return replies;
     }
 
