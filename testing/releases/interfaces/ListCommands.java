@@ -22,7 +22,8 @@ void print(CommandLine line) {
                         ? List.of(option.names())
                         : List.of("#" + ((CommandLine.Model.PositionalParamSpec) argument).index());
         var type = argument.auxiliaryTypes()[0];
-        var values = type.isEnum() ? Arrays.toString(type.getEnumConstants()) : type.getSimpleName();
+        var values =
+                type.isEnum() ? Arrays.toString(type.getEnumConstants()) : type.getSimpleName();
         for (var name : argument.hidden() ? List.<String>of() : names) {
             IO.println(
                     String.join(
