@@ -190,7 +190,7 @@ final class RegionOpener {
     }
 
     /// @throws TerraneException.Unavailable if the region has no manifest yet
-    /// @throws TerraneException.Corrupt if the topic is not the one that the manifest was written
+    /// @throws TerraneException.Rejected if the topic is not the one that the manifest was written
     ///   for
     Manifest latestManifest(ManifestStore manifests, RegionId region) throws InterruptedException {
         var latest =
@@ -212,7 +212,7 @@ final class RegionOpener {
     }
 
     private static TerraneException lost(Manifest manifest) {
-        return TerraneException.corrupt(
+        return TerraneException.rejected(
                 ErrorCode.WAL_LOST, "%s", LostLog.text(manifest.region(), manifest.wal()));
     }
 

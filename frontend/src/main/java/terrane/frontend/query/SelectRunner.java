@@ -221,6 +221,10 @@ public final class SelectRunner {
                                         ErrorCode.REGION_NOT_FOUND,
                                         "the table was dropped: region=%s",
                                         region));
+        var lost = sources.cache().lostLog(region);
+        if (known.leader().isEmpty() && lost.isPresent()) {
+            throw lost.get();
+        }
         var leader =
                 known.leader()
                         .orElseThrow(() ->
@@ -271,6 +275,9 @@ public final class SelectRunner {
             } catch (NotLeader | Uncertain e) {
                 pause(e, PAUSE, deadline, isFinal);
             } catch (Unavailable e) {
+                if (e.code() == ErrorCode.WAL_LOST) {
+                    throw e; // only an operator can help
+                }
                 if (e.code() == ErrorCode.OUT_OF_MEMORY && ++withoutMemory == MEMORY_ATTEMPTS_MAX) {
                     throw e;
                 }

@@ -79,7 +79,7 @@ public final class LostLogWatcher {
                 // Others report a Kafka or a storage that does not reply.
                 LOG.log(Level.DEBUG, "cannot look for lost topics now: {0}", e.text());
             }
-            clock.sleep(missing.isEmpty() ? CHECK_INTERVAL : LOST_INTERVAL);
+            clock.sleep(missing.isEmpty() && !isReadDue ? CHECK_INTERVAL : LOST_INTERVAL);
         }
     }
 
@@ -98,12 +98,15 @@ public final class LostLogWatcher {
         var nowRunning = store.read(LostLogWatcher::running);
         isReadDue |= nowRunning.stream().anyMatch(running::contains);
         running = nowRunning;
+        var unconfirmed = quarantine.unconfirmed();
+        isReadDue |= !unconfirmed.isEmpty();
         try {
             if (isReadDue) {
                 for (var replacement : records.replacements()) {
                     carryOut(replacement, nowMissing);
                 }
                 isReadDue = false;
+                unconfirmed.forEach(quarantine::confirm);
             }
         } finally {
             nowMissing.retainAll(store.read(LostLogWatcher::partitions));
@@ -185,7 +188,8 @@ public final class LostLogWatcher {
         }
         for (var region : store.read(catalog -> List.copyOf(catalog.regions()))) {
             if (nowMissing.contains(region.wal())) {
-                quarantine.addLostLog(region.id(), region.wal(), region.leadership().leaseHolder());
+                var holder = region.leadership().leaseHolder();
+                quarantine.add(Quarantine.lostLog(region.id(), region.wal(), holder));
             } else if (missing.contains(region.wal())) {
                 quarantine.removeLostLog(region.id());
             }

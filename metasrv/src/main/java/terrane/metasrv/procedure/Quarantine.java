@@ -24,6 +24,7 @@ public final class Quarantine {
     /// At most one for each region.
     private final Map<RegionId, UnreadableRecord> records = new ConcurrentHashMap<>();
 
+    private final Map<RegionId, UnreadableRecord> unconfirmed = new ConcurrentHashMap<>();
     private final Map<RegionId, WalOffset> requestedSkips = new ConcurrentHashMap<>();
 
     /// @param canSkip false for a fence or a schema, which later records need
@@ -43,10 +44,27 @@ public final class Quarantine {
                 record.region(), (_, skip) -> skip.equals(record.offset()) ? skip : null);
     }
 
-    /// A lost log counts as a record at its start that cannot be read.
+    /// A claimant has found the region's log lost. Clients are not told until [LostLogWatcher] has
+    /// looked for a replacement: at a start after a recovery, the claim may simply come first.
     void addLostLog(RegionId region, WalPartition wal, Node node) {
+        unconfirmed.put(region, lostLog(region, wal, node));
+    }
+
+    /// A lost log counts as a record at its start that cannot be read.
+    static UnreadableRecord lostLog(RegionId region, WalPartition wal, Node node) {
         var reason = LostLog.text(region, wal);
-        add(new UnreadableRecord(region, wal, WalOffset.ZERO, false, node, reason));
+        return new UnreadableRecord(region, wal, WalOffset.ZERO, false, node, reason);
+    }
+
+    List<UnreadableRecord> unconfirmed() {
+        return List.copyOf(unconfirmed.values());
+    }
+
+    /// Does nothing if the region has got a leader since.
+    void confirm(UnreadableRecord lostLog) {
+        if (unconfirmed.remove(lostLog.region(), lostLog)) {
+            add(lostLog);
+        }
     }
 
     void removeLostLog(RegionId region) {
@@ -56,6 +74,7 @@ public final class Quarantine {
 
     /// Removes a region that has a leader again, or whose table was dropped.
     void remove(RegionId region) {
+        unconfirmed.remove(region);
         requestedSkips.remove(region);
         records.remove(region);
     }

@@ -89,7 +89,7 @@ class RecoveryE2E {
     }
 
     @Test
-    void aDataFolderComesBackWithoutItsMetasrvAndThenWithoutItsBroker() throws Exception {
+    void aDataFolderComesBackFromLostMetasrvsTopicsAndBroker() throws Exception {
         var data = TestCluster.emptyFolder("recovery-up").resolve("data");
         var where = List.of("--data", data.toString());
         fillAndLoseCatalog(data);
@@ -105,6 +105,9 @@ class RecoveryE2E {
             up.sql(insert(2 * ROWS, 1_000));
         }
         delete(data.resolve("broker"));
+        try (var up = UpProcess.start(data)) {
+            awaitReply(up.frontend(), totals("cpu"), "terrane recover wal");
+        }
         assertThat(recover("wal", where, "--yes"))
                 .containsPattern("public.cpu +\\| +1024 \\| +2 \\| 20\\d\\d-");
         try (var up = UpProcess.start(data)) {
