@@ -88,9 +88,8 @@ public final class S3ObjectStore implements ObjectStore {
                         .connectionTimeout(attemptTimeout)
                         .connectionAcquisitionTimeout(config.timeout())
                         .socketTimeout(attemptTimeout)
-                        // The SDK still asks before a large upload. If it asks before a create,
-                        // MinIO closes the connection after a refusal without saying so, and the
-                        // next create on it has an unknown outcome.
+                        // Saves each small create a round trip. The SDK still sends the header
+                        // Expect before a large one.
                         .expectContinueEnabled(false)
                         .build();
         this.retryingClient = client(config, ATTEMPTS_MAX, attemptTimeout);
