@@ -32,6 +32,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -46,6 +47,12 @@ final class DdlManager {
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
+    /// So many requests are woken by each change of the catalog.
+    private static final int FEW_WAITING = 8;
+
+    private static final Duration PAUSE_PER_WAITING = Duration.ofMillis(2);
+
+    private final AtomicInteger waitingCount = new AtomicInteger();
     private final CatalogStore store;
     private final PeerAllocator peerAllocator;
     private final SnapshotService snapshots;
@@ -285,7 +292,23 @@ final class DdlManager {
                         "the table was made, but not all of its regions lead yet: %s",
                         table.name());
             }
-            store.awaitChange(version, shorter(CHECK_INTERVAL, clock.until(deadline)));
+            awaitChange(version, deadline);
+        }
+    }
+
+    /// Every request that waits takes the catalog's lock after every change, and heartbeats queue
+    /// behind them. So many requests look less often: about 500 times a second together.
+    private void awaitChange(long version, long deadline) throws InterruptedException {
+        int waiting = waitingCount.incrementAndGet();
+        try {
+            var timeout = shorter(CHECK_INTERVAL, clock.until(deadline));
+            if (waiting > FEW_WAITING) {
+                clock.sleep(shorter(PAUSE_PER_WAITING.multipliedBy(waiting), timeout));
+            } else {
+                store.awaitChange(version, timeout);
+            }
+        } finally {
+            waitingCount.decrementAndGet();
         }
     }
 
@@ -490,7 +513,7 @@ final class DdlManager {
                         name,
                         id);
             }
-            store.awaitChange(version, shorter(CHECK_INTERVAL, clock.until(deadline)));
+            awaitChange(version, deadline);
         }
     }
 
