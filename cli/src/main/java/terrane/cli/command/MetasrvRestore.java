@@ -1,5 +1,6 @@
 package terrane.cli.command;
 
+import terrane.cli.upgrade.StoredFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -44,7 +45,9 @@ public final class MetasrvRestore implements Callable<Integer> {
     public Integer call() {
         var settings = Settings.load(files, System.getenv(), flags);
         var folder = settings.folder(SettingKey.METASRV_FOLDER);
-        CatalogBackup.restore(CatalogBackup.load(file), folder);
+        var backup = CatalogBackup.load(file);
+        StoredFormat.checkBackup(backup);
+        CatalogBackup.restore(backup, folder);
         System.out.println("restored into " + folder);
         return ExitCode.OK;
     }

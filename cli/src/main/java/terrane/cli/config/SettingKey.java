@@ -97,7 +97,7 @@ public enum SettingKey {
             "metasrv.catalog.copy",
             "all",
             "what the leader keeps of the catalog on shared storage, for terrane recover catalog:"
-                + " all (with the verifiers of passwords), without-users or off"),
+                    + " all (with the verifiers of passwords), without-users or off"),
     METASRV_UPGRADE(
             "metasrv.upgrade",
             "manual",

@@ -184,8 +184,8 @@ public final class LocalCluster implements AutoCloseable {
                 if (now.getOrDefault("terrane_regions_quarantined", 0.0) > 0) {
                     events.accept(
                             "some regions cannot open; /admin/quarantine says why. If the broker"
-                                + " has lost its folder, stop this and run: terrane recover wal"
-                                + " --data "
+                                    + " has lost its folder, stop this and run: terrane recover wal"
+                                    + " --data "
                                     + plan.folder());
                     return;
                 }

@@ -1,5 +1,6 @@
 package terrane.cli.recover;
 
+import terrane.cli.upgrade.StoredFormat;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
@@ -88,7 +89,9 @@ final class RecoverCatalog implements Callable<Integer> {
     }
 
     private static CatalogCopy read(Path file) {
-        var catalog = CatalogBackup.read(CatalogBackup.load(file));
+        var backup = CatalogBackup.load(file);
+        StoredFormat.checkBackup(backup);
+        var catalog = CatalogBackup.read(backup);
         if (catalog.cluster().isEmpty()) {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_ARGUMENT, "the backup is of no cluster: %s", file);
