@@ -1,5 +1,7 @@
 package terrane.cli.recover;
 
+import terrane.engine.storage.StorageMark;
+import terrane.cli.upgrade.StoredFormat;
 import terrane.cli.command.Screen;
 import terrane.cli.config.SettingKey;
 import terrane.cli.local.StoredCluster;
@@ -46,6 +48,13 @@ final class OpenSite implements AutoCloseable {
         closers.push(shared::close);
         var store = ObjectStore.open(config);
         closers.push(store::close);
+        var mark = StorageMark.read(store);
+        if (mark.isPresent()) {
+            mark.get().level().checkKnown("the shared storage");
+        } else {
+            var options = cluster.folder().map(root -> "--data " + root).orElse("--config FILE");
+            StoredFormat.of(store).checkOpenable("the shared storage", options);
+        }
         if (cluster.folder().isPresent()) {
             progress("starting the broker");
             cluster.startBroker(shared.clock());
