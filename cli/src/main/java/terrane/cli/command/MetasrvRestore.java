@@ -1,6 +1,5 @@
 package terrane.cli.command;
 
-import terrane.cli.upgrade.StoredFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -8,6 +7,7 @@ import picocli.CommandLine.Parameters;
 import terrane.cli.config.SettingKey;
 import terrane.cli.config.Settings;
 import terrane.cli.process.ExitCode;
+import terrane.cli.upgrade.StoredFormat;
 import terrane.metasrv.raft.CatalogBackup;
 
 import java.nio.file.Path;

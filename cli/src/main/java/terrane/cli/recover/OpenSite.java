@@ -1,18 +1,18 @@
 package terrane.cli.recover;
 
-import terrane.engine.storage.StorageMark;
-import terrane.cli.upgrade.StoredFormat;
 import terrane.cli.command.Screen;
 import terrane.cli.config.SettingKey;
 import terrane.cli.local.StoredCluster;
 import terrane.cli.role.ConfiguredTopics;
 import terrane.cli.role.SharedResources;
+import terrane.cli.upgrade.StoredFormat;
 import terrane.core.ClusterId;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.engine.recovery.RecoverySite;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.storage.StorageConfig;
+import terrane.engine.storage.StorageMark;
 import terrane.metasrv.wal.KafkaWalTopics;
 
 import java.nio.file.Files;

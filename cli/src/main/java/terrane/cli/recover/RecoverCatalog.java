@@ -1,6 +1,5 @@
 package terrane.cli.recover;
 
-import terrane.cli.upgrade.StoredFormat;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
@@ -12,6 +11,7 @@ import terrane.cli.config.Settings;
 import terrane.cli.local.ClusterLocation;
 import terrane.cli.local.StoredCluster;
 import terrane.cli.process.ExitCode;
+import terrane.cli.upgrade.StoredFormat;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.formation.FolderState;
