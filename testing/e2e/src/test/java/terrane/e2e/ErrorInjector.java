@@ -2,6 +2,7 @@ package terrane.e2e;
 
 import com.sun.jdi.Bootstrap;
 import com.sun.jdi.ClassType;
+import com.sun.jdi.IntegerValue;
 import com.sun.jdi.Method;
 import com.sun.jdi.ObjectReference;
 import com.sun.jdi.ThreadReference;
@@ -55,30 +56,40 @@ final class ErrorInjector {
     }
 
     /// Throws the error where the thread waits, and returns once the thread is about to halt the
-    /// JVM. It stays there until [#release], so that the next thread can be tried.
+    /// JVM with exit code 1. It stays there until [#release], so that the next thread can be tried.
     ///
     /// @throws AssertionError if the thread does not come that far
     void kill(ThreadReference thread) throws Exception {
         // An interrupt has a waiting thread make an exception. The error takes its place.
-        killAt(thread, "java.lang.Throwable", "fillInStackTrace", "()Ljava/lang/Throwable;");
+        var making = method("java.lang.Throwable", "fillInStackTrace", "()Ljava/lang/Throwable;");
+        killAt(thread, making, thread::interrupt);
+    }
+
+    /// Has a waiting thread go on.
+    interface Wakeup {
+        void run() throws Exception;
     }
 
     /// As [#kill], when the thread enters this method.
-    void killAt(ThreadReference thread, String type, String name, String signature)
-            throws Exception {
-        var reached = breakpoint(method(type, name, signature), thread);
-        thread.interrupt();
+    void killAt(ThreadReference thread, Method method, Wakeup wakeup) throws Exception {
+        var reached = breakpoint(method, thread);
+        wakeup.run();
         var stopped = await(reached);
         var halting = breakpoint(method("java.lang.Runtime", "halt", "(I)V"), thread);
         thread.stop(newError(thread));
         stopped.resume();
         var _ = await(halting);
+        var status = (IntegerValue) thread.frame(0).getArgumentValues().getFirst();
+        if (status.value() != 1) {
+            throw new AssertionError("the thread halts with exit code " + status);
+        }
     }
 
-    /// Lets all threads go on.
-    void release() {
+    /// Lets a thread halt the JVM. It must not be one that was interrupted: the JVM's debugging
+    /// agent crashes then.
+    void release(ThreadReference thread) {
         try {
-            vm.dispose();
+            thread.resume();
         } catch (VMDisconnectedException e) {
             // The JVM has halted before it could reply.
         }
@@ -100,7 +111,7 @@ final class ErrorInjector {
         return (ClassType) vm.classesByName(name).getFirst();
     }
 
-    private Method method(String type, String name, String signature) {
+    Method method(String type, String name, String signature) {
         return type(type).concreteMethodByName(name, signature);
     }
 

@@ -11,6 +11,8 @@ import terrane.e2e.cluster.HttpCalls;
 import terrane.e2e.cluster.Ports;
 import terrane.e2e.cluster.SmallCluster;
 
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -56,24 +58,42 @@ class ThreadDeathE2E {
                     .contains("catalog-watch", "rpc-keepalive", "postgres-listener")
                     .anyMatch(name -> name.startsWith("region-"));
 
+            var sender = named(all, "kafka-producer-network-thread");
             injector.killAt(
-                    named(all, "kafka-producer-network-thread"),
-                    "org.apache.kafka.clients.producer.internals.Sender",
-                    "runOnce",
-                    "()V");
+                    sender,
+                    injector.method(
+                            "org.apache.kafka.clients.producer.internals.Sender", "runOnce", "()V"),
+                    sender::interrupt);
             for (int i = 0; i < ours.size(); i++) {
                 var thread = ours.get(i);
-                assertThatCode(() -> injector.kill(thread))
+                assertThatCode(() -> kill(injector, thread, cluster))
                         .as(names.get(i))
                         .doesNotThrowAnyException();
             }
 
-            injector.release();
+            injector.release(ours.get(names.indexOf("postgres-listener")));
             assertThat(cluster.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(cluster.process().exitValue()).isEqualTo(1);
             var output = cluster.output();
             assertThat(output).contains("a thread has died, so this process ends");
             names.forEach(name -> assertThat(output).contains("thread=" + name + " cause="));
+        }
+    }
+
+    /// A client wakes a listener. An interrupt would stay set on it, and the debugger cannot hold
+    /// such a thread.
+    private static void kill(ErrorInjector injector, ThreadReference thread, SmallCluster cluster)
+            throws Exception {
+        var port = Map.of("mysql-listener", 4002, "postgres-listener", 4003).get(thread.name());
+        if (port == null) {
+            injector.kill(thread);
+        } else {
+            injector.killAt(
+                    thread,
+                    injector.method("java.net.ServerSocket", "accept", "()Ljava/net/Socket;"),
+                    () ->
+                            new Socket(InetAddress.getLoopbackAddress(), port + cluster.offset())
+                                    .close());
         }
     }
 
