@@ -9,7 +9,7 @@ import terrane.core.http.BrowserRequestCheck;
 import terrane.core.time.Clock;
 import terrane.core.time.PlatformThreads;
 import terrane.engine.region.Duck;
-import terrane.engine.region.DuckEngine;
+import terrane.engine.region.ParquetRegionEngine;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.series.FileCaches;
 import terrane.wire.message.DatanodeRequest;
@@ -76,7 +76,7 @@ public interface HostPlatform {
 
             @Override
             public RegionEngine engine(Duck.Settings settings, BufferAllocator allocator) {
-                return new DuckEngine(
+                return new ParquetRegionEngine(
                         Duck.open(settings, clock), allocator, FileCaches.ofThisProcess());
             }
 

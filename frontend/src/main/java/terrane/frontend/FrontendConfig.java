@@ -3,10 +3,10 @@ package terrane.frontend;
 import terrane.core.Address;
 import terrane.core.access.Protection;
 import terrane.core.http.BrowserRequestCheck;
-import terrane.frontend.query.CopyStorage;
-import terrane.frontend.tcp.PortConfig;
+import terrane.frontend.protocol.tcp.PortConfig;
+import terrane.frontend.statement.CopyStorage;
 import terrane.frontend.write.WriteLimits;
-import terrane.query.select.SelectDatabase;
+import terrane.query.execute.SelectDatabase;
 import terrane.wire.tls.NodeTls;
 
 import java.net.URI;

@@ -5,10 +5,10 @@ import terrane.core.Randomness;
 import terrane.core.rows.RowBatchCodec;
 import terrane.core.time.SystemClock;
 import terrane.core.time.Threads;
-import terrane.frontend.lineprotocol.LineParser;
-import terrane.frontend.lineprotocol.PointsBinder;
-import terrane.frontend.lineprotocol.Precision;
-import terrane.query.select.SelectDatabase;
+import terrane.frontend.protocol.influx.LineParser;
+import terrane.frontend.protocol.influx.PointsBinder;
+import terrane.frontend.protocol.influx.Precision;
+import terrane.query.execute.SelectDatabase;
 
 import java.io.IOException;
 import java.net.URI;

@@ -4,9 +4,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-import terrane.cli.command.Screen;
 import terrane.cli.local.ClusterOptions;
 import terrane.cli.local.LocalCluster;
+import terrane.cli.output.Screen;
 import terrane.cli.process.ExitCode;
 import terrane.cli.process.Logs;
 import terrane.cli.process.ShutdownHandler;

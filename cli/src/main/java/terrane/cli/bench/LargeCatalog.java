@@ -17,14 +17,14 @@ import terrane.core.catalog.Change;
 import terrane.core.catalog.ChangeResult;
 import terrane.core.catalog.MigrationMetrics;
 import terrane.core.migration.MigrationState;
+import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionExpr.Comparison;
+import terrane.core.partition.PartitionExpr.Operator;
+import terrane.core.partition.PartitionRule;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.MergeMode;
-import terrane.core.table.PartitionExpr;
-import terrane.core.table.PartitionExpr.Comparison;
-import terrane.core.table.PartitionExpr.Operator;
-import terrane.core.table.PartitionRule;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 

@@ -1,6 +1,7 @@
 package terrane.cli.command;
 
-import terrane.cli.command.TextTable.Align;
+import terrane.cli.output.TextTable;
+import terrane.cli.output.TextTable.Align;
 
 import tools.jackson.databind.JsonNode;
 

@@ -1,6 +1,7 @@
 package terrane.cli.command;
 
 import terrane.cli.client.AdminClient;
+import terrane.cli.output.Screen;
 import terrane.cli.process.ExitCode;
 import terrane.core.time.Clock;
 

@@ -3,12 +3,13 @@ package terrane.cli.command;
 import picocli.CommandLine.Mixin;
 
 import terrane.cli.client.SqlClient;
+import terrane.cli.output.OutputOptions;
 
 /// Options of commands that ask a frontend.
-final class FrontendOptions extends OutputOptions {
+public final class FrontendOptions extends OutputOptions {
     @Mixin private SqlClientOptions client = new SqlClientOptions();
 
-    SqlClient open() {
+    public SqlClient open() {
         return client.open();
     }
 }

@@ -4,6 +4,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import terrane.cli.client.AdminClient;
+import terrane.cli.output.OutputOptions;
 import terrane.core.Address;
 import terrane.core.time.Clock;
 
@@ -11,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Options of commands that call the admin API.
-final class MetasrvOptions extends OutputOptions {
+public final class MetasrvOptions extends OutputOptions {
     @Option(
             names = "--metasrv",
             paramLabel = "HOST:PORT",
@@ -24,7 +25,7 @@ final class MetasrvOptions extends OutputOptions {
 
     @Mixin private ConnectionOptions connection = new ConnectionOptions();
 
-    AdminClient open(Clock clock) {
+    public AdminClient open(Clock clock) {
         return new AdminClient(
                 metasrvs.stream().map(text -> Address.parse("--metasrv", text)).toList(),
                 connection.security(),

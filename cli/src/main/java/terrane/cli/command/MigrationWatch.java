@@ -2,6 +2,7 @@ package terrane.cli.command;
 
 import terrane.cli.client.AdminClient;
 import terrane.cli.client.ProcedureView;
+import terrane.cli.output.Screen;
 import terrane.cli.process.ExitCode;
 import terrane.core.TerraneException;
 import terrane.core.migration.WriteGapWait;

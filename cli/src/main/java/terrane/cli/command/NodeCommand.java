@@ -5,6 +5,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import terrane.cli.output.Screen;
+import terrane.cli.output.SqlResultPrinter;
 import terrane.cli.process.ExitCode;
 import terrane.core.time.SystemClock;
 

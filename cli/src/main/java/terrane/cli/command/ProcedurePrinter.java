@@ -1,7 +1,8 @@
 package terrane.cli.command;
 
 import terrane.cli.client.ProcedureView;
-import terrane.cli.command.TextTable.Align;
+import terrane.cli.output.TextTable;
+import terrane.cli.output.TextTable.Align;
 
 import java.util.List;
 import java.util.Locale;
@@ -98,7 +99,7 @@ public final class ProcedurePrinter {
     }
 
     /// @param progress below 0 counts as 0, above 1 as 1
-    static String bar(double progress) {
+    public static String bar(double progress) {
         int full = (int) Math.round(Math.clamp(progress, 0, 1) * BAR_WIDTH);
         return "[" + "#".repeat(full) + ".".repeat(BAR_WIDTH - full) + "]";
     }

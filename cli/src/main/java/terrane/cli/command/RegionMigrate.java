@@ -8,6 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import terrane.cli.client.MigrationRequest;
+import terrane.cli.output.OutputOptions;
 import terrane.cli.process.ExitCode;
 import terrane.core.ErrorCode;
 import terrane.core.PeerId;

@@ -7,7 +7,7 @@ import terrane.cli.client.SqlClient;
 import terrane.core.Address;
 
 /// Which frontend a command asks, and as whom.
-final class SqlClientOptions {
+public final class SqlClientOptions {
     @Option(
             names = "--frontend",
             paramLabel = "HOST:PORT",
@@ -17,7 +17,7 @@ final class SqlClientOptions {
 
     @Mixin private ConnectionOptions connection = new ConnectionOptions();
 
-    SqlClient open() {
+    public SqlClient open() {
         return new SqlClient(Address.parse("--frontend", frontend), connection.security());
     }
 }

@@ -6,6 +6,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import terrane.cli.client.SqlClient;
+import terrane.cli.output.OutputOptions;
 import terrane.cli.process.ExitCode;
 import terrane.cli.process.PasswordReader;
 import terrane.core.ErrorCode;

@@ -1,5 +1,6 @@
-/// What operators type: `terrane sql`, `region`, `procedure`, `node`, `storage` and the backup of a
-/// metasrv, and how their results are printed. They use the same HTTP API as every other client;
-/// `storage` reads shared storage itself and needs no running cluster.
-@org.jspecify.annotations.NullMarked
+/// What operators type: `terrane region`, `procedure`, `node`, `balance`, `user` and `maintenance`,
+/// and the options by which all commands connect. They use the same HTTP API as every other client.
+@NullMarked
 package terrane.cli.command;
+
+import org.jspecify.annotations.NullMarked;

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
-import terrane.cli.command.Screen;
 import terrane.cli.config.Settings;
+import terrane.cli.output.Screen;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 

@@ -3,7 +3,7 @@ package terrane.cli.local;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-import terrane.cli.command.Screen;
+import terrane.cli.output.Screen;
 import terrane.cli.process.ExitCode;
 import terrane.cli.process.ShutdownHandler;
 import terrane.cli.process.ThreadDeathHandler;

@@ -1,8 +1,8 @@
 package terrane.cli.recover;
 
-import terrane.cli.command.Screen;
 import terrane.cli.config.SettingKey;
 import terrane.cli.local.StoredCluster;
+import terrane.cli.output.Screen;
 import terrane.cli.role.ConfiguredTopics;
 import terrane.cli.role.SharedResources;
 import terrane.cli.upgrade.StoredFormat;

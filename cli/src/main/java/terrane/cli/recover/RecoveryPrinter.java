@@ -1,7 +1,7 @@
 package terrane.cli.recover;
 
-import terrane.cli.command.TextTable;
-import terrane.cli.command.TextTable.Align;
+import terrane.cli.output.TextTable;
+import terrane.cli.output.TextTable.Align;
 import terrane.core.TableId;
 import terrane.core.WalPartition;
 import terrane.core.catalog.Catalog;

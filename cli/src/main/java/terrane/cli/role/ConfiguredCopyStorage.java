@@ -6,7 +6,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.storage.StorageConfig;
-import terrane.frontend.query.CopyStorage;
+import terrane.frontend.statement.CopyStorage;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -9,10 +9,10 @@ import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.frontend.FrontendConfig;
 import terrane.frontend.FrontendServer;
-import terrane.frontend.tcp.PortConfig;
+import terrane.frontend.protocol.tcp.PortConfig;
 import terrane.frontend.write.WriteLimits;
 import terrane.metasrv.raft.CatalogStore.Member;
-import terrane.query.select.SelectDatabase;
+import terrane.query.execute.SelectDatabase;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;

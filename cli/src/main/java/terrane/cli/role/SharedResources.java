@@ -8,7 +8,7 @@ import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.core.time.SystemClock;
 import terrane.datanode.HostPlatform;
-import terrane.datanode.region.JvmWarmUp;
+import terrane.datanode.warmup.JvmWarmUp;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.storage.S3Encryption;
 import terrane.engine.storage.StorageConfig;

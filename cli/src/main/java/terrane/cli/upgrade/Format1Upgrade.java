@@ -1,9 +1,9 @@
 package terrane.cli.upgrade;
 
-import terrane.cli.command.Screen;
 import terrane.cli.config.SettingKey;
 import terrane.cli.local.ClusterLocation;
 import terrane.cli.local.StoredCluster;
+import terrane.cli.output.Screen;
 import terrane.cli.process.ExitCode;
 import terrane.cli.role.SharedResources;
 import terrane.cli.upgrade.format1.Conversion;

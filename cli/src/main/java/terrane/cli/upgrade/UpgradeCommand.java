@@ -5,8 +5,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import terrane.cli.command.ConnectionOptions;
-import terrane.cli.command.Screen;
 import terrane.cli.local.ClusterLocation;
+import terrane.cli.output.Screen;
 import terrane.cli.process.ExitCode;
 import terrane.core.time.SystemClock;
 

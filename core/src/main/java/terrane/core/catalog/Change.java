@@ -15,7 +15,7 @@ import terrane.core.access.UserChange;
 import terrane.core.balance.BalancePolicy;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.migration.MigrationState;
-import terrane.core.table.PartitionRule;
+import terrane.core.partition.PartitionRule;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 

@@ -1,5 +1,8 @@
 package terrane.core.rows;
 
+import terrane.core.partition.PartitionAxis;
+import terrane.core.partition.PartitionGrid;
+import terrane.core.partition.PartitionRule;
 import terrane.core.rows.ColumnValues.Bytes;
 import terrane.core.rows.ColumnValues.Doubles;
 import terrane.core.rows.ColumnValues.Longs;
@@ -7,9 +10,6 @@ import terrane.core.table.Literal;
 import terrane.core.table.Literal.Real;
 import terrane.core.table.Literal.Text;
 import terrane.core.table.Literal.Whole;
-import terrane.core.table.PartitionAxis;
-import terrane.core.table.PartitionGrid;
-import terrane.core.table.PartitionRule;
 import terrane.core.table.TableSchema;
 
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package terrane.core.scan;
 
+import terrane.core.partition.PartitionExpr;
 import terrane.core.table.Literal;
-import terrane.core.table.PartitionExpr;
 
 import java.util.List;
 

@@ -47,7 +47,7 @@ public record IntegerRange(long lowest, long highest) {
     }
 
     /// A number as SQL has it.
-    static String text(ColumnType type, long value) {
+    public static String text(ColumnType type, long value) {
         return switch (type.kind()) {
             case BOOLEAN -> value == 0 ? "false" : "true";
             case UINT64 -> Long.toUnsignedString(value);

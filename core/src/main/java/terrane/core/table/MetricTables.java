@@ -1,6 +1,8 @@
 package terrane.core.table;
 
 import terrane.core.Randomness;
+import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionRule;
 
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -2,6 +2,7 @@ package terrane.core.table;
 
 import terrane.core.RegionId;
 import terrane.core.TableId;
+import terrane.core.partition.PartitionRule;
 
 import java.util.List;
 import java.util.Optional;

@@ -3,10 +3,12 @@ package terrane.core.table;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
-import terrane.core.table.PartitionExpr.And;
-import terrane.core.table.PartitionExpr.Comparison;
-import terrane.core.table.PartitionExpr.Operator;
-import terrane.core.table.PartitionExpr.Or;
+import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionExpr.And;
+import terrane.core.partition.PartitionExpr.Comparison;
+import terrane.core.partition.PartitionExpr.Operator;
+import terrane.core.partition.PartitionExpr.Or;
+import terrane.core.partition.PartitionRule;
 
 import java.util.Collections;
 import java.util.SortedMap;

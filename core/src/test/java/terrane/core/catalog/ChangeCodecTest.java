@@ -24,9 +24,9 @@ import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.Golden;
 import terrane.core.migration.MigrationState;
+import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionRule;
 import terrane.core.table.Literal;
-import terrane.core.table.PartitionExpr;
-import terrane.core.table.PartitionRule;
 import terrane.core.table.TableCodec;
 import terrane.core.table.TableName;
 

@@ -8,6 +8,10 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import terrane.core.MemoryLimiter;
+import terrane.datanode.maintenance.CompactionScheduler;
+import terrane.datanode.maintenance.FlushScheduler;
+import terrane.datanode.replica.RegionMap;
+import terrane.datanode.replica.UnreadableRecordTracker;
 import terrane.datanode.wal.WalReadMetrics;
 import terrane.engine.compaction.TimeWindow;
 import terrane.engine.manifest.Manifest;

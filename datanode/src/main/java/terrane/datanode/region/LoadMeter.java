@@ -3,6 +3,8 @@ package terrane.datanode.region;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.datanode.HostPlatform;
+import terrane.datanode.replica.RegionMap;
+import terrane.datanode.replica.RegionReplica;
 import terrane.engine.manifest.RegionPaths;
 import terrane.engine.storage.FileCache;
 import terrane.wire.message.DatanodeRequest.CpuUsage;

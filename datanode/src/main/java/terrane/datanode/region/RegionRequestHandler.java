@@ -7,13 +7,17 @@ import terrane.core.Node;
 import terrane.core.TerraneException;
 import terrane.core.scan.ScanRequest;
 import terrane.core.time.Clock;
+import terrane.datanode.read.AnalyzedReplies;
+import terrane.datanode.replica.RegionMap;
+import terrane.datanode.replica.RegionReplica;
+import terrane.datanode.write.WriteBufferManager;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.RegionPaths;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionData;
 import terrane.engine.region.RegionEngine;
-import terrane.engine.region.ScanStep;
 import terrane.engine.region.SourceFile;
+import terrane.engine.scan.ScanStep;
 import terrane.engine.storage.FileCache;
 import terrane.engine.wal.Wal;
 import terrane.query.promql.FragmentCodec;
@@ -21,7 +25,7 @@ import terrane.query.promql.FragmentRun;
 import terrane.query.promql.QueryMemory;
 import terrane.query.promql.RawSeries;
 import terrane.query.result.RowText;
-import terrane.query.select.QueryCheck;
+import terrane.query.sql.analyze.QueryCheck;
 import terrane.wire.Reply;
 import terrane.wire.Request;
 import terrane.wire.message.RegionRequest;
@@ -36,7 +40,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Handles the requests of frontends: writes, scans, and questions about a region's state.
-final class RegionRequestHandler implements RequestHandler {
+public final class RegionRequestHandler implements RequestHandler {
     /// How long a write waits for its acknowledgement. Then the frontend repeats it with the same
     /// idempotency key.
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
@@ -60,13 +64,13 @@ final class RegionRequestHandler implements RequestHandler {
     private final Clock clock;
 
     /// Counts requests.
-    interface Load {
+    public interface Load {
         void countWrite(int bytes);
 
         void countScannedRows(long rows);
     }
 
-    RegionRequestHandler(
+    public RegionRequestHandler(
             Node node,
             RegionMap regionMap,
             WriteBufferManager writeBuffers,
@@ -131,7 +135,7 @@ final class RegionRequestHandler implements RequestHandler {
         read(request, parts);
     }
 
-    void read(Request<?> request, ReplySink parts) throws InterruptedException {
+    public void read(Request<?> request, ReplySink parts) throws InterruptedException {
         switch (request) {
             case RegionRequest.Scan scan -> scan(scan, parts);
             case RegionRequest.DirectQuery query -> answer(query, parts);
@@ -188,8 +192,9 @@ final class RegionRequestHandler implements RequestHandler {
         }
     }
 
-    /// See [CacheWarmer.Runner]. Of a large result it reads the first part only.
-    void warm(RegionReplica follower, RegionRequest.DirectQuery query) throws InterruptedException {
+    /// See `CacheWarmer.Runner`. Of a large result it reads the first part only.
+    public void warm(RegionReplica follower, RegionRequest.DirectQuery query)
+            throws InterruptedException {
         var view = follower.followerView();
         if (view.isEmpty()) {
             return;
@@ -377,7 +382,7 @@ final class RegionRequestHandler implements RequestHandler {
     }
 
     /// Scans step by step, so that a region may be larger than the cache.
-    void scan(RegionRequest.Scan scan, ReplySink parts) throws InterruptedException {
+    public void scan(RegionRequest.Scan scan, ReplySink parts) throws InterruptedException {
         var replica = regionMap.get(scan.region());
         checkIncarnation(replica, scan.leader());
         var view = replica.read(scan.epoch());

@@ -1,14 +1,5 @@
-/// The regions of a datanode: leading, following, opening, handing over and closing them. Begin
-/// with [RegionStateMachine] for who leads, and with [ReplicaWriter] for how a write is
-/// acknowledged.
-///
-/// - Leadership: [RegionStateMachine], [RegionRole], [RegionReplica], [RegionWorker]
-/// - Writes: [ReplicaWriter], [PendingAppend], [StalledWrites]
-/// - Reads: [RegionRequestHandler]; [AnalyzedReplies] measures one
-/// - Flushes and cleaning up: [FlushScheduler], [ManifestLock], [Housekeeping]
-/// - Lifecycle: [RegionServer], [RegionMap], [RegionOpener], [InstructionHandler],
-///   [FollowerManager]
-/// - Support: [UnreadableRecordTracker], [DatanodeMetrics], [JvmWarmUp]
+/// Puts the parts of a datanode together ([RegionServer]), and passes them the requests of
+/// frontends ([RegionRequestHandler]) and the instructions of the metasrv ([InstructionHandler]).
 ///
 /// Invariants, with the argument in `docs/protocols/region-migration.md`:
 ///

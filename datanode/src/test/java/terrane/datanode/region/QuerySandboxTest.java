@@ -12,6 +12,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
+import terrane.datanode.maintenance.FlushFixture;
 import terrane.wire.message.RegionRequest;
 
 import java.nio.file.Files;

@@ -19,6 +19,7 @@ import terrane.core.TerraneException.NotLeader;
 import terrane.core.TerraneException.Unavailable;
 import terrane.core.TerraneException.Uncertain;
 import terrane.datanode.AckMode;
+import terrane.datanode.replica.RegionRole;
 
 import java.nio.file.Path;
 import java.time.Duration;

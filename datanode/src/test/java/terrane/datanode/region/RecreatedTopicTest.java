@@ -8,6 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.datanode.replica.RegionRole;
 
 import java.nio.file.Path;
 

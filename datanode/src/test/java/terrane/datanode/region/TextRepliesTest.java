@@ -10,13 +10,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TextFormat;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Literal;
-import terrane.core.table.PartitionExpr.Operator;
+import terrane.datanode.maintenance.FlushFixture;
 import terrane.wire.message.RegionRequest;
 import terrane.wire.message.RegionRequest.TextChunk;
 

@@ -32,9 +32,12 @@ import terrane.core.wal.WalRecordCodec;
 import terrane.datanode.AckMode;
 import terrane.datanode.heartbeat.Granted;
 import terrane.datanode.heartbeat.LeaseTable;
+import terrane.datanode.replica.RegionReplica;
+import terrane.datanode.replica.UnreadableRecordTracker;
 import terrane.datanode.wal.FakeWalReadMetrics;
 import terrane.datanode.wal.MemoryWal;
 import terrane.datanode.wal.WalClientPool;
+import terrane.datanode.write.StalledWrites;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestStore;
 import terrane.engine.manifest.ManifestWriteResult;
@@ -57,12 +60,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 
 /// Two datanodes with replicas of one region and one log in memory. Every lease is granted as soon
 /// as it is requested.
-final class TwoNodes implements AutoCloseable {
-    static final RegionId REGION = new RegionId(4_398_046_511_104L);
-    static final ProcedureId PROCEDURE = new ProcedureId(new UUID(3, 4));
+public final class TwoNodes implements AutoCloseable {
+    public static final RegionId REGION = new RegionId(4_398_046_511_104L);
+    public static final ProcedureId PROCEDURE = new ProcedureId(new UUID(3, 4));
     private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
     private static final WalPartition PARTITION = new WalPartition("t", 0);
-    static final TableSchema SCHEMA =
+    public static final TableSchema SCHEMA =
             new TableSchema(
                     1,
                     List.of(
@@ -75,21 +78,21 @@ final class TwoNodes implements AutoCloseable {
                             new Column(2, "v", ColumnType.INT64, Column.Semantic.FIELD, true)),
                     MergeMode.LAST_ROW);
 
-    final Clock clock = new SystemClock();
-    final MemoryWal wal;
+    public final Clock clock = new SystemClock();
+    public final MemoryWal wal;
 
     /// Replicas that are created from now on have forgotten the keys first used below this offset.
-    WalOffset keyFloor = WalOffset.ZERO;
+    public WalOffset keyFloor = WalOffset.ZERO;
 
-    final LinkedBlockingQueue<Epoch> gaveUp = new LinkedBlockingQueue<>();
-    final RootAllocator allocator = new RootAllocator();
+    public final LinkedBlockingQueue<Epoch> gaveUp = new LinkedBlockingQueue<>();
+    public final RootAllocator allocator = new RootAllocator();
     private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
-    final LocalObjectStore store;
+    public final LocalObjectStore store;
 
     private final AckMode ack;
     private final long readBackBytesMax;
 
-    TwoNodes(Path folder) throws InterruptedException {
+    public TwoNodes(Path folder) throws InterruptedException {
         this(folder, AckMode.LEASE, 0);
     }
 
@@ -98,7 +101,7 @@ final class TwoNodes implements AutoCloseable {
     }
 
     /// @param wal may have records of former leaders
-    TwoNodes(Path folder, MemoryWal wal) throws InterruptedException {
+    public TwoNodes(Path folder, MemoryWal wal) throws InterruptedException {
         this(folder, wal, AckMode.LEASE, 0);
     }
 
@@ -111,14 +114,14 @@ final class TwoNodes implements AutoCloseable {
     }
 
     /// One datanode and its replica.
-    final class Side {
-        final Node node;
-        final LeaseTable leases = Granted.always(clock);
-        final MemoryLimiter holds = StalledWrites.nodeLimiter();
+    public final class Side {
+        public final Node node;
+        public final LeaseTable leases = Granted.always(clock);
+        public final MemoryLimiter holds = StalledWrites.nodeLimiter();
         final WalClientPool walClients =
                 new WalClientPool(
                         wal, CLUSTER, clock, PlatformThreads.system(), new FakeWalReadMetrics());
-        final RegionReplica replica;
+        public final RegionReplica replica;
 
         Side(Node node, Manifest manifest) {
             this.node = node;
@@ -140,20 +143,20 @@ final class TwoNodes implements AutoCloseable {
                                     (region, epoch, reason) -> gaveUp.add(epoch)));
         }
 
-        Side follows() {
+        public Side follows() {
             replica.follow(walClients.distributor(PARTITION));
             return this;
         }
 
         /// Requests the lease and prepares to lead under `epoch`.
-        Side prepares(long epoch) {
+        public Side prepares(long epoch) {
             leases.request(REGION, new Epoch(epoch));
             replica.prepare(new Epoch(epoch), walClients.producer(PARTITION));
             return this;
         }
 
         /// Becomes the leader as in a failover, by a fence of its own.
-        Side leads(long epoch) throws InterruptedException {
+        public Side leads(long epoch) throws InterruptedException {
             prepares(epoch);
             fences(epoch);
             follows();
@@ -161,23 +164,23 @@ final class TwoNodes implements AutoCloseable {
             return this;
         }
 
-        Instruction.Leading awaitLead(long epoch) throws InterruptedException {
+        public Instruction.Leading awaitLead(long epoch) throws InterruptedException {
             return (Instruction.Leading)
                     replica.awaitLead(new Epoch(epoch), Duration.ofSeconds(10));
         }
 
-        void fences(long epoch) {
+        public void fences(long epoch) {
             var header = new WalRecord.Header(REGION, new Epoch(epoch), 1);
             long version = replica.data().manifest().version();
             var fence = new WalRecord.Fence(header, node, version, Optional.empty());
             wal.append(WalRecordCodec.encode(CLUSTER, fence));
         }
 
-        LeaderHint hint(long epoch) {
+        public LeaderHint hint(long epoch) {
             return replica.identity().hint(new Epoch(epoch));
         }
 
-        RegionRequest.Written write(long epoch, long key) throws InterruptedException {
+        public RegionRequest.Written write(long epoch, long key) throws InterruptedException {
             return write(epoch, key, Duration.ofSeconds(10));
         }
 
@@ -186,11 +189,11 @@ final class TwoNodes implements AutoCloseable {
             return replica.writer().write(request(epoch, key), atMost);
         }
 
-        Future<RegionRequest.Written> writeLater(long epoch, long key) {
+        public Future<RegionRequest.Written> writeLater(long epoch, long key) {
             return meanwhile(() -> write(epoch, key));
         }
 
-        long rows(long epoch) throws InterruptedException {
+        public long rows(long epoch) throws InterruptedException {
             var view = replica.read(new Epoch(epoch));
             return view.memtables().stream().mapToLong(rows -> rows.rowCount()).sum();
         }
@@ -200,13 +203,13 @@ final class TwoNodes implements AutoCloseable {
         }
     }
 
-    Side side(long peer) {
+    public Side side(long peer) {
         return new Side(node(peer), manifest());
     }
 
     /// A datanode that leads the region as after a failover: it claims the manifest, fences and
     /// replays the log.
-    Side claims(long peer, long epoch) throws InterruptedException {
+    public Side claims(long peer, long epoch) throws InterruptedException {
         var node = node(peer);
         var claim = manifests().claim(new Epoch(epoch), node.incarnation(), this::manifest);
         return new Side(node, ((ManifestWriteResult.Created) claim).manifest()).leads(epoch);
@@ -227,11 +230,11 @@ final class TwoNodes implements AutoCloseable {
     }
 
     /// How many records the log has.
-    long logSize() {
+    public long logSize() {
         return wal.end(PARTITION).value();
     }
 
-    <T> Future<T> meanwhile(Callable<T> task) {
+    public <T> Future<T> meanwhile(Callable<T> task) {
         return clients.submit(task);
     }
 
@@ -248,7 +251,7 @@ final class TwoNodes implements AutoCloseable {
     }
 
     /// How long the batch of each request is.
-    static int batchBytes() {
+    public static int batchBytes() {
         return batch(0).length;
     }
 

@@ -2,12 +2,12 @@ package terrane.engine.parquet;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.partition.PartitionExpr;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.Words;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
-import terrane.core.table.PartitionExpr;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

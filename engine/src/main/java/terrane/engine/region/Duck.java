@@ -8,6 +8,7 @@ import terrane.core.TerraneException;
 import terrane.core.scan.DuckSetup;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.engine.scan.Sql;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ public final class Duck implements AutoCloseable {
     /// stream with a megabyte of buffered rows: 64 MiB in all. Each has one step at most in the
     /// pool's queue, a step takes some milliseconds on average, so the last waits for about a
     /// second; then it is better to say no.
-    static final int SESSIONS_MAX = 64;
+    public static final int SESSIONS_MAX = 64;
 
     /// Single steps at once, which are flushes. Apart, so that scans cannot keep memory from being
     /// flushed. As many as there could be regions that flush at the same time.

@@ -9,7 +9,7 @@ import java.time.Duration;
 
 /// Converts errors of DuckDB to Terrane's exceptions. DuckDB has no error codes, so this looks at
 /// the beginning of the message, which names the kind of error.
-final class DuckFailure {
+public final class DuckFailure {
     private static final Duration RETRY_AFTER = Duration.ofMillis(200);
 
     /// DuckDB's driver says only this if a query whose result is streamed fails before its first
@@ -47,7 +47,7 @@ final class DuckFailure {
 
     /// The data files are sound, so an error that is not about one of them is about the statement.
     /// The frontend translates the message.
-    static RuntimeException ofStatement(TerraneException.Corrupt failure) {
+    public static RuntimeException ofStatement(TerraneException.Corrupt failure) {
         var message = failure.getCause() == null ? "" : failure.getCause().getMessage();
         return message == null || message.isEmpty() || message.contains(".parquet")
                 ? failure
@@ -56,7 +56,7 @@ final class DuckFailure {
 
     /// The scan of a region computes nothing that can fail on some row. If DuckDB names no file
     /// either, memory ran out.
-    static RuntimeException ofScan(TerraneException.Corrupt failure) {
+    public static RuntimeException ofScan(TerraneException.Corrupt failure) {
         var message = failure.getCause() == null ? "" : failure.getCause().getMessage();
         return message != null && message.contains(NO_REASON) ? outOfMemory(failure) : failure;
     }

@@ -127,7 +127,7 @@ public final class DuckSession implements AutoCloseable {
 
     /// What is to be done between the last step and the end of the connection.
     @FunctionalInterface
-    interface LastStep {
+    public interface LastStep {
         void run() throws SQLException, IOException;
     }
 
@@ -139,7 +139,7 @@ public final class DuckSession implements AutoCloseable {
 
     /// Returns at once; `last` runs on a platform thread, then the connection is closed. If this
     /// was closed before, nothing is done.
-    void closeAfter(LastStep last) {
+    public void closeAfter(LastStep last) {
         if (!closed.compareAndSet(false, true)) {
             return;
         }

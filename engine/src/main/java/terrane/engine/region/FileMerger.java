@@ -17,11 +17,11 @@ import java.util.concurrent.ExecutorService;
 
 /// Merges data files on a thread of its own, one merge at a time. At 0.1 to 0.5 µs for each row and
 /// about two rewrites, one thread keeps up with a million new rows per second.
-final class FileMerger implements AutoCloseable {
+public final class FileMerger implements AutoCloseable {
     private final ExecutorService pool = Threads.backgroundPool("compaction", 1);
 
     /// See [RegionEngine#merge].
-    RegionEngine.Merged merge(
+    public RegionEngine.Merged merge(
             List<SourceFile> files, List<TimeRange> older, TableSchema schema, Path target)
             throws InterruptedException {
         Invariant.check(!Files.exists(target), "merge into an existing file=%s", target);

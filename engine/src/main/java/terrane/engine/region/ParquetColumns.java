@@ -8,17 +8,18 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.TableSchema;
 import terrane.engine.memtable.StoredColumn;
+import terrane.engine.scan.Sql;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.HexFormat;
 
 /// Maps columns to Parquet columns, for writing and reading data files.
-final class ParquetColumns {
+public final class ParquetColumns {
     private ParquetColumns() {}
 
     /// @throws TerraneException.Rejected if there is no such column
-    static Column known(TableSchema schema, int id) {
+    public static Column known(TableSchema schema, int id) {
         return schema.column(id)
                 .orElseThrow(() ->
                         TerraneException.rejected(
@@ -29,7 +30,7 @@ final class ParquetColumns {
     }
 
     /// An entry of the `schema` of `read_parquet`.
-    static String inFile(StoredColumn column) {
+    public static String inFile(StoredColumn column) {
         return "%d: {name: '%s', type: '%s', default_value: %s}"
                 .formatted(
                         column.id(),
@@ -63,7 +64,7 @@ final class ParquetColumns {
     }
 
     /// An entry of the SELECT list that has the column's own type.
-    static String fromFile(StoredColumn column) {
+    public static String fromFile(StoredColumn column) {
         if (fileType(column).equals(column.type().duckType())) {
             return "f." + column.name();
         }

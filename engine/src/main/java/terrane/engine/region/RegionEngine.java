@@ -10,6 +10,7 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.scan.ScanPart;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Writes a region's rows to files and scans them. [DuckEngine] is the implementation for
+/// Writes a region's rows to files and scans them. [ParquetRegionEngine] is the implementation for
 /// production.
 public interface RegionEngine extends AutoCloseable {
     /// Writes the rows of a memtable into files, one for each time window. Blocks until they are on

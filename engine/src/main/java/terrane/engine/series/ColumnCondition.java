@@ -1,11 +1,11 @@
 package terrane.engine.series;
 
+import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.Words;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
-import terrane.core.table.PartitionExpr.Operator;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,9 +1,9 @@
 package terrane.engine.series;
 
+import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.scan.Predicate;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
-import terrane.core.table.PartitionExpr.Operator;
 import terrane.engine.memtable.SeriesTable;
 
 import java.nio.charset.StandardCharsets;

@@ -23,6 +23,9 @@ import terrane.core.table.TableSchema;
 import terrane.core.time.SystemClock;
 import terrane.engine.compaction.Compactor;
 import terrane.engine.memtable.Memtable;
+import terrane.engine.scan.RegionScanner;
+import terrane.engine.scan.ScanResult;
+import terrane.engine.scan.ScanRows;
 import terrane.engine.series.FileCaches;
 
 import java.math.BigInteger;

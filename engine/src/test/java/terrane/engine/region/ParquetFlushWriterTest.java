@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /// Checks the content of a file with DuckDB: its order, that it has no duplicates, and its
-/// statistics. [RegionScannerTest] scans files.
+/// statistics. `RegionScannerTest` scans files.
 class ParquetFlushWriterTest {
     private static final int RECORDS = 10;
     private static final int TIMES = 30_000;

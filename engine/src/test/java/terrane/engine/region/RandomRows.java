@@ -1,5 +1,6 @@
 package terrane.engine.region;
 
+import terrane.core.partition.PartitionExpr;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchSplitter;
@@ -12,7 +13,6 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.IntegerRange;
 import terrane.core.table.Literal;
 import terrane.core.table.MergeMode;
-import terrane.core.table.PartitionExpr;
 import terrane.core.table.TableSchema;
 
 import java.nio.charset.StandardCharsets;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /// Generates schemas, batches and scans from a seed. Values come from small sets, so that keys
 /// repeat, files overlap and conditions match.
-final class RandomRows {
+public final class RandomRows {
     private static final List<ColumnType> TIMES =
             ColumnType.plain().stream().filter(ColumnType::isTimestamp).toList();
     private static final List<ColumnType> TYPES =
@@ -41,23 +41,23 @@ final class RandomRows {
     private final SplittableRandom random;
     private boolean hasOddNumbers;
 
-    RandomRows(long seed) {
+    public RandomRows(long seed) {
         this.random = new SplittableRandom(seed);
     }
 
-    int below(int bound) {
+    public int below(int bound) {
         return random.nextInt(bound);
     }
 
-    <T> T any(List<T> choices) {
+    public <T> T any(List<T> choices) {
         return choices.get(below(choices.size()));
     }
 
-    boolean oneIn(int bound) {
+    public boolean oneIn(int bound) {
         return random.nextInt(bound) == 0;
     }
 
-    TableSchema schema(MergeMode mode) {
+    public TableSchema schema(MergeMode mode) {
         var columns = new ArrayList<Column>();
         int tags = below(3);
         for (int i = 0; i < tags; i++) {
@@ -84,7 +84,7 @@ final class RandomRows {
 
     /// With one column more, sometimes with a value for existing rows, or with a wider one, or with
     /// a field less.
-    TableSchema altered(TableSchema schema) {
+    public TableSchema altered(TableSchema schema) {
         var columns = new ArrayList<>(schema.columns());
         int id = schema.nextColumnId();
         var some = any(columns);
@@ -142,7 +142,7 @@ final class RandomRows {
     }
 
     /// The tags and times of some rows of a batch.
-    RowBatch keys(RowBatch batch, TableSchema schema) {
+    public RowBatch keys(RowBatch batch, TableSchema schema) {
         int[] rows = IntStream.range(0, batch.rowCount()).filter(_ -> !oneIn(4)).toArray();
         var columns =
                 batch.columns().stream()
@@ -159,7 +159,7 @@ final class RandomRows {
     }
 
     /// Rows with other fields and some of the keys of `earlier`.
-    RowBatch again(RowBatch earlier, TableSchema schema) {
+    public RowBatch again(RowBatch earlier, TableSchema schema) {
         var keys = keys(earlier, schema);
         var columns = new ArrayList<>(keys.columns());
         for (var column : schema.columns()) {
@@ -170,7 +170,7 @@ final class RandomRows {
         return new RowBatch(schema.version(), keys.rowCount(), columns);
     }
 
-    RowBatch batch(TableSchema schema) {
+    public RowBatch batch(TableSchema schema) {
         int rows = 1 + below(oneIn(10) ? 3_000 : 20);
         long era = below(4) * 1_000L - 1_500;
         var columns = new ArrayList<ColumnValues>();
@@ -184,7 +184,7 @@ final class RandomRows {
     }
 
     /// A batch whose times ascend from `from` on.
-    RowBatch ascending(TableSchema schema, long from) {
+    public RowBatch ascending(TableSchema schema, long from) {
         var batch = batch(schema);
         var columns = new ArrayList<ColumnValues>();
         for (var column : batch.columns()) {
@@ -266,7 +266,7 @@ final class RandomRows {
 
     /// From now on floating-point numbers may also be NaN and -0.0, of which only DuckDB knows the
     /// order.
-    RandomRows withOddNumbers() {
+    public RandomRows withOddNumbers() {
         hasOddNumbers = true;
         return this;
     }
@@ -282,7 +282,7 @@ final class RandomRows {
         return oneIn(20) ? Double.NEGATIVE_INFINITY : below(5) * 0.5 - 1;
     }
 
-    ScanRequest scan(TableSchema schema) {
+    public ScanRequest scan(TableSchema schema) {
         var ids = new ArrayList<Integer>();
         for (int i = below(schema.columns().size() + 2); i > 0; i--) {
             ids.add(anyColumn(schema).id());

@@ -5,6 +5,7 @@ import org.apache.arrow.memory.RootAllocator;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.WalOffset;
+import terrane.core.partition.PartitionExpr;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.PackedBatch;
 import terrane.core.rows.RowBatch;
@@ -16,12 +17,12 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.MergeMode;
-import terrane.core.table.PartitionExpr;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
 import terrane.core.time.SystemClock;
 import terrane.engine.memtable.Memtable;
 import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.scan.RegionScanner;
 import terrane.engine.series.FileCaches;
 
 import java.io.IOException;

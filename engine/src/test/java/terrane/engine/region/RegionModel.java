@@ -2,6 +2,7 @@ package terrane.engine.region;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.partition.PartitionExpr;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowBatch;
 import terrane.core.scan.Predicate;
@@ -9,7 +10,6 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
 import terrane.core.table.Literal;
 import terrane.core.table.MergeMode;
-import terrane.core.table.PartitionExpr;
 import terrane.core.table.TableSchema;
 
 import java.nio.charset.StandardCharsets;
@@ -26,16 +26,16 @@ import java.util.Map;
 /// compare the real one with it.
 ///
 /// Values are `Long`, `Double` or, for strings and binary, `String`.
-final class RegionModel {
+public final class RegionModel {
     private final List<Map<Integer, Object>> rows = new ArrayList<>();
 
     /// In the order of their versions.
-    void append(RowBatch batch) {
+    public void append(RowBatch batch) {
         rows.addAll(rows(batch));
     }
 
     /// Gives the rows their values of new columns.
-    void alter(TableSchema schema) {
+    public void alter(TableSchema schema) {
         for (var column : schema.columns()) {
             column.initialValue()
                     .filter(initial -> initial.version() == schema.version())
@@ -47,7 +47,7 @@ final class RegionModel {
     }
 
     /// Removes all rows that have the tags and time of one of the batch.
-    void delete(RowBatch keys, TableSchema schema) {
+    public void delete(RowBatch keys, TableSchema schema) {
         var deleted = new HashSet<List<@Nullable Object>>();
         rows(keys).forEach(row -> deleted.add(key(row, schema)));
         rows.removeIf(row -> deleted.contains(key(row, schema)));
@@ -91,7 +91,7 @@ final class RegionModel {
     }
 
     /// All matching rows, without regard to the limit, as lists in the order of the columns asked.
-    List<List<@Nullable Object>> answer(ScanRequest spec, TableSchema schema) {
+    public List<List<@Nullable Object>> answer(ScanRequest spec, TableSchema schema) {
         var found = new ArrayList<List<@Nullable Object>>();
         int timeId = schema.timeIndex().id();
         for (var row : merged(schema)) {

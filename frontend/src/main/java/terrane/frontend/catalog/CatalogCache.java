@@ -15,7 +15,7 @@ import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
-import terrane.query.select.TableLookup;
+import terrane.query.plan.TableLookup;
 import terrane.wire.message.FrontendRequest.CatalogChanges;
 import terrane.wire.message.FrontendRequest.WatchCatalog;
 import terrane.wire.message.UnreadableRecordReport;

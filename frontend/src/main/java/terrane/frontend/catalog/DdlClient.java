@@ -10,7 +10,7 @@ import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
-import terrane.query.select.InformationSchemaTable;
+import terrane.query.sql.system.InformationSchemaTable;
 import terrane.wire.message.FrontendRequest;
 import terrane.wire.message.FrontendRequest.AlterTable;
 import terrane.wire.message.FrontendRequest.CloneTable;

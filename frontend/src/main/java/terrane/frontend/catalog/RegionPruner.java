@@ -1,11 +1,11 @@
 package terrane.frontend.catalog;
 
+import terrane.core.partition.PartitionExpr;
 import terrane.core.rows.RegionLocator;
 import terrane.core.rows.RowBatch;
 import terrane.core.scan.Predicate;
 import terrane.core.table.Column;
 import terrane.core.table.Literal;
-import terrane.core.table.PartitionExpr;
 import terrane.core.table.Table;
 
 import java.util.ArrayList;

@@ -2,17 +2,17 @@ package terrane.frontend.write;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.partition.PartitionRule;
 import terrane.core.table.Column;
-import terrane.core.table.PartitionRule;
 import terrane.core.table.Table;
 import terrane.core.table.TableAlteration;
 import terrane.core.table.TableName;
 import terrane.core.time.ParallelTasks;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.DdlClient;
-import terrane.frontend.lineprotocol.Points;
-import terrane.frontend.lineprotocol.Points.PointColumn;
-import terrane.frontend.lineprotocol.PointsBinder;
+import terrane.frontend.protocol.influx.Points;
+import terrane.frontend.protocol.influx.Points.PointColumn;
+import terrane.frontend.protocol.influx.PointsBinder;
 import terrane.wire.message.FrontendRequest.AlterTable;
 import terrane.wire.message.FrontendRequest.CreateTable;
 

@@ -10,7 +10,7 @@ import terrane.core.balance.BalancePolicy.Mode;
 import terrane.core.balance.BalancePolicy.TimeWindow;
 import terrane.core.balance.Verdict;
 import terrane.core.catalog.Catalog;
-import terrane.metasrv.procedure.BalanceDriver;
+import terrane.metasrv.placement.BalanceDriver;
 import terrane.metasrv.procedure.ProcedureReporter;
 import terrane.metasrv.raft.CatalogStore;
 

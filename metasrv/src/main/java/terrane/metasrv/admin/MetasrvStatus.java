@@ -5,10 +5,10 @@ import terrane.core.RegionId;
 import terrane.core.table.TableRoute;
 import terrane.metasrv.frontend.ClusterInfo;
 import terrane.metasrv.frontend.QuarantineReporter;
-import terrane.metasrv.procedure.BalanceDriver;
-import terrane.metasrv.procedure.DrainManager;
-import terrane.metasrv.procedure.MaintenanceManager;
-import terrane.metasrv.procedure.RegionMigrationManager;
+import terrane.metasrv.migration.RegionMigrationManager;
+import terrane.metasrv.placement.BalanceDriver;
+import terrane.metasrv.placement.DrainManager;
+import terrane.metasrv.placement.MaintenanceManager;
 import terrane.wire.message.NodeReport;
 
 import java.time.Duration;

@@ -3,8 +3,8 @@ package terrane.metasrv.admin;
 import terrane.core.PeerId;
 import terrane.core.catalog.Maintenance;
 import terrane.core.time.Durations;
-import terrane.metasrv.procedure.DrainManager;
-import terrane.metasrv.procedure.MaintenanceManager;
+import terrane.metasrv.placement.DrainManager;
+import terrane.metasrv.placement.MaintenanceManager;
 
 import tools.jackson.databind.node.ObjectNode;
 

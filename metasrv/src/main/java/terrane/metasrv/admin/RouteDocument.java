@@ -1,12 +1,12 @@
 package terrane.metasrv.admin;
 
 import terrane.core.RegionId;
+import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionExpr.And;
+import terrane.core.partition.PartitionExpr.Comparison;
+import terrane.core.partition.PartitionExpr.Or;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
-import terrane.core.table.PartitionExpr;
-import terrane.core.table.PartitionExpr.And;
-import terrane.core.table.PartitionExpr.Comparison;
-import terrane.core.table.PartitionExpr.Or;
 import terrane.core.table.Table;
 import terrane.core.table.TableRoute;
 import terrane.core.table.TableRoute.RegionRoute;

@@ -11,7 +11,7 @@ import terrane.core.catalog.RegionRecord;
 import terrane.core.time.Clock;
 import terrane.metasrv.heartbeat.DatanodeRegistry;
 import terrane.metasrv.heartbeat.RegionStats;
-import terrane.metasrv.procedure.DrainManager;
+import terrane.metasrv.placement.DrainManager;
 import terrane.metasrv.raft.CatalogStore;
 import terrane.metasrv.raft.CatalogStore.Member;
 import terrane.wire.message.DatanodeRequest.FlushedRegion;

@@ -2,9 +2,9 @@ package terrane.metasrv.frontend;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.partition.PartitionChecker;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
-import terrane.core.table.PartitionChecker;
 import terrane.core.table.TableSchema;
 import terrane.wire.message.FrontendRequest.CreateTable;
 

@@ -11,6 +11,7 @@ import terrane.core.catalog.Procedure.Migrating;
 import terrane.core.catalog.RegionRecord;
 import terrane.core.lease.LeaseLedger;
 import terrane.core.time.Clock;
+import terrane.metasrv.failover.NodeHealth;
 import terrane.metasrv.heartbeat.Mailbox;
 import terrane.metasrv.raft.CatalogStore;
 import terrane.wire.message.Instruction;

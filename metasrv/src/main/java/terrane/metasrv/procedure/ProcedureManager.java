@@ -13,8 +13,22 @@ import terrane.core.lease.LeaseLedger;
 import terrane.core.lease.PhiAccrualFailureDetector;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.metasrv.failover.FailureDetector;
+import terrane.metasrv.failover.NodeHealth;
+import terrane.metasrv.failover.Quarantine;
+import terrane.metasrv.failover.RegionSupervisor;
 import terrane.metasrv.heartbeat.DatanodeListener;
 import terrane.metasrv.heartbeat.Mailbox;
+import terrane.metasrv.migration.AbortCheck;
+import terrane.metasrv.migration.CatchUpExecutor;
+import terrane.metasrv.migration.CleanupExecutor;
+import terrane.metasrv.migration.HandoverExecutor;
+import terrane.metasrv.migration.InstructionSender;
+import terrane.metasrv.migration.LeaseRefresher;
+import terrane.metasrv.migration.MigrationProcedure;
+import terrane.metasrv.migration.ReclaimExecutor;
+import terrane.metasrv.placement.FollowerAllocator;
+import terrane.metasrv.placement.Selector;
 import terrane.metasrv.raft.CatalogStore;
 
 import java.lang.System.Logger.Level;
@@ -121,17 +135,17 @@ public final class ProcedureManager implements AutoCloseable {
     }
 
     /// The regions that no datanode can lead because of an unreadable record.
-    Quarantine quarantine() {
+    public Quarantine quarantine() {
         return quarantine;
     }
 
     /// For tests that run a migration on their own thread.
-    MigrationProcedure migrations() {
+    public MigrationProcedure migrations() {
         return migrations;
     }
 
     /// Checks once whether the leader of any region is lost.
-    void checkLeaders() throws InterruptedException {
+    public void checkLeaders() throws InterruptedException {
         regionSupervisor.checkOnce();
     }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.TerraneException;
-import terrane.metasrv.procedure.BalanceFixture;
+import terrane.metasrv.placement.BalanceFixture;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -19,12 +19,12 @@ import terrane.metasrv.frontend.ClusterInfo;
 import terrane.metasrv.frontend.QuarantineReporter;
 import terrane.metasrv.heartbeat.RegionLoads;
 import terrane.metasrv.live.LiveFeed;
-import terrane.metasrv.procedure.BalanceDriver;
-import terrane.metasrv.procedure.DrainManager;
-import terrane.metasrv.procedure.MaintenanceManager;
+import terrane.metasrv.migration.RegionMigrationManager;
+import terrane.metasrv.placement.BalanceDriver;
+import terrane.metasrv.placement.DrainManager;
+import terrane.metasrv.placement.MaintenanceManager;
 import terrane.metasrv.procedure.MetasrvFixture;
 import terrane.metasrv.procedure.ProcedureManager;
-import terrane.metasrv.procedure.RegionMigrationManager;
 import terrane.wire.message.NodeReport;
 
 import java.util.List;

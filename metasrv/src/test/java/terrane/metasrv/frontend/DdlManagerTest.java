@@ -11,7 +11,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.catalog.Catalog;
-import terrane.core.table.PartitionRule;
+import terrane.core.partition.PartitionRule;
 import terrane.core.table.TableName;
 import terrane.core.time.Threads;
 import terrane.metasrv.procedure.MetasrvFixture;

@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 
 import terrane.core.TableId;
 import terrane.core.TerraneException.Rejected;
+import terrane.core.partition.PartitionRule;
 import terrane.core.table.Column;
 import terrane.core.table.Column.Semantic;
 import terrane.core.table.ColumnDefault;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.MergeMode;
-import terrane.core.table.PartitionRule;
 import terrane.core.table.Table;
 import terrane.core.table.TableAlteration;
 import terrane.core.table.TableAlteration.AddColumn;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.TerraneException.Rejected;
+import terrane.core.partition.PartitionRule;
 import terrane.core.table.Column;
 import terrane.core.table.Column.Semantic;
 import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
-import terrane.core.table.PartitionRule;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.wire.message.FrontendRequest.CreateTable;

@@ -52,7 +52,7 @@ public final class FakeDatanodes implements Mailbox {
     /// What a region keeps for a snapshot.
     public record Hold(ProcedureId snapshot, RegionId region) {}
 
-    record Sent(Node node, Instruction<?> instruction) {}
+    public record Sent(Node node, Instruction<?> instruction) {}
 
     public FakeDatanodes(LeaseLedger ledger, Clock clock) {
         this.ledger = ledger;
@@ -69,16 +69,16 @@ public final class FakeDatanodes implements Mailbox {
         isAlive.remove(node);
     }
 
-    synchronized void answerQuery() {
+    public synchronized void answerQuery() {
         recentQueries = List.of(new byte[1]);
     }
 
-    synchronized void refuse(Class<?> instruction, Node node) {
+    public synchronized void refuse(Class<?> instruction, Node node) {
         refusing.put(instruction, node);
     }
 
     /// The node carries out the instruction, but its reply is lost.
-    synchronized void loseReply(Class<?> instruction, Node node) {
+    public synchronized void loseReply(Class<?> instruction, Node node) {
         losingReplies.put(instruction, node);
     }
 
@@ -98,11 +98,11 @@ public final class FakeDatanodes implements Mailbox {
                                 Epoch.NONE, offset, rows, "of a later version"));
     }
 
-    synchronized Optional<Leader> leader(RegionId region) {
+    public synchronized Optional<Leader> leader(RegionId region) {
         return Optional.ofNullable(leaders.get(region));
     }
 
-    synchronized List<String> violations() {
+    public synchronized List<String> violations() {
         return List.copyOf(violations);
     }
 
@@ -120,11 +120,11 @@ public final class FakeDatanodes implements Mailbox {
         return Set.copyOf(holds);
     }
 
-    synchronized List<Sent> sent() {
+    public synchronized List<Sent> sent() {
         return List.copyOf(sent);
     }
 
-    synchronized boolean wasSent(Node node, Class<?> type) {
+    public synchronized boolean wasSent(Node node, Class<?> type) {
         return sent.stream()
                 .anyMatch(each -> each.node().equals(node) && type.isInstance(each.instruction()));
     }

@@ -16,14 +16,15 @@ import terrane.core.lease.LeaseLedger;
 import terrane.core.lease.LeaseTerms;
 import terrane.core.lease.PhiAccrualFailureDetector;
 import terrane.core.migration.MigrationPlan.Limits;
+import terrane.core.partition.PartitionRule;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
-import terrane.core.table.PartitionRule;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
 import terrane.core.time.SystemClock;
+import terrane.metasrv.migration.RegionMigrationManager;
 import terrane.metasrv.raft.LoneCatalogStore;
 
 import java.time.Duration;
@@ -96,7 +97,7 @@ public final class MetasrvFixture {
         createTable(name, rule, new TreeMap<>());
     }
 
-    void createTable(String name, PartitionRule rule, SortedMap<String, String> options)
+    public void createTable(String name, PartitionRule rule, SortedMap<String, String> options)
             throws InterruptedException {
         var placements =
                 java.util.stream.IntStream.range(0, rule.regionCount())
@@ -137,11 +138,11 @@ public final class MetasrvFixture {
                 REGION, from.peer(), to.peer(), limits, Optional.empty());
     }
 
-    ProcedureId submit(Node from, Node to, Limits limits) throws InterruptedException {
+    public ProcedureId submit(Node from, Node to, Limits limits) throws InterruptedException {
         return migrationManager(procedures()).submit(move(from, to, limits)).orElseThrow();
     }
 
-    Migrating migrating(ProcedureId id) {
+    public Migrating migrating(ProcedureId id) {
         return (Migrating) store.read(catalog -> catalog.procedure(id)).orElseThrow();
     }
 
@@ -152,13 +153,13 @@ public final class MetasrvFixture {
 
     /// Whether the region has one leader, the same in the catalog and on the nodes. This must be
     /// true after every procedure.
-    boolean isSettled() {
+    public boolean isSettled() {
         return isSettled(_ -> true);
     }
 
     /// Whether the region is settled with such a leader. It reads the catalog once, so a test may
     /// ask while a procedure runs.
-    boolean isSettled(Predicate<Led> expected) {
+    public boolean isSettled(Predicate<Led> expected) {
         var region = store.read(catalog -> catalog.region(REGION)).orElseThrow();
         if (!(region.leadership() instanceof Led led) || !expected.test(led)) {
             return false;
@@ -168,7 +169,7 @@ public final class MetasrvFixture {
                 && nodes.violations().isEmpty();
     }
 
-    Epoch epoch() {
+    public Epoch epoch() {
         return led().epoch();
     }
 }

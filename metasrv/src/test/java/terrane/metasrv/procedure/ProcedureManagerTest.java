@@ -31,6 +31,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
+import terrane.metasrv.migration.RegionMigrationManager;
 import terrane.wire.message.Instruction;
 
 import java.time.Duration;

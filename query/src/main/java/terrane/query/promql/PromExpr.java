@@ -72,7 +72,7 @@ public sealed interface PromExpr {
 
     /// The modifiers `offset` and `@`.
     record Shift(long offset, OptionalLong at) {
-        static final Shift NONE = new Shift(0, OptionalLong.empty());
+        public static final Shift NONE = new Shift(0, OptionalLong.empty());
 
         Steps apply(Steps steps) {
             return new Steps(

@@ -19,8 +19,8 @@ public enum PromOperator {
     ATAN2("atan2", 5),
     POWER("^", 6);
 
-    final String symbol;
-    final int precedence;
+    public final String symbol;
+    public final int precedence;
 
     PromOperator(String symbol, int precedence) {
         this.symbol = symbol;
@@ -36,7 +36,7 @@ public enum PromOperator {
     }
 
     /// @return 1 or 0 for a comparison
-    double apply(double left, double right) {
+    public double apply(double left, double right) {
         return switch (this) {
             case EQUAL -> left == right ? 1 : 0;
             case NOT_EQUAL -> left != right ? 1 : 0;

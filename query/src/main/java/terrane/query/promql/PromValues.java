@@ -2,7 +2,7 @@ package terrane.query.promql;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.query.statement.IsoTimeParser;
+import terrane.query.value.IsoTimeParser;
 
 import java.math.BigDecimal;
 import java.util.Locale;
@@ -40,7 +40,7 @@ public final class PromValues {
     }
 
     /// @param text a number, or a duration such as `1h30m`
-    static OptionalDouble seconds(String text) {
+    public static OptionalDouble seconds(String text) {
         var parts = DURATION.matcher(text);
         if (text.isEmpty() || !parts.matches()) {
             return number(text);
@@ -55,7 +55,7 @@ public final class PromValues {
         return OptionalDouble.of(millis / 1_000);
     }
 
-    static long millis(double seconds) {
+    public static long millis(double seconds) {
         return Math.clamp(Math.round(seconds * 1_000), -MILLIS_MAX, MILLIS_MAX);
     }
 

@@ -39,7 +39,7 @@ public enum RollupFunction {
     TS_OF_MIN_OVER_TIME,
     TS_OF_MAX_OVER_TIME;
 
-    static Optional<RollupFunction> named(String name) {
+    public static Optional<RollupFunction> named(String name) {
         return Arrays.stream(values())
                 .filter(each -> !each.isInstant() && each.label().equals(name))
                 .findFirst();

@@ -9,12 +9,12 @@ import java.util.function.DoubleUnaryOperator;
 import java.util.function.ToIntFunction;
 
 /// The functions that compute each value from one value.
-final class ValueFunctions {
+public final class ValueFunctions {
     private static final double LN_2 = Math.log(2);
 
     private ValueFunctions() {}
 
-    static Optional<DoubleUnaryOperator> math(String name) {
+    public static Optional<DoubleUnaryOperator> math(String name) {
         DoubleUnaryOperator function =
                 switch (name) {
                     case "abs" -> Math::abs;
@@ -68,7 +68,7 @@ final class ValueFunctions {
     }
 
     /// @return takes seconds since 1970
-    static Optional<DoubleUnaryOperator> calendar(String name) {
+    public static Optional<DoubleUnaryOperator> calendar(String name) {
         ToIntFunction<LocalDateTime> part =
                 switch (name) {
                     case "minute" -> LocalDateTime::getMinute;

@@ -13,6 +13,7 @@ import terrane.core.MemoryLimiter;
 import terrane.core.TerraneException;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.TimeRange;
+import terrane.query.promql.parse.PromParser;
 
 import java.math.BigDecimal;
 import java.math.MathContext;

@@ -22,7 +22,7 @@ import terrane.e2e.cluster.ClusterPlan;
 import terrane.e2e.cluster.HttpCalls;
 import terrane.e2e.cluster.StorageChoice;
 import terrane.e2e.cluster.TestCluster;
-import terrane.frontend.prometheus.RemoteWrite;
+import terrane.frontend.protocol.prometheus.RemoteWrite;
 import terrane.frontend.write.ProtoMessage;
 import terrane.query.promql.Labels;
 import terrane.query.promql.RawSeries;

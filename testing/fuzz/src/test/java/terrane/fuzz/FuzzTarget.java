@@ -1,14 +1,14 @@
 package terrane.fuzz;
 
 import terrane.core.TerraneException;
-import terrane.frontend.grpc.IngesterTarget;
-import terrane.frontend.http.BodyTarget;
-import terrane.frontend.logs.LogsTarget;
-import terrane.frontend.mysql.MySqlTarget;
-import terrane.frontend.otlp.OtlpTarget;
-import terrane.frontend.postgres.PostgresTarget;
-import terrane.frontend.prometheus.PrometheusTarget;
-import terrane.frontend.rules.RulesTarget;
+import terrane.frontend.job.rules.RulesTarget;
+import terrane.frontend.pipeline.LogsTarget;
+import terrane.frontend.protocol.grpc.IngesterTarget;
+import terrane.frontend.protocol.http.BodyTarget;
+import terrane.frontend.protocol.mysql.MySqlTarget;
+import terrane.frontend.protocol.otlp.OtlpTarget;
+import terrane.frontend.protocol.postgres.PostgresTarget;
+import terrane.frontend.protocol.prometheus.PrometheusTarget;
 import terrane.metasrv.admin.AdminTarget;
 import terrane.wire.rpc.FrameTarget;
 

@@ -1,10 +1,10 @@
 package terrane.fuzz;
 
 import terrane.core.rows.RowBatchCodec;
-import terrane.frontend.lineprotocol.LineParser;
-import terrane.frontend.lineprotocol.Points;
-import terrane.frontend.lineprotocol.PointsBinder;
-import terrane.frontend.lineprotocol.Precision;
+import terrane.frontend.protocol.influx.LineParser;
+import terrane.frontend.protocol.influx.Points;
+import terrane.frontend.protocol.influx.PointsBinder;
+import terrane.frontend.protocol.influx.Precision;
 
 /// Reads line protocol, from its bytes to the row batches for the regions.
 final class LineProtocol {

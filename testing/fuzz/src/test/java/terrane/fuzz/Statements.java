@@ -1,15 +1,15 @@
 package terrane.fuzz;
 
 import terrane.core.TableId;
+import terrane.core.partition.PartitionChecker;
 import terrane.core.rows.RowBatchCodec;
-import terrane.core.table.PartitionChecker;
 import terrane.core.table.Table;
 import terrane.core.table.TableSchema;
-import terrane.query.statement.CreateTablePrinter;
-import terrane.query.statement.Dialect;
-import terrane.query.statement.InsertRows;
-import terrane.query.statement.Statement;
-import terrane.query.statement.StatementParser;
+import terrane.query.sql.dialect.Dialect;
+import terrane.query.sql.parse.CreateTablePrinter;
+import terrane.query.sql.parse.Statement;
+import terrane.query.sql.parse.StatementParser;
+import terrane.query.value.InsertRows;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

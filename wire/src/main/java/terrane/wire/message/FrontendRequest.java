@@ -12,7 +12,7 @@ import terrane.core.access.User;
 import terrane.core.access.UserChange;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.migration.MigrationPlan;
-import terrane.core.table.PartitionRule;
+import terrane.core.partition.PartitionRule;
 import terrane.core.table.Table;
 import terrane.core.table.TableAlteration;
 import terrane.core.table.TableName;

@@ -1,6 +1,6 @@
 package terrane.cli.upgrade.format1;
 
-import terrane.cli.command.Screen;
+import terrane.cli.output.Screen;
 import terrane.core.ClusterId;
 import terrane.core.Epoch;
 import terrane.core.ErrorCode;
@@ -16,8 +16,8 @@ import terrane.engine.manifest.ManifestCodec;
 import terrane.engine.manifest.RegionPaths;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.storage.StorageMark;
-import terrane.query.statement.Dialect;
-import terrane.query.statement.TableOptions;
+import terrane.query.sql.dialect.Dialect;
+import terrane.query.sql.parse.TableOptions;
 
 import java.util.ArrayList;
 import java.util.Comparator;

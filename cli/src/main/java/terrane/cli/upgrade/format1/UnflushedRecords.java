@@ -1,6 +1,6 @@
 package terrane.cli.upgrade.format1;
 
-import terrane.cli.command.Screen;
+import terrane.cli.output.Screen;
 import terrane.core.ClusterId;
 import terrane.core.Epoch;
 import terrane.core.ErrorCode;

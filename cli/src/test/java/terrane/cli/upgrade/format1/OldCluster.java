@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-import terrane.cli.command.Screen;
+import terrane.cli.output.Screen;
 import terrane.core.Randomness;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;

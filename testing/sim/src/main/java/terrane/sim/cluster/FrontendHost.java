@@ -11,7 +11,7 @@ import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.catalog.MetasrvClient;
 import terrane.frontend.catalog.PooledRpcClient;
 import terrane.frontend.catalog.RpcClient;
-import terrane.frontend.query.DistributedTableSource;
+import terrane.frontend.read.DistributedTableSource;
 import terrane.frontend.write.Inserter;
 import terrane.frontend.write.WriteGapReporter;
 import terrane.frontend.write.WriteLimits;

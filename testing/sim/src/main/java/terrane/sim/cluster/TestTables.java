@@ -1,5 +1,7 @@
 package terrane.sim.cluster;
 
+import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionRule;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchBuilder;
@@ -9,8 +11,6 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.MergeMode;
-import terrane.core.table.PartitionExpr;
-import terrane.core.table.PartitionRule;
 import terrane.core.table.TableAlteration;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;

@@ -12,7 +12,7 @@ import terrane.core.catalog.RegionRecord;
 import terrane.core.wal.WalRecord;
 import terrane.core.wal.WalRecordCodec;
 import terrane.metasrv.MetasrvLeader;
-import terrane.metasrv.procedure.RegionMigrationManager;
+import terrane.metasrv.migration.RegionMigrationManager;
 
 import java.time.Duration;
 import java.util.Arrays;

@@ -21,8 +21,8 @@ import terrane.engine.memtable.StoredColumn;
 import terrane.engine.parquet.FileColumn;
 import terrane.engine.region.FlushedFile;
 import terrane.engine.region.RegionEngine;
-import terrane.engine.region.ScanPart;
 import terrane.engine.region.SourceFile;
+import terrane.engine.scan.ScanPart;
 import terrane.sim.world.SimProcess;
 
 import java.io.IOException;

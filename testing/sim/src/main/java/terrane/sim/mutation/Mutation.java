@@ -13,7 +13,7 @@ import java.util.List;
 ///
 /// @param name as in the table of `docs/testing/mutations.md`
 record Mutation(String name, List<MethodPatch> cuts) {
-    private static final String REGION = "terrane.datanode.region.";
+    private static final String DATANODE = "terrane.datanode.";
     private static final String STORE = "terrane.engine.manifest.ManifestStore";
     private static final String LEASE = "terrane.core.lease.";
     private static final String RECOVERY = "terrane.engine.recovery.";
@@ -39,7 +39,11 @@ record Mutation(String name, List<MethodPatch> cuts) {
                             cut(replica(), "apply", "ReplayRule.next", "afterFence")),
                     of(
                             "claim",
-                            cut(REGION + "RegionOpener", "claim", "ManifestStore.claim", "latest")),
+                            cut(
+                                    DATANODE + "replica.RegionOpener",
+                                    "claim",
+                                    "ManifestStore.claim",
+                                    "latest")),
                     of(
                             "claim-before-fence",
                             cut(
@@ -49,7 +53,7 @@ record Mutation(String name, List<MethodPatch> cuts) {
                                     "fenceAndClaim"),
                             cut(instructions(), "fence", "RegionOpener.fence", "fenceUnlessDone"),
                             cut(
-                                            REGION + "RegionStateMachine",
+                                            DATANODE + "replica.RegionStateMachine",
                                             "becomeLeader",
                                             "Fence.manifestVersion",
                                             "anyVersion")
@@ -71,7 +75,7 @@ record Mutation(String name, List<MethodPatch> cuts) {
                     of(
                             "uncertain-after-a-failure",
                             cut(
-                                            REGION + "RegionWorker",
+                                            DATANODE + "replica.RegionWorker",
                                             "handle",
                                             "RegionStateMachine.giveUp",
                                             "onlyIfTailFailed")
@@ -83,7 +87,7 @@ record Mutation(String name, List<MethodPatch> cuts) {
                     of(
                             "wait-before-a-reclaim",
                             cut(
-                                            "terrane.metasrv.procedure.ReclaimExecutor",
+                                            "terrane.metasrv.migration.ReclaimExecutor",
                                             "awaitLeasesExpired",
                                             "LeaseLedger.hasExpired",
                                             new True())
@@ -114,7 +118,7 @@ record Mutation(String name, List<MethodPatch> cuts) {
                     of(
                             "key-of-a-held-write",
                             cut(
-                                    REGION + "StalledWrites$Stalled",
+                                    DATANODE + "write.StalledWrites$Stalled",
                                     "decide",
                                     "Function.apply",
                                     "asHeld"),
@@ -126,19 +130,19 @@ record Mutation(String name, List<MethodPatch> cuts) {
                     of(
                             "reads-end-before-the-fence",
                             cut(
-                                    REGION + "RegionReplica",
+                                    DATANODE + "replica.RegionReplica",
                                     "read",
                                     "RegionStateMachine.awaitLeader",
                                     "awaitReadable"),
                             cut(
-                                    REGION + "RegionReplica",
+                                    DATANODE + "replica.RegionReplica",
                                     "read",
                                     "RegionStateMachine.checkLeader",
                                     "checkReadable")),
                     of(
                             "poison-stops",
                             cut(
-                                    REGION + "RegionWorker",
+                                    DATANODE + "replica.RegionWorker",
                                     "apply",
                                     "RegionWorker.onRecord",
                                     "onReadableRecord")),
@@ -146,7 +150,7 @@ record Mutation(String name, List<MethodPatch> cuts) {
                             "skips-are-in-the-manifest",
                             cut(STORE, "claim", "UnaryOperator.apply", "rememberSkips"),
                             cut(
-                                    REGION + "RegionWorker",
+                                    DATANODE + "replica.RegionWorker",
                                     "isGivenUp",
                                     "List.contains",
                                     "isRemembered")),
@@ -156,28 +160,28 @@ record Mutation(String name, List<MethodPatch> cuts) {
                     of(
                             "truncated-files-leave-the-manifest",
                             cut(
-                                    REGION + "FlushScheduler",
+                                    DATANODE + "maintenance.FlushScheduler",
                                     "commit",
                                     "RegionData.files",
                                     "filesOfManifest")),
                     of(
                             "merged-files-are-still-there",
                             cut(
-                                    REGION + "CompactionScheduler",
+                                    DATANODE + "maintenance.CompactionScheduler",
                                     "replaceNow",
                                     "List.containsAll",
                                     new True())),
                     of(
                             "expired-rows-are-hidden",
                             cut(
-                                    REGION + "RegionRequestHandler",
+                                    DATANODE + "region.RegionRequestHandler",
                                     "scan",
                                     "RegionReplica.expiry",
                                     "never")),
                     of(
                             "only-expired-files-are-dropped",
                             cut(
-                                    REGION + "Housekeeping",
+                                    DATANODE + "maintenance.Housekeeping",
                                     "dropExpired",
                                     "DataFile.maxTime",
                                     "oldestTime")),
@@ -191,21 +195,21 @@ record Mutation(String name, List<MethodPatch> cuts) {
                     of(
                             "flush-by-age",
                             cut(
-                                    REGION + "FlushDeadlines",
+                                    DATANODE + "maintenance.FlushDeadlines",
                                     "findDue",
                                     "FlushDeadlines.isOld",
                                     new False())),
                     of(
                             "age-survives-a-change-of-leader",
                             cut(
-                                    REGION + "FlushDeadlines",
+                                    DATANODE + "maintenance.FlushDeadlines",
                                     "epochsOutlived",
                                     "FlushDeadlines.hasReplayedRows",
                                     new False())),
                     of(
                             "idle-under-a-lease",
                             cut(
-                                    REGION + "IdleLogReleaser",
+                                    DATANODE + "maintenance.IdleLogReleaser",
                                     "findIdle",
                                     "IdleLogReleaser.isQuiet",
                                     new True())),
@@ -247,21 +251,21 @@ record Mutation(String name, List<MethodPatch> cuts) {
                     of(
                             "replacement-for-this-kafka",
                             cut(
-                                    "terrane.metasrv.procedure.LostLogWatcher",
+                                    "terrane.metasrv.failover.LostLogWatcher",
                                     "carryOut",
                                     "LostLogWatcher.isForThisKafka",
                                     new True())),
                     of(
                             "topic-id-is-checked",
                             cut(
-                                    REGION + "RegionOpener",
+                                    DATANODE + "replica.RegionOpener",
                                     "claimed",
                                     "RegionOpener.checkTopic",
                                     new Nothing())),
                     of(
                             "schema-moves-along",
                             cut(
-                                            REGION + "RegionOpener",
+                                            DATANODE + "replica.RegionOpener",
                                             "moved",
                                             "TableSchema.version",
                                             "noVersion")
@@ -283,11 +287,11 @@ record Mutation(String name, List<MethodPatch> cuts) {
     }
 
     private static String writer() {
-        return REGION + "ReplicaWriter";
+        return DATANODE + "write.ReplicaWriter";
     }
 
     private static String instructions() {
-        return REGION + "InstructionHandler";
+        return DATANODE + "region.InstructionHandler";
     }
 
     private static Mutation of(String name, MethodPatch... cuts) {

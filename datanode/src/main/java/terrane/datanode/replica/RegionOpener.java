@@ -1,0 +1,451 @@
+package terrane.datanode.replica;
+
+import terrane.core.ClusterId;
+import terrane.core.Epoch;
+import terrane.core.ErrorCode;
+import terrane.core.Node;
+import terrane.core.ProcedureId;
+import terrane.core.Randomness;
+import terrane.core.RegionId;
+import terrane.core.TerraneException;
+import terrane.core.WalOffset;
+import terrane.core.WalPartition;
+import terrane.core.recovery.LostLog;
+import terrane.core.time.Clock;
+import terrane.core.wal.IdempotencyWindow;
+import terrane.core.wal.WalRecord;
+import terrane.core.wal.WalRecordCodec;
+import terrane.datanode.wal.PartitionProducer;
+import terrane.datanode.wal.WalClientPool;
+import terrane.engine.manifest.Manifest;
+import terrane.engine.manifest.ManifestStore;
+import terrane.engine.manifest.ManifestWriteResult;
+import terrane.engine.manifest.RegionCopy;
+import terrane.engine.manifest.RegionPaths;
+import terrane.engine.storage.ObjectStore;
+import terrane.engine.wal.Wal;
+import terrane.wire.message.Instruction;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// Opens region replicas on this datanode from shared storage and the log. Also takes over a region
+/// that its last leader did not hand over: [#claim] its manifest, then [#fence] its log.
+public final class RegionOpener {
+    /// How long one manifest version is tried while storage does not reply. The metasrv repeats the
+    /// instruction.
+    private static final Duration MANIFEST_TIMEOUT = Duration.ofSeconds(5);
+
+    /// How long a new leader waits for the outcome of its fence.
+    private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(10);
+
+    /// Enough records of a usual size, 140 KB, to open connections and compile the code.
+    private static final int WARM_UP_RECORDS = 20;
+
+    private static final int WARM_UP_BYTES = 7_000;
+
+    /// The versions of restored rows are below the number of files of a region.
+    private static final long FILLED_MAX = 10_000;
+
+    private final ClusterId cluster;
+    private final Node node;
+    private final ObjectStore store;
+    private final Wal wal;
+    private final Clock clock;
+    private final Randomness randomness;
+    private final RegionMap regionMap;
+    private final WalClientPool walClients;
+    private final ReplicaFactory factory;
+
+    /// One for each region that is being opened: as many as instructions are handled at most.
+    private final Map<RegionId, OpeningLock> locks = new HashMap<>();
+
+    public interface ReplicaFactory {
+        RegionReplica create(ProcedureId procedure, Manifest manifest, ManifestStore manifests);
+    }
+
+    public RegionOpener(
+            ClusterId cluster,
+            Node node,
+            ObjectStore store,
+            Wal wal,
+            Clock clock,
+            Randomness randomness,
+            RegionMap regionMap,
+            WalClientPool walClients,
+            ReplicaFactory factory) {
+        this.cluster = cluster;
+        this.node = node;
+        this.store = store;
+        this.wal = wal;
+        this.clock = clock;
+        this.randomness = randomness;
+        this.regionMap = regionMap;
+        this.walClients = walClients;
+        this.factory = factory;
+    }
+
+    // ------------------------------------------------------------ one at a time
+
+    /// The right to open a region on this datanode. Close it.
+    public final class OpeningLock implements AutoCloseable {
+        private final RegionId region;
+        private final ReentrantLock lock = new ReentrantLock();
+        private int users;
+
+        private OpeningLock(RegionId region) {
+            this.region = region;
+        }
+
+        @Override
+        public void close() {
+            lock.unlock();
+            leave(this);
+        }
+    }
+
+    /// Blocks while another thread opens the region.
+    public OpeningLock lock(RegionId region) throws InterruptedException {
+        var opening = enter(region);
+        try {
+            opening.lock.lockInterruptibly();
+            return opening;
+        } catch (InterruptedException e) {
+            leave(opening);
+            throw e;
+        }
+    }
+
+    private OpeningLock enter(RegionId region) {
+        synchronized (locks) {
+            var opening = locks.computeIfAbsent(region, OpeningLock::new);
+            opening.users++;
+            return opening;
+        }
+    }
+
+    private void leave(OpeningLock opening) {
+        synchronized (locks) {
+            opening.users--;
+            if (opening.users == 0) {
+                locks.remove(opening.region);
+            }
+        }
+    }
+
+    /// How many regions are being opened.
+    public int openingCount() {
+        synchronized (locks) {
+            return locks.size();
+        }
+    }
+
+    // ------------------------------------------------------------ replicas
+
+    /// Opens a replica at the latest manifest, which follows the log from there. The caller holds
+    /// the region's [OpeningLock].
+    public RegionReplica follow(ProcedureId procedure, RegionId region, WalPartition partition)
+            throws InterruptedException {
+        var manifests = manifests(region);
+        var latest = latestManifest(manifests, region);
+        if (!latest.wal().equals(partition)) {
+            throw TerraneException.unavailable(
+                    ErrorCode.NOT_READY,
+                    "the region is moving to a topic that replaces a lost one: region=%s",
+                    region);
+        }
+        var replica = factory.create(procedure, latest, manifests);
+        regionMap.put(replica);
+        replica.follow(walClients.distributor(partition));
+        return replica;
+    }
+
+    /// Creates a replica at a manifest version that this datanode has claimed. The caller holds the
+    /// region's [OpeningLock].
+    public RegionReplica create(ProcedureId procedure, Manifest claimed) {
+        return factory.create(procedure, claimed, manifests(claimed.region()));
+    }
+
+    /// Loads the latest manifest into a following replica, which then forgets the rows that are in
+    /// files.
+    ///
+    /// @return false if the replica has not read as far as that manifest; it is unchanged
+    public boolean loadLatestManifest(RegionReplica replica) throws InterruptedException {
+        return replica.data().catchUpWith(latestManifest(replica.manifests(), replica.region()));
+    }
+
+    // ------------------------------------------------------------ manifests
+
+    public ManifestStore manifests(RegionId region) {
+        return new ManifestStore(
+                store, cluster, new RegionPaths(region), clock, randomness, MANIFEST_TIMEOUT);
+    }
+
+    /// @throws TerraneException.Unavailable if the region has no manifest yet
+    /// @throws TerraneException.Rejected if the topic is not the one that the manifest was written
+    ///   for
+    public Manifest latestManifest(ManifestStore manifests, RegionId region)
+            throws InterruptedException {
+        var latest =
+                manifests
+                        .latest()
+                        .orElseThrow(() ->
+                                TerraneException.unavailable(
+                                        ErrorCode.NOT_READY,
+                                        "the region has no manifest yet: region=%s",
+                                        region));
+        checkTopic(latest, wal.topicId(latest.wal().topic()));
+        return latest;
+    }
+
+    private static void checkTopic(Manifest manifest, String topicId) {
+        if (!topicId.equals(manifest.walTopicId())) {
+            throw lost(manifest);
+        }
+    }
+
+    private static TerraneException lost(Manifest manifest) {
+        return TerraneException.rejected(
+                ErrorCode.WAL_LOST, "%s", LostLog.text(manifest.region(), manifest.wal()));
+    }
+
+    /// A missing topic is lost only if a manifest names it. Otherwise it may be so new that the
+    /// broker does not know it yet.
+    private String topicId(ManifestStore manifests, WalPartition partition)
+            throws InterruptedException {
+        try {
+            return wal.topicId(partition.topic());
+        } catch (TerraneException.Unavailable e) {
+            var latest =
+                    e.code() == ErrorCode.WAL_LOST
+                            ? manifests.latest()
+                            : Optional.<Manifest>empty();
+            throw latest.filter(manifest -> manifest.wal().equals(partition))
+                    .map(RegionOpener::lost)
+                    .orElse(e);
+        }
+    }
+
+    /// The content of a claimed version.
+    ///
+    /// @param end of the instruction's partition before the fence, if that replaces a lost one
+    private static Manifest claimed(
+            Manifest latest, Instruction.Claim instruction, String topicId, WalOffset end) {
+        var next =
+                instruction.wal().succeeds(latest.wal())
+                        ? moved(latest, instruction, topicId, end)
+                        : latest;
+        checkTopic(next, topicId);
+        return instruction.skip().map(next::withSkipped).orElse(next);
+    }
+
+    /// Gives up the lost log, which may have been the only place of the latest schema.
+    private static Manifest moved(
+            Manifest latest, Instruction.Claim instruction, String topicId, WalOffset end) {
+        var schema =
+                instruction.schema().version() > latest.schema().version()
+                        ? instruction.schema()
+                        : latest.schema();
+        return new Manifest(
+                latest.cluster(),
+                latest.region(),
+                latest.version(),
+                latest.writer(),
+                instruction.wal(),
+                topicId,
+                schema,
+                end,
+                latest.fenceEpoch(),
+                latest.files(),
+                latest.keys(),
+                latest.skipped(),
+                latest.holds());
+    }
+
+    /// Claims the manifest: after this, no leader of a lower epoch can create a version. The
+    /// claimed version also lists the unreadable record that the operator gave up, if the
+    /// instruction names one, see [Manifest#withSkipped]. If the instruction's partition replaces
+    /// the manifest's, the claimed version begins at the end of the new one.
+    ///
+    /// @throws TerraneException.Rejected if a leader of a higher epoch has claimed it
+    public Manifest claim(ManifestStore manifests, Instruction.Claim instruction)
+            throws InterruptedException {
+        // Before the claim, so that no version is created while the log does not reply. One request
+        // only, because a failover claims many regions at once.
+        var region = instruction.region();
+        var partition = instruction.wal();
+        var topicId = topicId(manifests, partition);
+        var end = partition.generation() > 0 ? wal.end(partition) : WalOffset.ZERO;
+        var result =
+                manifests.claim(
+                        instruction.epoch(),
+                        node.incarnation(),
+                        () -> initialManifest(instruction, topicId),
+                        latest -> claimed(latest, instruction, topicId, end));
+        return switch (result) {
+            case ManifestWriteResult.Created created -> created.manifest();
+            case ManifestWriteResult.Superseded superseded ->
+                    throw TerraneException.rejected(
+                            ErrorCode.NOT_THE_LEADER,
+                            "a later leader has claimed the region: region=%s epoch=%s latest=%s",
+                            region,
+                            instruction.epoch(),
+                            superseded.latest().writer().epoch());
+            case ManifestWriteResult.Lost _, ManifestWriteResult.Unknown _ ->
+                    throw TerraneException.unavailable(
+                            ErrorCode.STORAGE_UNAVAILABLE,
+                            "the manifest could not be claimed yet: region=%s epoch=%s",
+                            region,
+                            instruction.epoch());
+        };
+    }
+
+    /// Copies the files that a new region begins with, for some seconds.
+    ///
+    /// @return how far that is; empty if the region has a manifest, or all files for its first one
+    public Optional<Instruction.Copying> copyFiles(Instruction.Claim instruction, Duration timeout)
+            throws InterruptedException {
+        if (instruction.origin().isEmpty()
+                || manifests(instruction.region()).latest().isPresent()) {
+            return Optional.empty();
+        }
+        var progress = copy(instruction, instruction.origin().get()).run(timeout);
+        return progress.isDone()
+                ? Optional.empty()
+                : Optional.of(
+                        new Instruction.Copying(
+                                instruction.epoch(), progress.copied(), progress.files()));
+    }
+
+    private RegionCopy copy(Instruction.Claim instruction, Instruction.Origin origin)
+            throws InterruptedException {
+        return RegionCopy.open(
+                store, clock, origin.folder(), origin.manifestVersion(), instruction.region());
+    }
+
+    /// No record of the region exists before its first fence. So the log's end at any time before
+    /// that fence is a valid start for replay.
+    private Manifest initialManifest(Instruction.Claim instruction, String topicId)
+            throws InterruptedException {
+        var region = instruction.region();
+        var partition = instruction.wal();
+        List<Manifest.DataFile> files =
+                instruction.origin().isPresent()
+                        ? copy(instruction, instruction.origin().get()).files()
+                        : List.of();
+        var end = endAbove(files, region, partition);
+        return new Manifest(
+                cluster,
+                region,
+                1,
+                new Manifest.Writer(Epoch.NONE, node.incarnation(), 0),
+                partition,
+                topicId,
+                instruction.schema(),
+                end,
+                Epoch.NONE,
+                files,
+                new IdempotencyWindow.Image(end, List.of()),
+                List.of(),
+                List.of());
+    }
+
+    /// Returns an end of the log that is above the versions of all rows in the files, because rows
+    /// that are written from now on must replace those. Files of a snapshot are of the same
+    /// partition. Those of a backup have small versions; only a new log may have to be filled up to
+    /// them.
+    private WalOffset endAbove(
+            List<Manifest.DataFile> files, RegionId region, WalPartition partition)
+            throws InterruptedException {
+        var end = wal.end(partition);
+        long last = files.stream().mapToLong(file -> file.lastOffset().value()).max().orElse(-1);
+        if (last - end.value() > FILLED_MAX) {
+            throw TerraneException.corrupt(
+                    ErrorCode.WAL_PRUNED,
+                    "the log ends below the files that the region begins with, so its topic was"
+                            + " created again: region=%s end=%s files=%d",
+                    region,
+                    end,
+                    last);
+        }
+        while (end.value() <= last) {
+            var header = new WalRecord.Header(region, Epoch.NONE, 0);
+            var filling = new WalRecord.WarmUp(header, new byte[0]);
+            await(append(walClients.producer(partition), filling), region);
+            end = wal.end(partition);
+        }
+        return end;
+    }
+
+    /// Deletes all files and manifests of a dropped region.
+    public void deleteAll(RegionId region) throws InterruptedException {
+        new RegionPaths(region).deleteAll(store);
+    }
+
+    // ------------------------------------------------------------ the log
+
+    /// Appends the fence by which this datanode becomes the leader, and waits until Kafka has
+    /// acknowledged it.
+    ///
+    /// @throws TerraneException.Uncertain if the fence may or may not reach the log
+    public void fence(
+            PartitionProducer producer, RegionId region, Epoch epoch, long manifestVersion)
+            throws InterruptedException {
+        var header = new WalRecord.Header(region, epoch, 1);
+        var fence = new WalRecord.Fence(header, node, manifestVersion, Optional.empty());
+        await(append(producer, fence), region);
+    }
+
+    /// Appends records that replay ignores, so that the first write does not have to open
+    /// connections. For a producer that was used before, one record is enough: Kafka may have
+    /// closed the connection meanwhile.
+    public void warmUp(PartitionProducer producer, RegionId region) throws InterruptedException {
+        var header = new WalRecord.Header(region, Epoch.NONE, 0);
+        int records = producer.isUsed() ? 1 : WARM_UP_RECORDS;
+        var appended = new ArrayList<CompletableFuture<WalOffset>>();
+        for (int i = 0; i < records; i++) {
+            appended.add(append(producer, new WalRecord.WarmUp(header, new byte[WARM_UP_BYTES])));
+        }
+        for (var each : appended) { // sent together, so that they share round trips
+            await(each, region);
+        }
+    }
+
+    private CompletableFuture<WalOffset> append(PartitionProducer producer, WalRecord record) {
+        var appended = new CompletableFuture<WalOffset>();
+        producer.send(
+                WalRecordCodec.encode(cluster, record),
+                new Wal.Producer.Outcome() {
+                    @Override
+                    public void landed(WalOffset offset) {
+                        appended.complete(offset);
+                    }
+
+                    @Override
+                    public void unknown(Exception cause) {
+                        appended.completeExceptionally(cause);
+                    }
+                });
+        return appended;
+    }
+
+    private void await(CompletableFuture<WalOffset> appended, RegionId region)
+            throws InterruptedException {
+        try {
+            clock.get(appended, FENCE_TIMEOUT);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new TerraneException.Uncertain(
+                    ErrorCode.OUTCOME_UNKNOWN,
+                    "an append to the log has an unknown outcome: region=%s".formatted(region),
+                    e);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package terrane.datanode.write;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.time.Clock;
+import terrane.datanode.replica.RegionMap;
+import terrane.datanode.replica.RegionReplica;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.function.ToLongFunction;
+
+/// Limits the memory that unflushed rows take on this datanode. It chooses the regions to flush,
+/// and refuses writes while the memory is full.
+public final class WriteBufferManager {
+    private final RegionMap regionMap;
+    private final long regionFlushBytes;
+    private final long bytesMax;
+
+    /// Wakes the `FlushScheduler`. One element is enough.
+    private final ArrayBlockingQueue<Boolean> shortage = new ArrayBlockingQueue<>(1);
+
+    /// @param regionFlushBytes a region with more unflushed bytes is flushed
+    /// @param bytesMax above this, writes are refused; from half of it on, the largest regions are
+    ///   flushed
+    public WriteBufferManager(RegionMap regionMap, long regionFlushBytes, long bytesMax) {
+        this.regionMap = regionMap;
+        this.regionFlushBytes = regionFlushBytes;
+        this.bytesMax = bytesMax;
+    }
+
+    /// Checks that there is memory for another write.
+    ///
+    /// @throws TerraneException.Unavailable while unflushed rows take too much
+    public void checkMemory() {
+        if (regionMap.memoryEstimateBytes() <= bytesMax / 2) {
+            return;
+        }
+        var _ = shortage.offer(true);
+        if (regionMap.memoryEstimateBytes() <= bytesMax) {
+            return;
+        }
+        long bytes = regionMap.memoryBytes(); // a flush may have ended since it was last counted
+        if (bytes > bytesMax) {
+            throw TerraneException.unavailable(
+                    ErrorCode.OVERLOADED,
+                    "too many rows wait to be flushed: bytes=%d bytes_max=%d",
+                    bytes,
+                    bytesMax);
+        }
+    }
+
+    /// Waits until writes have filled half of the memory.
+    ///
+    /// @return false if the time was over before
+    public boolean awaitShortage(Clock clock, Duration atMost) throws InterruptedException {
+        return clock.poll(shortage, atMost) != null;
+    }
+
+    /// The regions that this datanode leads and must flush now, the largest first.
+    public List<RegionReplica> findDue() {
+        var leading = largestFirst(regionMap.leading(), replica -> replica.data().memoryBytes());
+        long inMemory = regionMap.memoryBytes();
+        var due = new ArrayList<RegionReplica>();
+        for (var replica : leading) {
+            long bytes = replica.data().memoryBytes();
+            // After a TRUNCATE the flush takes the old files off the manifest.
+            boolean hasOldFiles =
+                    replica.data().files().size() < replica.data().manifest().files().size();
+            if (bytes > regionFlushBytes || inMemory > bytesMax / 2 || hasOldFiles) {
+                due.add(replica);
+                inMemory -= bytes;
+            }
+        }
+        return due;
+    }
+
+    /// Reads each size once. Writes change the sizes all the time, and a sort throws an exception
+    /// if its keys change while it runs.
+    public static <T> List<T> largestFirst(Collection<T> all, ToLongFunction<T> bytes) {
+        record Sized<T>(T item, long bytes) {}
+        return all.stream()
+                .map(item -> new Sized<>(item, bytes.applyAsLong(item)))
+                .sorted((a, b) -> Long.compare(b.bytes(), a.bytes()))
+                .map(Sized::item)
+                .toList();
+    }
+
+    public boolean isDue(RegionReplica replica) {
+        return replica.data().memoryBytes() > regionFlushBytes
+                || regionMap.memoryBytes() > bytesMax / 2;
+    }
+}

@@ -1,0 +1,133 @@
+package terrane.datanode.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import terrane.core.ProcedureId;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.UUID;
+
+/// Shows when a merged file replaces others, and that it never disturbs a flush or a handover.
+class CompactionSchedulerTest {
+    private static final int FILES = 8;
+    private static final ProcedureId PROCEDURE = new ProcedureId(new UUID(0, 7));
+
+    @TempDir private Path folder;
+    private FlushFixture node;
+
+    @BeforeEach
+    void flushFiles() throws Exception {
+        node = new FlushFixture(folder);
+        for (int i = 0; i < FILES; i++) {
+            node.leader.write(1, i);
+            node.flush();
+        }
+        assertThat(node.named()).hasSize(FILES);
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    @Test
+    void mergedFileReplacesOthersWhichStayForRunningScans() throws Exception {
+        node.compactor.compactDue();
+        assertThat(node.named()).hasSize(1);
+        assertThat(node.files()).hasSize(FILES + 1).containsAll(node.named());
+        assertThat(node.leader.replica.data().rowCount()).isEqualTo(FILES);
+        assertThat(node.spill).isEmptyDirectory();
+        assertThat(node.compacted).hasValue(FILES);
+    }
+
+    /// The key of a row is its time. Each flush writes the files of five windows.
+    @Test
+    void smallFilesOfSeveralDaysAreMerged() throws Exception {
+        for (int window = 1; window <= 60; window++) {
+            node.leader.write(1, Duration.ofHours(2).toMillis() * (61 - window));
+            if (window % 5 == 0) {
+                node.flush();
+            }
+        }
+        assertThat(node.named()).hasSize(FILES + 60);
+        node.compactor.compactDue();
+        assertThat(node.named()).hasSizeLessThan(48);
+        var files = node.leader.replica.data().files();
+        assertThat(files)
+                .anyMatch(file -> file.maxTime() - file.minTime() > Duration.ofDays(1).toMillis());
+        assertThat(node.leader.replica.data().rowCount()).isEqualTo(FILES + 60);
+    }
+
+    @Test
+    void regionIsFlushedDuringMerge() throws Exception {
+        node.duringMerge =
+                () -> {
+                    node.leader.write(1, FILES);
+                    node.flush();
+                };
+        node.compactor.compactDue();
+        assertThat(node.named()).hasSize(2);
+        assertThat(node.leader.replica.data().rowCount()).isEqualTo(FILES + 1);
+    }
+
+    @Test
+    void handoverDoesNotWaitForMerge() throws Exception {
+        var lock = node.leader.replica.manifestLock();
+        node.duringMerge =
+                () -> {
+                    assertThat(lock.freeze(PROCEDURE, Duration.ZERO)).isTrue();
+                    node.leader.replica.stop("handed over");
+                };
+        var before = node.named();
+        node.compactor.compactDue();
+        assertThat(node.named()).isEqualTo(before);
+        assertThat(node.compacted).hasValue(0);
+    }
+
+    @Test
+    void mergedFileIsDroppedIfInputIsGone() throws Exception {
+        node.duringMerge =
+                () -> {
+                    var data = node.leader.replica.data();
+                    var now = data.manifest();
+                    var files = now.files().subList(1, FILES);
+                    var next =
+                            now.withContent(
+                                    now.schema(),
+                                    now.flushed(),
+                                    now.fenceEpoch(),
+                                    files,
+                                    now.keys());
+                    data.adopt(next.next(now.writer()));
+                };
+        var before = node.named();
+        node.compactor.compactDue();
+        assertThat(node.named()).isEqualTo(before.subList(1, FILES));
+        assertThat(node.compactor.unpublished()).isEmpty();
+    }
+
+    @Test
+    void housekeepingKnowsWhichFileComes() throws Exception {
+        node.duringMerge = () -> assertThat(node.compactor.unpublished()).hasSize(1);
+        node.compactor.compactDue();
+        assertThat(node.compacted).hasValue(FILES);
+    }
+
+    @Test
+    void clientWaitsUntilOneFileIsLeft() throws Exception {
+        node.compactor.compactDue();
+        node.leader.write(1, FILES);
+        node.flush();
+        node.compactor.compactDue();
+        assertThat(node.named()).hasSize(2);
+        node.compactor.start();
+        node.compactor.compactNow(node.leader.replica, FlushFixture.EPOCH, Duration.ofMinutes(1));
+        assertThat(node.named()).hasSize(1);
+    }
+}

@@ -1,0 +1,25 @@
+package terrane.datanode.warmup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import terrane.core.Randomness;
+import terrane.core.time.SystemClock;
+import terrane.datanode.HostPlatform;
+
+import java.nio.file.Path;
+
+/// Shows that the warm-up succeeds. It closes its memory, which fails if any is still in use.
+class JvmWarmUpTest {
+    @Test
+    void theWarmUpSucceedsAndLeavesNoFiles(@TempDir Path folder) {
+        var clock = new SystemClock();
+        var warmUp = new JvmWarmUp(HostPlatform.system(clock), clock, Randomness.system());
+
+        assertThatNoException().isThrownBy(() -> warmUp.perform(folder.resolve("scratch")));
+        assertThat(folder).isEmptyDirectory();
+    }
+}

@@ -1,0 +1,436 @@
+package terrane.engine.scan;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.scan.AggregateGroups;
+import terrane.core.scan.AggregateRequest;
+import terrane.core.scan.Predicate;
+import terrane.core.scan.SampleSink;
+import terrane.core.scan.ScanRequest;
+import terrane.core.scan.TimeRange;
+import terrane.core.table.Column;
+import terrane.core.table.MergeMode;
+import terrane.core.table.TableSchema;
+import terrane.core.time.Threads;
+import terrane.engine.aggregate.RegionAggregation;
+import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.region.Duck;
+import terrane.engine.region.RegionEngine;
+import terrane.engine.region.SourceFile;
+import terrane.engine.series.FileCaches;
+import terrane.engine.series.SampleScan;
+import terrane.engine.series.SeriesRequest;
+import terrane.engine.series.SeriesShare;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/// Computes aggregates of a region: straight from files and memtables where each row has one
+/// version, and from merged rows elsewhere.
+public final class AggregateScanner implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(AggregateScanner.class.getName());
+
+    /// Queries that run or wait for a thread: as many as there may be scans.
+    private static final int QUERIES_MAX = Duck.SESSIONS_MAX;
+
+    /// If the newest spans of time have too few groups, so many times more are read next.
+    private static final int SPANS_FACTOR = 8;
+
+    private static final int SPANS_MAX = 1 << 17;
+
+    /// Each needs memory for all groups.
+    private static final int SAMPLE_THREADS_MAX = 4;
+
+    /// For a query that is small enough for one thread.
+    private static final Executor NO_THREADS = _ -> {};
+
+    private final Semaphore places = new Semaphore(QUERIES_MAX);
+    private final FileCaches files;
+    private final ExecutorService pool;
+
+    public AggregateScanner(FileCaches files) {
+        this.files = files;
+        this.pool = Threads.nativePool("aggregate", Runtime.getRuntime().availableProcessors());
+    }
+
+    /// Blocks until the groups are computed: on a thread of its own, because unpacking pages is
+    /// native, unless there is little to read.
+    public List<AggregateGroups> aggregate(
+            AggregateRequest request, RegionEngine.RegionSources region)
+            throws InterruptedException {
+        takePlace();
+        var isCancelled = new AtomicBoolean();
+        try {
+            if (SmallScan.isSmall(onTags(request, region.schema()), region, files)) {
+                return SmallScan.run(() -> compute(request, region, isCancelled, NO_THREADS));
+            }
+            var known = SmallScan.run(() -> known(request, region));
+            return known.isPresent()
+                    ? known.get()
+                    : await(
+                            pool.submit(() -> compute(request, region, isCancelled, pool)),
+                            isCancelled);
+        } finally {
+            places.release();
+        }
+    }
+
+    private void takePlace() {
+        if (!places.tryAcquire()) {
+            throw TerraneException.unavailable(
+                    ErrorCode.OVERLOADED,
+                    "too many queries at once on this datanode, try again in a moment: max=%d",
+                    QUERIES_MAX);
+        }
+    }
+
+    /// See [RegionEngine#samples].
+    public void samples(
+            ScanRequest request, RegionEngine.RegionSources region, Supplier<SampleSink> sinks)
+            throws InterruptedException {
+        var _ = RowScanner.columns(request, region.schema());
+        var groups = Overlap.groups(request.times(), region.files(), region.memtables());
+        var slices =
+                Overlap.joinFiles(groups).stream()
+                        .flatMap(part ->
+                                RowScanner.slices(
+                                        part, region.memtables(), RowScanner.MEMTABLE_ROWS)
+                                        .stream())
+                        .toList();
+        takePlace();
+        try {
+            int threads = Math.min(SAMPLE_THREADS_MAX, Runtime.getRuntime().availableProcessors());
+            var series = SeriesRequest.of(request, region.schema());
+            var shares =
+                    runAll(
+                                    List.<Callable<List<SeriesShare>>>of(() ->
+                                            SeriesShare.divide(series, slices, threads, files)))
+                            .getFirst();
+            var scans = new ArrayList<Callable<Long>>();
+            for (var share : shares) {
+                var scan = new SampleScan(request, region.schema(), share, sinks.get(), files);
+                scans.add(() -> scan.run(slices));
+            }
+            runAll(scans).forEach(region.rowsRead()::add);
+        } finally {
+            places.release();
+        }
+    }
+
+    /// Returns only when no task runs any more, because the caller gives the files back.
+    private <T> List<T> runAll(List<Callable<T>> tasks) throws InterruptedException {
+        var running = new Semaphore(tasks.size());
+        var futures = new ArrayList<Future<T>>();
+        try {
+            for (var task : tasks) {
+                futures.add(
+                        pool.submit(() -> {
+                            running.acquire();
+                            try {
+                                return task.call();
+                            } finally {
+                                running.release();
+                            }
+                        }));
+            }
+            var results = new ArrayList<T>();
+            for (var future : futures) {
+                results.add(future.get());
+            }
+            return results;
+        } catch (ExecutionException e) {
+            throw failure(e.getCause());
+        } finally {
+            futures.forEach(future -> future.cancel(true));
+            running.acquireUninterruptibly(tasks.size());
+        }
+    }
+
+    private static List<Predicate> onTags(AggregateRequest request, TableSchema schema) {
+        return request.conditions().stream()
+                .filter(condition ->
+                        schema.column(condition.columnId())
+                                .filter(column -> column.semantic() == Column.Semantic.TAG)
+                                .isPresent())
+                .toList();
+    }
+
+    /// Counts rows if no row must be read for it.
+    private Optional<List<AggregateGroups>> known(
+            AggregateRequest request, RegionEngine.RegionSources region)
+            throws IOException, InterruptedException {
+        boolean isCount =
+                RegionAggregation.isCount(request, region.schema())
+                        && region.files().stream()
+                                .allMatch(source ->
+                                        files.indexes().known(source.file().name()).isPresent());
+        var parts =
+                isCount
+                        ? Overlap.groups(request.times(), region.files(), region.memtables())
+                        : List.<Overlap.Group>of();
+        if (parts.isEmpty()) {
+            return Optional.empty();
+        }
+        var aggregation = prepare(request, region, new AtomicBoolean(), parts, times(parts));
+        return aggregation.needsRows()
+                ? Optional.empty()
+                : Optional.of(result(aggregation, region, NO_THREADS));
+    }
+
+    /// See [RegionEngine#prepare].
+    public void prepare(SourceFile file, TableSchema schema) throws InterruptedException {
+        try {
+            pool.submit(() -> files.index(file.file().name(), file.path(), schema)).get();
+        } catch (ExecutionException e) {
+            throw failure(e.getCause());
+        }
+    }
+
+    /// See [RegionEngine#preload].
+    public void preload(SourceFile file, TableSchema schema) throws InterruptedException {
+        long rows = file.file().rowCount();
+        if (rows <= SmallScan.ROWS_MAX || !files.pages().hasRoom(rows)) {
+            return;
+        }
+        try {
+            pool.submit(
+                            () -> {
+                                files.preload(file.file().name(), file.path(), schema);
+                                return null;
+                            })
+                    .get();
+        } catch (ExecutionException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "cannot preload a data file: path=" + file.path(),
+                    e.getCause());
+        }
+    }
+
+    /// Returns only when the query has ended, because the caller then gives back the files that it
+    /// reads.
+    private static List<AggregateGroups> await(
+            Future<List<AggregateGroups>> query, AtomicBoolean isCancelled)
+            throws InterruptedException {
+        while (true) {
+            try {
+                var groups = query.get();
+                if (!isCancelled.get()) {
+                    return groups;
+                }
+                break;
+            } catch (InterruptedException e) {
+                isCancelled.set(true);
+            } catch (ExecutionException e) {
+                if (!isCancelled.get()) {
+                    throw failure(e.getCause());
+                }
+                break;
+            }
+        }
+        throw new InterruptedException("the query was cancelled");
+    }
+
+    static RuntimeException failure(@Nullable Throwable cause) {
+        return switch (cause) {
+            case ArithmeticException e ->
+                    new TerraneException.Rejected(
+                            ErrorCode.UNSUPPORTED, "a sum does not fit into 64 bits", e);
+            case RuntimeException e -> e;
+            case Error e -> throw e;
+            case null, default ->
+                    new TerraneException.Corrupt(
+                            ErrorCode.CORRUPT_FILE, "a data file cannot be read", cause);
+        };
+    }
+
+    private List<AggregateGroups> compute(
+            AggregateRequest request,
+            RegionEngine.RegionSources region,
+            AtomicBoolean isCancelled,
+            Executor threads)
+            throws IOException, InterruptedException {
+        var parts = Overlap.groups(request.times(), region.files(), region.memtables());
+        if (parts.isEmpty()) {
+            return List.of();
+        }
+        if (request.newestGroups() == 0 || request.bucketLength() == 0) {
+            var aggregation = prepare(request, region, isCancelled, parts, times(parts));
+            return result(aggregation, region, threads);
+        }
+        return newest(request, region, isCancelled, parts, threads);
+    }
+
+    private static TimeRange times(List<Overlap.Group> parts) {
+        return new TimeRange(parts.getFirst().times().from(), parts.getLast().times().to());
+    }
+
+    /// Reads spans of time from the newest back until there are enough groups.
+    private List<AggregateGroups> newest(
+            AggregateRequest request,
+            RegionEngine.RegionSources region,
+            AtomicBoolean isCancelled,
+            List<Overlap.Group> parts,
+            Executor threads)
+            throws IOException, InterruptedException {
+        var found = new ArrayList<AggregateGroups>();
+        long count = 0;
+        long spans = request.newestGroups();
+        var next = Optional.of(parts.getLast().times().to());
+        while (next.isPresent() && count < request.newestGroups()) {
+            long to = next.get();
+            long least = parts.getFirst().times().from();
+            long from = beginOfSpans(request.bucketLength(), least, to, spans);
+            var times = new TimeRange(from, to);
+            var some = Overlap.groups(times, region.files(), region.memtables());
+            var aggregation = prepare(request.during(times), region, isCancelled, some, times);
+            var groups = result(aggregation, region, threads);
+            count += groups.stream().mapToLong(AggregateGroups::size).sum();
+            found.addAll(groups);
+            spans = Math.min(SPANS_MAX, spans * SPANS_FACTOR);
+            next =
+                    parts.reversed().stream()
+                            .filter(part -> part.times().from() < from)
+                            .findFirst()
+                            .map(part -> Math.min(from - 1, part.times().to()));
+        }
+        return found;
+    }
+
+    /// @return where so many spans of time begin that end with the one of `to`; not before `least`
+    private static long beginOfSpans(long length, long least, long to, long spans) {
+        long last = Math.floorDiv(to, length);
+        long before = last - Math.floorDiv(least, length);
+        return before >= 0 && before < spans ? least : (last - spans + 1) * length;
+    }
+
+    private RegionAggregation prepare(
+            AggregateRequest request,
+            RegionEngine.RegionSources region,
+            AtomicBoolean isCancelled,
+            List<Overlap.Group> parts,
+            TimeRange times)
+            throws IOException {
+        var aggregation =
+                new RegionAggregation(request, region.schema(), times, files, isCancelled::get);
+        var direct = new DirectParts(aggregation, region);
+        for (var part : parts) {
+            if (aggregation.hasRowConditions()
+                    || part.hasDeletes(region.memtables())
+                    || !canRead(aggregation, part)
+                    || !isUnique(aggregation, region, part)) {
+                aggregation.addMerged(
+                        RowScanner.slices(part, region.memtables(), RowScanner.MEMTABLE_ROWS));
+            } else {
+                direct.add(part);
+            }
+        }
+        direct.end();
+        return aggregation;
+    }
+
+    private static List<AggregateGroups> result(
+            RegionAggregation aggregation, RegionEngine.RegionSources region, Executor threads)
+            throws IOException, InterruptedException {
+        var groups = aggregation.result(threads);
+        region.rowsRead().add(aggregation.rowsRead());
+        return groups;
+    }
+
+    /// Reads files and memtables without merging them. Neighbouring parts often have the same ones,
+    /// which are read once.
+    private static final class DirectParts {
+        private final RegionAggregation aggregation;
+        private final RegionEngine.RegionSources region;
+
+        /// By the source, which is a file or the number of a memtable.
+        private final Map<Object, TimeRange> open = new LinkedHashMap<>();
+
+        private DirectParts(RegionAggregation aggregation, RegionEngine.RegionSources region) {
+            this.aggregation = aggregation;
+            this.region = region;
+        }
+
+        void add(Overlap.Group part) throws IOException {
+            for (var file : part.files()) {
+                add(file, part.times());
+            }
+            for (var memtable : part.memtables()) {
+                add(memtable, part.times());
+            }
+        }
+
+        private void add(Object source, TimeRange times) throws IOException {
+            var before = open.get(source);
+            if (before != null && before.to() + 1 == times.from()) {
+                open.put(source, new TimeRange(before.from(), times.to()));
+                return;
+            }
+            if (before != null) {
+                read(source, before);
+            }
+            open.put(source, times);
+        }
+
+        void end() throws IOException {
+            for (var entry : open.entrySet()) {
+                read(entry.getKey(), entry.getValue());
+            }
+        }
+
+        private void read(Object source, TimeRange times) throws IOException {
+            if (source instanceof SourceFile file) {
+                var all = new TimeRange(file.file().minTime(), file.file().maxTime());
+                aggregation.addFile(local(file), times, all, file.file().rowCount());
+            } else {
+                aggregation.addMemtable(region.memtables().get((int) source), times);
+            }
+        }
+    }
+
+    private static boolean canRead(RegionAggregation aggregation, Overlap.Group part)
+            throws IOException {
+        for (var file : part.files()) {
+            if (!aggregation.canRead(local(file))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static RegionAggregation.LocalFile local(SourceFile file) {
+        return new RegionAggregation.LocalFile(file.file().name(), file.path());
+    }
+
+    /// Whether each row has one version.
+    private static boolean isUnique(
+            RegionAggregation aggregation, RegionEngine.RegionSources region, Overlap.Group part)
+            throws IOException {
+        if (region.schema().mergeMode() == MergeMode.APPEND || part.isUnique(region.memtables())) {
+            return true;
+        }
+        var memtables = part.memtables().stream().map(region.memtables()::get).toList();
+        return memtables.stream().allMatch(MemtableSnapshot::isUnique)
+                && aggregation.isSeparate(
+                        part.files().stream().map(AggregateScanner::local).toList(), memtables);
+    }
+
+    @Override
+    public void close() {
+        pool.shutdownNow();
+    }
+}

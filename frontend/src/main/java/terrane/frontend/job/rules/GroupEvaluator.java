@@ -1,0 +1,215 @@
+package terrane.frontend.job.rules;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.scan.SampleSink;
+import terrane.core.table.MetricTables;
+import terrane.core.time.Clock;
+import terrane.frontend.job.rules.GroupState.RuleState;
+import terrane.frontend.job.rules.RuleGroup.Rule;
+import terrane.frontend.protocol.prometheus.MetricSamples;
+import terrane.frontend.protocol.prometheus.MetricWriter;
+import terrane.frontend.session.Session;
+import terrane.frontend.statement.StatementExecutor;
+import terrane.query.promql.Evaluator;
+import terrane.query.promql.Labels;
+import terrane.query.promql.PromValues;
+import terrane.query.promql.Steps;
+import terrane.query.promql.parse.PromParser;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Evaluates the rules of one group, and writes their samples. For one thread.
+final class GroupEvaluator {
+    /// Of one rule. The alerts of a group lie in one row.
+    private static final int ALERTS_MAX = 2_000;
+
+    private final StatementExecutor executor;
+    private final MetricWriter writer;
+    private final Clock clock;
+
+    /// The series that each rule wrote last. One that ends gets a stale marker. After a change of
+    /// the frontend it gets none, and ends five minutes later.
+    private Map<Rule, Set<Labels>> written = Map.of();
+
+    GroupEvaluator(StatementExecutor executor, MetricWriter writer, Clock clock) {
+        this.executor = executor;
+        this.writer = writer;
+        this.clock = clock;
+    }
+
+    /// A rule that fails keeps its alerts, and the other rules still run.
+    GroupState evaluate(RuleGroup group, GroupState before, long now, Session session)
+            throws InterruptedException {
+        var states = new ArrayList<RuleState>();
+        var nextWritten = new HashMap<Rule, Set<Labels>>();
+        var known = before.of(group.rules());
+        for (var rule : group.rules()) {
+            long began = clock.nanos();
+            var alerts = known.get(states.size()).map(RuleState::alerts).orElse(List.of());
+            var series = written.getOrDefault(rule, Set.of());
+            var error = "";
+            try {
+                long time = now - group.offsetMillis();
+                var found = query(rule.query(), time, session);
+                checkLimit(found.size(), group, rule);
+                var next =
+                        rule.isAlert()
+                                ? Alert.next(
+                                        rule,
+                                        alerts,
+                                        alerts(
+                                                rule,
+                                                found,
+                                                now,
+                                                promql -> query(promql, time, session)),
+                                        now,
+                                        group.intervalMillis())
+                                : alerts;
+                var samples = rule.isAlert() ? alertSamples(next) : recorded(rule, found);
+                // A new evaluator knows the series of alerts from their state.
+                var ended = rule.isAlert() ? alertSamples(alerts).keySet() : series;
+                alerts = next;
+                write(samples, ended, time, session);
+                series = samples.keySet();
+            } catch (TerraneException e) {
+                error = e.text();
+            }
+            nextWritten.put(rule, series);
+            states.add(
+                    new RuleState(
+                            rule.identity(),
+                            error,
+                            (double) (clock.nanos() - began) / 1e9,
+                            alerts));
+        }
+        written = nextWritten;
+        return new GroupState(now, states);
+    }
+
+    private static void checkLimit(int count, RuleGroup group, Rule rule) {
+        int limit =
+                Math.min(
+                        group.limit() == 0 ? Integer.MAX_VALUE : group.limit(),
+                        rule.isAlert() ? ALERTS_MAX : Integer.MAX_VALUE);
+        if (count > limit) {
+            throw TerraneException.rejected(
+                    ErrorCode.TOO_LARGE,
+                    "the rule has too many series; aggregate them: series=%d limit=%d",
+                    count,
+                    limit);
+        }
+    }
+
+    private Map<Labels, Double> query(String promql, long time, Session session)
+            throws InterruptedException {
+        var expression = PromParser.parse(promql, time);
+        var found = new LinkedHashMap<Labels, Double>();
+        executor.queryMetrics(
+                promql,
+                session,
+                (store, memory) ->
+                        new Evaluator(store, Steps.instant(time), Evaluator.LOOKBACK_MILLIS, memory)
+                                .evaluate(expression).stream()
+                                        .filter(series -> series.has(0))
+                                        .forEach(series ->
+                                                found.put(series.labels(), series.values()[0])));
+        return found;
+    }
+
+    private static Map<Labels, Double> recorded(Rule rule, Map<Labels, Double> found) {
+        var samples = new LinkedHashMap<Labels, Double>();
+        found.forEach((labels, value) ->
+                samples.put(labels.with(rule.labels()).with(Labels.NAME, rule.name()), value));
+        checkDistinct(samples.size(), found.size());
+        return samples;
+    }
+
+    private static void checkDistinct(int distinct, int all) {
+        if (distinct < all) {
+            throw PromValues.invalid(
+                    "vector contains metrics with the same labelset after applying rule labels");
+        }
+    }
+
+    private static List<Alert> alerts(
+            Rule rule, Map<Labels, Double> found, long now, TemplateFunctions.InstantQuery queries)
+            throws InterruptedException {
+        var functions = new TemplateFunctions(queries);
+        var alerts = new LinkedHashMap<Labels, Alert>();
+        for (var sample : found.entrySet()) {
+            var labels =
+                    sample.getKey()
+                            .with(Labels.NAME, "")
+                            .with(expand(rule.labels(), sample, functions))
+                            .with("alertname", rule.name());
+            alerts.put(
+                    labels,
+                    Alert.found(
+                            labels,
+                            expand(rule.annotations(), sample, functions),
+                            sample.getValue(),
+                            now));
+        }
+        checkDistinct(alerts.size(), found.size());
+        return List.copyOf(alerts.values());
+    }
+
+    private static Map<String, String> expand(
+            Map<String, String> templates,
+            Map.Entry<Labels, Double> sample,
+            TemplateFunctions functions)
+            throws InterruptedException {
+        var texts = new TreeMap<String, String>();
+        for (var template : templates.entrySet()) {
+            texts.put(
+                    template.getKey(),
+                    new AlertTemplate(template.getValue())
+                            .expand(sample.getKey().toMap(), sample.getValue(), functions));
+        }
+        return texts;
+    }
+
+    /// The metrics `ALERTS` and `ALERTS_FOR_STATE`.
+    private static Map<Labels, Double> alertSamples(List<Alert> alerts) {
+        var samples = new LinkedHashMap<Labels, Double>();
+        for (var alert : alerts.stream().filter(Alert::isActive).toList()) {
+            var labels = Labels.of(alert.labels());
+            samples.put(
+                    labels.with(Labels.NAME, "ALERTS").with("alertstate", alert.state().word()),
+                    1.0);
+            samples.put(
+                    labels.with(Labels.NAME, "ALERTS_FOR_STATE"),
+                    Math.floor((double) alert.activeMillis() / 1_000));
+        }
+        return samples;
+    }
+
+    /// @param before the series of the last evaluation
+    private void write(Map<Labels, Double> values, Set<Labels> before, long time, Session session)
+            throws InterruptedException {
+        var samples = new MetricSamples();
+        values.forEach((labels, value) -> {
+            samples.series(labels);
+            samples.add(time, value);
+        });
+        for (var labels : before) {
+            if (!values.containsKey(labels)) {
+                samples.series(labels);
+                samples.add(time, SampleSink.ABSENT);
+            }
+        }
+        if (!values.isEmpty() || !before.isEmpty()) {
+            writer.write(samples, session, MetricTables.DEFAULT_NAME);
+        }
+        if (samples.refusedCount() > 0) {
+            throw PromValues.invalid(samples.reason());
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package terrane.frontend.job.rules;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/// What the last evaluation of a group has left.
+///
+/// @param evaluatedMillis its time since 1970; 0 if there was none
+record GroupState(long evaluatedMillis, List<RuleState> rules) {
+    static final GroupState NONE = new GroupState(0, List.of());
+
+    /// @param identity see [RuleGroup.Rule#identity]
+    /// @param error empty if the evaluation has succeeded
+    record RuleState(String identity, String error, double seconds, List<Alert> alerts) {}
+
+    /// The states of these rules, which may differ from those that were evaluated.
+    List<Optional<RuleState>> of(List<RuleGroup.Rule> wanted) {
+        var left = new ArrayList<>(rules);
+        var found = new ArrayList<Optional<RuleState>>();
+        for (var rule : wanted) {
+            found.add(
+                    left.stream()
+                            .filter(state -> state.identity().equals(rule.identity()))
+                            .findFirst());
+            found.getLast().ifPresent(left::remove);
+        }
+        return found;
+    }
+
+    GroupState withoutPending() {
+        return withAlerts(alerts -> alerts.filter(alert -> alert.state() != Alert.State.PENDING));
+    }
+
+    List<Alert> unsent() {
+        return rules.stream()
+                .flatMap(rule -> rule.alerts().stream())
+                .filter(alert -> alert.isUnsent(evaluatedMillis))
+                .toList();
+    }
+
+    GroupState sent() {
+        return withAlerts(alerts -> alerts.map(alert -> alert.sent(evaluatedMillis)));
+    }
+
+    private GroupState withAlerts(UnaryOperator<Stream<Alert>> change) {
+        return new GroupState(
+                evaluatedMillis,
+                rules.stream()
+                        .map(rule ->
+                                new RuleState(
+                                        rule.identity(),
+                                        rule.error(),
+                                        rule.seconds(),
+                                        change.apply(rule.alerts().stream()).toList()))
+                        .toList());
+    }
+}

@@ -1,9 +1,0 @@
-/// Parses InfluxDB's line protocol into columns, and converts these to rows of a table.
-///
-/// Invariants: a request is parsed whole before any of its rows is written; malformed bytes end in
-/// a rejection that names line and column, in time and memory proportional to the bytes; all names
-/// and text are UTF-8.
-@NullMarked
-package terrane.frontend.lineprotocol;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Takes OpenTelemetry's metrics, logs and traces, and answers Jaeger's queries about the traces.
-@NullMarked
-package terrane.frontend.otlp;
-
-import org.jspecify.annotations.NullMarked;

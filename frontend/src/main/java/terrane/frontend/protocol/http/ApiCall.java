@@ -1,0 +1,286 @@
+package terrane.frontend.protocol.http;
+
+import com.github.luben.zstd.ZstdInputStream;
+
+import io.helidon.http.HeaderNames;
+import io.helidon.webserver.CloseConnectionException;
+import io.helidon.webserver.http.ServerRequest;
+import io.helidon.webserver.http.ServerResponse;
+
+import org.jspecify.annotations.Nullable;
+import org.xerial.snappy.Snappy;
+
+import terrane.core.ErrorCode;
+import terrane.core.HeapLimit;
+import terrane.core.MemoryLimiter;
+import terrane.core.TerraneException;
+import terrane.core.table.TableName;
+import terrane.core.time.Clock;
+import terrane.frontend.session.Session;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// A request to an [ApiEndpoint], and its response.
+public final class ApiCall {
+    public static final String PROTOBUF = "application/x-protobuf";
+    private static final String JSON = "application/json";
+
+    /// A decoded body takes about so many times its size.
+    private static final long EXPANSION = 8;
+
+    private static final int FORM_FIELDS_MAX = 10_000;
+    private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(10);
+
+    /// @param timeout of a query, if the client names none
+    public record Limits(MemoryLimiter budget, Duration timeout, Clock clock) {}
+
+    private final Session.Client client;
+    private final ServerRequest request;
+    private final ServerResponse response;
+    private final Limits limits;
+    private final long beganNanos;
+    private final Map<String, List<String>> form = new HashMap<>();
+    private MemoryLimiter.@Nullable Reservation held;
+    private boolean isSending;
+
+    ApiCall(Session.Client client, ServerRequest request, ServerResponse response, Limits limits) {
+        this.client = client;
+        this.request = request;
+        this.response = response;
+        this.limits = limits;
+        this.beganNanos = limits.clock().nanos();
+    }
+
+    void answer(ApiEndpoint endpoint) throws InterruptedException {
+        try {
+            endpoint.handler().answer(this);
+        } catch (TerraneException e) {
+            fail(endpoint, e);
+        } catch (IOException | JacksonException e) {
+            fail(
+                    endpoint,
+                    new TerraneException.Rejected(
+                            ErrorCode.INVALID_ARGUMENT,
+                            "the body is malformed: "
+                                    + (e instanceof JacksonException json
+                                            ? json.getOriginalMessage()
+                                            : e.getMessage()),
+                            e));
+        } finally {
+            release();
+        }
+    }
+
+    private void fail(ApiEndpoint endpoint, TerraneException e) {
+        if (isSending) {
+            throw new CloseConnectionException("a response could not be completed", e);
+        }
+        HttpError.of(e)
+                .retryAfterSeconds()
+                .ifPresent(seconds -> response.header(HeaderNames.RETRY_AFTER, seconds));
+        endpoint.errors().accept(this, e);
+    }
+
+    public Instant now() {
+        return limits.clock().now();
+    }
+
+    public long elapsedMillis() {
+        return (limits.clock().nanos() - beganNanos) / 1_000_000;
+    }
+
+    public Session session() {
+        var database =
+                parameter("db").or(() -> header("x-greptime-db-name")).orElse(TableName.SCHEMA);
+        var timeout =
+                header("x-greptime-timeout")
+                        .map(text -> Session.parseTimeout("x-greptime-timeout", text));
+        return new Session(
+                client, database.replaceFirst("^greptime-", ""), timeout.orElse(limits.timeout()));
+    }
+
+    public Optional<String> header(String name) {
+        return request.headers().value(HeaderNames.create(name)).filter(text -> !text.isEmpty());
+    }
+
+    public String method() {
+        return request.prologue().method().text();
+    }
+
+    public String contentType() {
+        return header("content-type").orElse("");
+    }
+
+    /// What stands for `{name}` in the path; empty if the path has no such part.
+    public String pathPart(String name) {
+        return request.path().pathParameters().first(name).orElse("");
+    }
+
+    public Optional<String> parameter(String name) {
+        return parameters(name).stream().filter(text -> !text.isEmpty()).findFirst();
+    }
+
+    public List<String> parameters(String name) {
+        return form.getOrDefault(name, request.query().all(name, List::of));
+    }
+
+    public String required(String name) {
+        return parameter(name)
+                .orElseThrow(() ->
+                        TerraneException.rejected(
+                                ErrorCode.INVALID_ARGUMENT, "the parameter '%s' is missing", name));
+    }
+
+    /// A parameter that counts something; 0 if it is missing.
+    public long count(String name) {
+        var text = parameter(name).orElse("0");
+        if (!text.matches("[0-9]{1,18}")) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the parameter '%s' is %s, expected a number that is not negative",
+                    name,
+                    TerraneException.quoted(text));
+        }
+        return Long.parseLong(text);
+    }
+
+    /// Adds the fields of a form in the body to the parameters.
+    public void readForm() throws InterruptedException {
+        if (!contentType().startsWith("application/x-www-form-urlencoded")) {
+            return;
+        }
+        for (var field :
+                new String(body(false), StandardCharsets.UTF_8).split("&", FORM_FIELDS_MAX)) {
+            var parts = field.split("=", 2);
+            form.computeIfAbsent(SqlRequest.decoded(parts[0], parts[0]), _ -> new ArrayList<>())
+                    .add(parts.length == 2 ? SqlRequest.decoded(parts[0], parts[1]) : "");
+        }
+    }
+
+    /// Unpacks the body as its header says, and reserves memory for what it is decoded to. Call it
+    /// once.
+    ///
+    /// @param isBlock whether it is packed with Snappy or zstd, whatever its header says
+    public byte[] body(boolean isBlock) throws InterruptedException {
+        var encoding = header("content-encoding").orElse("identity");
+        boolean isNamed = encoding.equals("snappy") || encoding.equals("zstd");
+        byte[] bytes;
+        try (var body =
+                Body.read(
+                        request,
+                        response,
+                        isNamed ? "identity" : encoding,
+                        limits.budget(),
+                        limits.clock(),
+                        new BodyBuffers())) {
+            bytes = Arrays.copyOf(body.bytes(), body.length());
+        }
+        try {
+            if ((isBlock || isNamed) && bytes.length > 0) {
+                return unpack(bytes);
+            }
+        } catch (IOException e) {
+            throw new TerraneException.Rejected(
+                    ErrorCode.INVALID_ARGUMENT, "the body is neither a Snappy block nor zstd", e);
+        }
+        reserve(bytes.length);
+        return bytes;
+    }
+
+    /// The body as text; of a form with a file, as `curl -F` sends it, the first part.
+    public String file() throws InterruptedException {
+        var text = new String(body(false), StandardCharsets.UTF_8);
+        if (!contentType().startsWith("multipart/form-data")) {
+            return text;
+        }
+        var boundary = text.lines().findFirst().orElse("");
+        int begin = text.indexOf("\r\n\r\n");
+        int end = text.indexOf("\r\n" + boundary, begin + 4);
+        if (begin < 0 || end < 0) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the form has no file; with curl use -F file=@FILE");
+        }
+        return text.substring(begin + 4, end);
+    }
+
+    private byte[] unpack(byte[] packed) throws IOException, InterruptedException {
+        if (packed.length < 4 || ByteBuffer.wrap(packed).getInt() != 0x28B52FFD) {
+            reserve(Integer.toUnsignedLong(Snappy.uncompressedLength(packed)));
+            return Snappy.uncompress(packed);
+        }
+        // A frame need not say how long it is.
+        try (var counted = new ZstdInputStream(new ByteArrayInputStream(packed));
+                var in = new ZstdInputStream(new ByteArrayInputStream(packed))) {
+            reserve(counted.skip(Body.BYTES_MAX + 1L));
+            return in.readAllBytes();
+        }
+    }
+
+    private void reserve(long bytes) throws InterruptedException {
+        long max = HeapLimit.of(Body.BYTES_MAX, 32);
+        if (bytes > max) {
+            throw TerraneException.rejected(
+                    ErrorCode.TOO_LARGE,
+                    "request is larger than %d bytes unpacked; send several smaller ones",
+                    max);
+        }
+        held = limits.budget().reserve(EXPANSION * bytes, limits.clock(), MEMORY_TIMEOUT);
+    }
+
+    private void release() {
+        if (held != null) {
+            held.close();
+        }
+    }
+
+    public void setHeader(String name, String value) {
+        response.header(name, value);
+    }
+
+    public void send(int status) {
+        response.status(status).send();
+    }
+
+    public void send(int status, String type, byte[] body) {
+        response.status(status).header(HeaderNames.CONTENT_TYPE, type).send(body);
+    }
+
+    /// @param value maps, lists, records, texts and numbers
+    public void sendJson(int status, Object value) {
+        send(status, JSON, JsonMapper.shared().writeValueAsBytes(value));
+    }
+
+    /// Sends JSON while it is written, so that it never stands in memory.
+    public void streamJson(Consumer<JsonGenerator> writer) {
+        isSending = true;
+        response.header(HeaderNames.CONTENT_TYPE, JSON);
+        var json =
+                JsonMapper.shared()
+                        .createGenerator(
+                                new BufferedOutputStream(response.outputStream(), 1 << 16));
+        writer.accept(json);
+        json.close(); // not after a failure: it would make the JSON look complete
+    }
+
+    void refuse(TerraneException e) {
+        FrontendHttp.refuse(response, e);
+    }
+}

@@ -1,0 +1,5 @@
+/// Loki's push API.
+@NullMarked
+package terrane.frontend.protocol.loki;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,166 @@
+package terrane.frontend.protocol.otlp;
+
+import static terrane.core.table.ColumnType.JSON;
+import static terrane.core.table.ColumnType.STRING;
+import static terrane.frontend.pipeline.LogRow.field;
+
+import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
+import io.opentelemetry.proto.common.v1.InstrumentationScope;
+import io.opentelemetry.proto.trace.v1.Span;
+
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.frontend.pipeline.LogRow;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Converts OpenTelemetry's spans to rows with GreptimeDB's columns: each attribute has its own.
+///
+/// A second table lists the operations of each service by day, so that Jaeger's lists need not read
+/// all spans.
+public final class OtlpSpans {
+    public static final String TABLE = "opentelemetry_traces";
+    public static final String TABLE_HEADER = "x-greptime-trace-table-name";
+    public static final String OPERATIONS = "_operations";
+
+    // The prefixes of the columns with attributes.
+    public static final String SPAN = "span_attributes.";
+    public static final String SCOPE = "scope_attributes.";
+    public static final String RESOURCE = "resource_attributes.";
+
+    static final Column TIME = LogRow.time("timestamp", ColumnType.TIMESTAMP_NANOSECOND);
+    static final Column TRACE_ID = LogRow.indexed(field("trace_id", STRING), "SKIPPING");
+
+    private static final Column SERVICE = LogRow.tag("service_name");
+
+    /// Of one resource, scope or span. Those of a resource are repeated in each of its rows.
+    private static final int ATTRIBUTES_MAX = 256;
+
+    private record Operation(String service, String name, String kind, Instant day) {}
+
+    private final String table;
+    private final List<LogRow> spans = new ArrayList<>();
+    private final Set<Operation> operations = new LinkedHashSet<>();
+    private int refusedCount;
+
+    OtlpSpans(ExportTraceServiceRequest request, String table) {
+        this.table = table;
+        for (var resource : request.getResourceSpansList()) {
+            var attributes = OtlpAttributes.of(resource.getResource().getAttributesList());
+            var service =
+                    OtlpAttributes.text(
+                            Objects.requireNonNullElse(
+                                    attributes.remove("service.name"), "unknown_service"));
+            for (var scope : resource.getScopeSpansList()) {
+                var common = new LinkedHashMap<String, Object>();
+                attributes.forEach((key, value) -> common.put(RESOURCE + key, value));
+                OtlpAttributes.of(scope.getScope().getAttributesList())
+                        .forEach((key, value) -> common.put(SCOPE + key, value));
+                scope.getSpansList().forEach(span -> add(span, service, scope.getScope(), common));
+            }
+        }
+    }
+
+    private void add(
+            Span span, String service, InstrumentationScope scope, Map<String, Object> common) {
+        if (span.getTraceId().size() != 16
+                || span.getSpanId().size() != 8
+                || common.size() + span.getAttributesCount() > ATTRIBUTES_MAX) {
+            refusedCount++;
+            return;
+        }
+        var start = OtlpAttributes.time(span.getStartTimeUnixNano());
+        var row =
+                new LogRow(table)
+                        .add(TIME, start)
+                        .add(
+                                field("timestamp_end", TIME.type()),
+                                OtlpAttributes.time(span.getEndTimeUnixNano()))
+                        .add(
+                                field("duration_nano", ColumnType.UINT64),
+                                Math.max(
+                                        0, span.getEndTimeUnixNano() - span.getStartTimeUnixNano()))
+                        .add(
+                                field("parent_span_id", STRING),
+                                OtlpAttributes.hex(span.getParentSpanId()))
+                        .add(TRACE_ID, OtlpAttributes.hex(span.getTraceId()))
+                        .add(field("span_id", STRING), OtlpAttributes.hex(span.getSpanId()))
+                        .add("span_kind", span.getKind().name())
+                        .add("span_name", span.getName())
+                        .add("span_status_code", span.getStatus().getCode().name())
+                        .add("span_status_message", span.getStatus().getMessage())
+                        .add("trace_state", span.getTraceState())
+                        .add("scope_name", scope.getName())
+                        .add("scope_version", scope.getVersion())
+                        .add(SERVICE, service)
+                        .add(
+                                field("span_events", JSON),
+                                span.getEventsList().stream().map(OtlpSpans::event).toList())
+                        .add(
+                                field("span_links", JSON),
+                                span.getLinksList().stream().map(OtlpSpans::link).toList());
+        common.forEach(row::add);
+        OtlpAttributes.of(span.getAttributesList())
+                .forEach((key, value) -> row.add(SPAN + key, value));
+        spans.add(row);
+        operations.add(
+                new Operation(
+                        service,
+                        span.getName(),
+                        span.getKind().name(),
+                        start.truncatedTo(ChronoUnit.DAYS)));
+    }
+
+    private static Map<String, Object> event(Span.Event event) {
+        return new TreeMap<>(
+                Map.of(
+                        "name", event.getName(),
+                        "time", OtlpAttributes.time(event.getTimeUnixNano()).toString(),
+                        "attributes", OtlpAttributes.of(event.getAttributesList())));
+    }
+
+    private static Map<String, Object> link(Span.Link link) {
+        return new TreeMap<>(
+                Map.of(
+                        "trace_id",
+                                Objects.requireNonNullElse(
+                                        OtlpAttributes.hex(link.getTraceId()), ""),
+                        "span_id",
+                                Objects.requireNonNullElse(
+                                        OtlpAttributes.hex(link.getSpanId()), ""),
+                        "trace_state", link.getTraceState(),
+                        "attributes", OtlpAttributes.of(link.getAttributesList())));
+    }
+
+    /// Those of the spans, then those of the operations.
+    List<LogRow> rows() {
+        var rows = new ArrayList<>(spans);
+        for (var operation : operations) {
+            rows.add(
+                    new LogRow(table + OPERATIONS)
+                            .add(TIME, operation.day())
+                            .add(SERVICE, operation.service())
+                            .add(LogRow.tag("span_name"), operation.name())
+                            .add(LogRow.tag("span_kind"), operation.kind()));
+        }
+        return rows;
+    }
+
+    /// One reason for each span that is left out.
+    List<String> refusals() {
+        return Collections.nCopies(
+                refusedCount,
+                "a span needs its ids, and has at most %d attributes with those of its resource"
+                        .formatted(ATTRIBUTES_MAX));
+    }
+}

@@ -1,0 +1,520 @@
+package terrane.frontend.protocol.postgres;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.TerraneException;
+import terrane.frontend.protocol.postgres.Portal.PreparedStatement;
+import terrane.frontend.protocol.postgres.RunningStatement.ResultColumn;
+import terrane.frontend.protocol.postgres.SessionCommands.Transaction;
+import terrane.frontend.session.Session;
+import terrane.frontend.statement.StatementDescriber;
+import terrane.frontend.statement.StatementExecutor;
+import terrane.query.sql.parse.StatementText;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Carries out the messages of one client after its login, and writes the replies.
+///
+/// In the extended protocol the client sends several messages, then a Sync. After an error all of
+/// them are skipped until there.
+final class MessageHandler {
+    /// Each may hold the text of a statement and a suspended query.
+    private static final int STATEMENTS_MAX = 10_000;
+
+    private static final int PORTALS_MAX = 100;
+
+    /// Types of parameters that say nothing about the value: unknown and void.
+    private static final int UNKNOWN = 705;
+
+    /// What runs statements.
+    record Services(StatementExecutor executor, StatementDescriber describer) {}
+
+    private final Services services;
+    private final Session session;
+    private final SessionCommands commands;
+    private final ClientOutput output;
+    private final MessageBuffer out;
+    private final Map<String, PreparedStatement> statements = new HashMap<>();
+    private final Map<String, Portal> portals = new HashMap<>();
+    private final InsertBatch inserts = new InsertBatch();
+    private boolean isSkipping;
+
+    /// Whether a statement of the open transaction may have written something.
+    private boolean hasWritten;
+
+    /// The query that a cancel request ends.
+    private volatile @Nullable RunningStatement cancellable;
+
+    MessageHandler(
+            Services services, Session session, SessionCommands commands, ClientOutput output) {
+        this.services = services;
+        this.session = session;
+        this.commands = commands;
+        this.output = output;
+        this.out = output.messages();
+    }
+
+    /// Ends the running query. Another thread calls this.
+    void cancel() {
+        var running = cancellable;
+        if (running != null) {
+            running.cancel();
+        }
+    }
+
+    /// Ends all queries, because the client has gone.
+    void close() {
+        portals.values().forEach(Portal::close);
+        cancel();
+    }
+
+    void handle(ClientMessage message) throws IOException, InterruptedException {
+        if (isSkipping && !(message instanceof ClientMessage.Sync)) {
+            return;
+        }
+        try {
+            if (!inserts.isPossible(message)) {
+                runInserts();
+            }
+            if (!isSkipping || message instanceof ClientMessage.Sync) {
+                carryOut(message);
+            }
+        } catch (TerraneException e) {
+            refuse(PostgresError.of(e));
+        } catch (PostgresException e) {
+            refuse(e.error());
+        }
+    }
+
+    private void carryOut(ClientMessage message) throws IOException, InterruptedException {
+        switch (message) {
+            case ClientMessage.Query(var sql) -> {
+                query(sql);
+                ready();
+            }
+            case ClientMessage.Parse parse -> prepare(parse);
+            case ClientMessage.Bind bind -> bind(bind);
+            case ClientMessage.Describe(boolean isPortal, var name) -> {
+                if (isPortal) {
+                    describe(portal(name));
+                } else {
+                    describe(statement(name));
+                }
+            }
+            case ClientMessage.Execute(var name, int rowsMax) -> execute(portal(name), rowsMax);
+            case ClientMessage.Close(boolean isPortal, var name) -> {
+                if (isPortal) {
+                    closePortal(name);
+                } else {
+                    statements.remove(name);
+                }
+                out.begin('3').end();
+            }
+            case ClientMessage.Flush _ -> output.flush();
+            case ClientMessage.Sync _ -> {
+                isSkipping = false;
+                ready();
+            }
+            case ClientMessage.Terminate _, ClientMessage.Password _, ClientMessage.Copy _ -> {}
+        }
+    }
+
+    /// Refuses a message that cannot be read. Clients send Sync after all but a simple query.
+    void refuse(TerraneException e, int type) throws IOException, InterruptedException {
+        runInserts();
+        if (!isSkipping) {
+            refuse(PostgresError.of(e));
+        }
+        if (type == 'Q' || type == 'S') {
+            isSkipping = false;
+            ready();
+        }
+    }
+
+    private void refuse(PostgresError error) throws IOException, InterruptedException {
+        runInserts();
+        if (isSkipping) {
+            return; // the inserts before have failed, so the client has its error
+        }
+        skip(error);
+    }
+
+    /// The client may wait for the error before it sends more.
+    private void skip(PostgresError error) throws IOException {
+        error.write(out, false);
+        output.flush();
+        commands.fail();
+        isSkipping = true;
+    }
+
+    /// Tells the client that it may send the next statement.
+    void ready() throws IOException {
+        if (commands.transaction() == Transaction.NONE) {
+            portals.values().forEach(Portal::close);
+            portals.clear();
+        }
+        out.begin('Z').int8(commands.transaction().letter()).end();
+        output.flush();
+    }
+
+    private void query(String sql) throws IOException, InterruptedException {
+        int begin = 0;
+        try {
+            var texts = StatementText.split(sql);
+            if (texts.isEmpty()) {
+                out.begin('I').end();
+            }
+            for (var text : texts) {
+                begin = text.begin();
+                var statement = new PreparedStatement(Optional.of(text), List.of());
+                try (var portal = new Portal(statement, List.of(), List.of())) {
+                    checkTransaction(text);
+                    if (!command(text, true)) {
+                        start(portal, text.sql()).columns().ifPresent(this::describe);
+                        finish(portal, text, 0);
+                    }
+                }
+            }
+        } catch (TerraneException e) {
+            PostgresError.of(e, sql, begin).write(out, false);
+            commands.fail();
+        } catch (PostgresException e) {
+            e.error().write(out, false);
+        }
+    }
+
+    private void checkTransaction(StatementText text) {
+        if (commands.transaction() == Transaction.FAILED
+                && !SessionCommands.endsTransaction(text)) {
+            throw new PostgresException(
+                    "25P02",
+                    "current transaction is aborted, commands ignored until end of transaction"
+                            + " block; send ROLLBACK");
+        }
+    }
+
+    /// Carries out a statement that concerns only this connection.
+    ///
+    /// @return false if it is another one
+    private boolean command(StatementText text, boolean isDescribed) {
+        var before = commands.reported();
+        var found = commands.run(text);
+        if (found.isEmpty()) {
+            return false;
+        }
+        var result = found.get();
+        if (text.word(0).equals("DEALLOCATE") || result.tag().equals("DISCARD ALL")) {
+            deallocate(text);
+        }
+        if (result.shown().isPresent()) {
+            var shown = result.shown().get();
+            if (isDescribed) {
+                describe(List.of(new ResultColumn(shown.getKey(), PostgresType.TEXT)));
+            }
+            out.begin('D').int16(1);
+            int value = out.beginValue();
+            out.raw(shown.getValue().getBytes(StandardCharsets.UTF_8));
+            out.endValue(value);
+            out.end();
+        }
+        if (result.tag().equals("ROLLBACK") && hasWritten) {
+            out.begin('N').int8('S').text("WARNING").int8('V').text("WARNING");
+            out.int8('C').text("01000").int8('M');
+            out.text("there are no transactions: what was written before ROLLBACK stays");
+            out.int8(0).end();
+        }
+        hasWritten &= commands.transaction() != Transaction.NONE;
+        commands.reported()
+                .forEach((name, value) -> {
+                    if (!value.equals(before.get(name))) {
+                        report(name, value);
+                    }
+                });
+        complete(result.tag());
+        return true;
+    }
+
+    private void deallocate(StatementText text) {
+        int name = text.word(1).equals("PREPARE") ? 2 : 1;
+        if (text.word(name).equals("ALL")) {
+            statements.clear();
+        } else if (name < text.words().size()) {
+            statements.remove(text.words().get(name));
+        }
+    }
+
+    /// Tells the client the value of a setting.
+    void report(String name, String value) {
+        out.begin('S').text(name).text(value).end();
+    }
+
+    private void complete(String tag) {
+        out.begin('C').text(tag).end();
+    }
+
+    private RunningStatement start(Portal portal, String sql) {
+        var format =
+                new RunningStatement.Format(
+                        portal.statement().results(), portal.areBinary(), session.timeZone());
+        var running = RunningStatement.start(services.executor(), sql, session, format);
+        portal.run(running);
+        if (portal.statement().text().filter(MessageHandler::hasRows).isPresent()) {
+            cancellable = running;
+        } else {
+            hasWritten = commands.transaction() != Transaction.NONE;
+        }
+        return running;
+    }
+
+    /// Whether a statement returns rows. A cancel request ends only these: it is not known what
+    /// became of a write that is interrupted.
+    private static boolean hasRows(StatementText text) {
+        return switch (text.word(0)) {
+            case "SELECT", "WITH", "VALUES", "FROM", "TQL", "(" -> true;
+            case "SHOW", "DESC", "DESCRIBE", "EXPLAIN", "ADMIN" -> true;
+            default -> false;
+        };
+    }
+
+    private void finish(Portal portal, StatementText text, int rowsMax)
+            throws IOException, InterruptedException {
+        var running = portal.running().orElseThrow();
+        var sent = portal.send(rowsMax, output);
+        if (sent.isSuspended()) {
+            out.begin('s').end();
+            return;
+        }
+        cancellable = null;
+        complete(
+                tag(text, running.columns().isPresent(), sent.rowCount() + running.affectedRows()));
+    }
+
+    private static String tag(StatementText text, boolean hasResult, long count) {
+        if (hasResult) {
+            return "SELECT " + count;
+        }
+        var first = text.word(0);
+        return switch (first) {
+            case "INSERT" -> "INSERT 0 " + count;
+            case "DELETE", "UPDATE" -> first + " " + count;
+            case "TRUNCATE" -> "TRUNCATE TABLE";
+            case "CREATE", "DROP", "ALTER", "UNDROP" -> first + " " + text.word(1);
+            default -> first;
+        };
+    }
+
+    private void prepare(ClientMessage.Parse parse) {
+        var texts = StatementText.split(parse.sql());
+        if (texts.size() > 1) {
+            throw new PostgresException(
+                    "42601", "cannot insert multiple commands into a prepared statement");
+        }
+        if (statements.size() >= STATEMENTS_MAX) {
+            throw new PostgresException(
+                    "54000", "this connection has too many prepared statements; close some");
+        }
+        if (!parse.name().isEmpty() && statements.containsKey(parse.name())) {
+            throw new PostgresException(
+                    "42P05", "prepared statement \"%s\" already exists".formatted(parse.name()));
+        }
+        texts.forEach(this::checkTransaction);
+        statements.put(
+                parse.name(), new PreparedStatement(texts.stream().findFirst(), parse.types()));
+        out.begin('1').end();
+    }
+
+    private PreparedStatement statement(String name) {
+        var statement = statements.get(name);
+        if (statement == null) {
+            throw new PostgresException(
+                    "26000", "prepared statement \"%s\" does not exist".formatted(name));
+        }
+        return statement;
+    }
+
+    private Portal portal(String name) {
+        var portal = portals.get(name);
+        if (portal == null) {
+            throw new PostgresException("34000", "portal \"%s\" does not exist".formatted(name));
+        }
+        return portal;
+    }
+
+    private void closePortal(String name) {
+        var before = portals.remove(name);
+        if (before != null) {
+            before.close();
+        }
+    }
+
+    private void bind(ClientMessage.Bind bind) throws InterruptedException {
+        var statement = statement(bind.statement());
+        int count = statement.text().map(StatementText::parameterCount).orElse(0);
+        if (bind.values().size() != count) {
+            throw new PostgresException(
+                    "08P01",
+                    "bind message supplies %d parameters, but the prepared statement requires %d"
+                            .formatted(bind.values().size(), count));
+        }
+        var types = count == 0 ? List.<Integer>of() : parameterTypes(statement);
+        boolean isInsert = statement.text().filter(text -> text.rows().isPresent()).isPresent();
+        var values = new ArrayList<String>(count);
+        for (int i = 0; i < count; i++) {
+            var value =
+                    ParameterText.of(
+                            types.get(i),
+                            ClientMessage.isBinary(bind.areBinary(), i),
+                            bind.values().get(i));
+            // A cast after the parameter binds tighter than a sign.
+            values.add(value.startsWith("-") && !isInsert ? "(" + value + ")" : value);
+        }
+        closePortal(bind.portal());
+        if (portals.size() >= PORTALS_MAX) {
+            throw new PostgresException(
+                    "54000", "this connection has too many open portals; close some");
+        }
+        portals.put(bind.portal(), new Portal(statement, values, bind.resultsAreBinary()));
+        out.begin('2').end();
+    }
+
+    /// The types of a statement's parameters: as the client says, or as the columns have them into
+    /// which an INSERT puts them.
+    private List<Integer> parameterTypes(PreparedStatement statement) throws InterruptedException {
+        if (statement.parameters().isPresent()) {
+            return statement.parameters().get();
+        }
+        var text = statement.text().orElseThrow();
+        var types = new ArrayList<Integer>();
+        for (int i = 0; i < text.parameterCount(); i++) {
+            types.add(statement.declared(i) == UNKNOWN ? 0 : statement.declared(i));
+        }
+        if (text.word(0).equals("INSERT") && types.contains(0)) {
+            var columns = services.describer().insertedTypes(text, session);
+            for (int i = 0; i < types.size(); i++) {
+                var column = columns.get(i).map(type -> PostgresType.ofDuckType(type.duckType()));
+                types.set(
+                        i,
+                        types.get(i) != 0 ? types.get(i) : column.map(PostgresType::oid).orElse(0));
+            }
+            statement.know(types);
+        }
+        return types;
+    }
+
+    private void describe(List<ResultColumn> columns) {
+        describe(columns, List.of());
+    }
+
+    private void describe(List<ResultColumn> columns, List<Boolean> areBinary) {
+        out.begin('T').int16(columns.size());
+        for (int i = 0; i < columns.size(); i++) {
+            var type = columns.get(i).type();
+            out.text(columns.get(i).name()).int32(0).int16(0); // of no table
+            out.int32(type.oid()).int16(type.sizeBytes()).int32(-1);
+            out.int16(ClientMessage.isBinary(areBinary, i) ? 1 : 0);
+        }
+        out.end();
+    }
+
+    /// Starts the query, because its first reply has the columns.
+    private void describe(Portal portal) throws IOException, InterruptedException {
+        var text = portal.statement().text();
+        var setting = text.flatMap(commands::setting);
+        if (setting.isPresent()) {
+            describe(List.of(new ResultColumn(setting.get().getKey(), PostgresType.TEXT)));
+            return;
+        }
+        if (text.filter(MessageHandler::hasRows).isEmpty()) {
+            out.begin('n').end();
+            return;
+        }
+        runInserts();
+        if (isSkipping) {
+            return;
+        }
+        checkTransaction(text.get());
+        var running =
+                portal.running().isPresent()
+                        ? portal.running().get()
+                        : start(portal, text.get().bind(portal.values(), 0));
+        var columns = running.columns();
+        if (columns.isEmpty()) {
+            out.begin('n').end();
+            return;
+        }
+        portal.statement().tell(columns.get().stream().map(ResultColumn::type).toList());
+        describe(columns.get(), portal.areBinary());
+    }
+
+    private void describe(PreparedStatement statement) throws InterruptedException {
+        var text = statement.text();
+        var types = text.isEmpty() ? List.<Integer>of() : parameterTypes(statement);
+        var columns = Optional.<List<ResultColumn>>empty();
+        if (text.isPresent()) {
+            var description = new QueryDescription(services, session, text.get(), types);
+            var setting = commands.setting(text.get());
+            columns =
+                    setting.isPresent()
+                            ? Optional.of(
+                                    List.of(
+                                            new ResultColumn(
+                                                    setting.get().getKey(), PostgresType.TEXT)))
+                            : hasRows(text.get()) ? description.columns() : Optional.empty();
+            types = description.parameters();
+            statement.know(description.found());
+        }
+        out.begin('t').int16(types.size());
+        types.forEach(out::int32);
+        out.end();
+        if (columns.isEmpty()) {
+            out.begin('n').end();
+        } else {
+            statement.tell(columns.get().stream().map(ResultColumn::type).toList());
+            describe(columns.get());
+        }
+    }
+
+    private void execute(Portal portal, int rowsMax) throws IOException, InterruptedException {
+        var found = portal.statement().text();
+        if (found.isEmpty()) {
+            out.begin('I').end();
+            return;
+        }
+        var text = found.get();
+        if (portal.running().isEmpty()) {
+            checkTransaction(text);
+            if (inserts.add(portal, out.size())) {
+                complete("INSERT 0 " + text.rows().orElseThrow().count());
+                return;
+            }
+            runInserts();
+            if (isSkipping || command(text, false)) {
+                return;
+            }
+            start(portal, text.bind(portal.values(), 0));
+        }
+        finish(portal, text, rowsMax);
+    }
+
+    /// Writes the rows of all inserts that came one after the other. If that fails, the client gets
+    /// the error in place of the replies that wait.
+    private void runInserts() throws IOException, InterruptedException {
+        var sql = inserts.take();
+        if (sql.isEmpty()) {
+            return;
+        }
+        hasWritten = commands.transaction() != Transaction.NONE;
+        try {
+            RunningStatement.runHere(services.executor(), sql.get(), session);
+        } catch (TerraneException e) {
+            out.cut(inserts.repliesBegin());
+            skip(PostgresError.of(e));
+        }
+    }
+}

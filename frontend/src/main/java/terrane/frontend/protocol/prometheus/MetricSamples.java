@@ -1,0 +1,343 @@
+package terrane.frontend.protocol.prometheus;
+
+import terrane.core.ErrorCode;
+import terrane.core.HeapLimit;
+import terrane.core.TerraneException;
+import terrane.core.bytes.Utf8;
+import terrane.core.rows.ColumnValues;
+import terrane.core.rows.Dictionary;
+import terrane.core.rows.RowBatch;
+import terrane.core.scan.SampleSink;
+import terrane.core.table.ColumnType;
+import terrane.core.table.MetricTables;
+import terrane.core.table.Table;
+import terrane.core.table.TableSchema;
+import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.TableRows;
+import terrane.query.promql.Labels;
+import terrane.query.result.JsonBuffer;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/// The samples of one request. It leaves out bad series and counts them, so that they do not keep
+/// the others from being written.
+public final class MetricSamples {
+    private static final byte[] NAME = Labels.NAME.getBytes(StandardCharsets.UTF_8);
+    private static final int NAME_CHARS_MAX = 255;
+    private static final int LABELS_MAX = 256;
+    private static final int LABEL_BYTES_MAX = 1 << 16;
+
+    /// Of all series. References to symbols let a small request have very many.
+    private static final long TEXT_BYTES_MAX = HeapLimit.of(128L << 20, 16);
+
+    /// As many milliseconds fit into a table of nanoseconds.
+    private static final long TIME_MAX = Long.MAX_VALUE / 1_000_000;
+
+    /// A metric and the names of some labels, which many series have in common.
+    record Shape(String metric, List<String> labels) {}
+
+    private final Dictionary shapeKeys = new Dictionary();
+    private final List<Shape> shapes = new ArrayList<>();
+    private final Dictionary labelTexts = new Dictionary();
+    private final JsonBuffer key = new JsonBuffer();
+    private final JsonBuffer json = new JsonBuffer();
+    private final Set<Labels> metadata = new LinkedHashSet<>();
+
+    /// Of the current series; -1 if it is left out.
+    private int shape = -1;
+
+    private int labelText;
+
+    private int[] shapeOf = new int[256];
+    private int[] labelsOf = new int[256];
+    private long[] times = new long[256];
+    private double[] values = new double[256];
+    private int count;
+    private long refusedCount;
+    private String reason = "";
+
+    /// Begins a series.
+    public void series(Labels labels) {
+        var others = labels.with(Labels.NAME, "");
+        json.cut(0);
+        key.cut(0);
+        json.raw(others.toJson().getBytes(StandardCharsets.UTF_8));
+        key.text(labels.value(Labels.NAME));
+        for (int i = 0; i < others.size(); i++) {
+            key.text(others.name(i));
+        }
+        begin(() -> labels);
+    }
+
+    /// Begins a series. Makes no strings if the labels are sorted and need no escapes, as nearly
+    /// all do.
+    ///
+    /// @param pairs a name, its value, the next name, and so on
+    void series(List<ProtoMessage> pairs) {
+        long bytes = 0;
+        for (var text : pairs) {
+            bytes += text.length();
+        }
+        if (bytes > LABEL_BYTES_MAX) {
+            skipSeries("the labels of a series are too long: bytes_max=" + LABEL_BYTES_MAX);
+        } else if (writePlain(pairs)) {
+            begin(() -> Labels.of(toMap(pairs)));
+        } else if (2 * toMap(pairs).size() != pairs.size()
+                || !pairs.stream()
+                        .allMatch(text ->
+                                Utf8.wellFormed(text.bytes(), text.from(), text.length()))) {
+            skipSeries(
+                    "a series has a label twice, or one that is not UTF-8: "
+                            + Labels.of(toMap(pairs)));
+        } else {
+            series(Labels.of(toMap(pairs)));
+        }
+    }
+
+    private static Map<String, String> toMap(List<ProtoMessage> pairs) {
+        var map = new HashMap<String, String>();
+        for (int i = 0; i < pairs.size(); i += 2) {
+            map.put(pairs.get(i).text(), pairs.get(i + 1).text());
+        }
+        return map;
+    }
+
+    /// Writes what [Labels#toJson] would.
+    private boolean writePlain(List<ProtoMessage> pairs) {
+        json.cut(0);
+        key.cut(0);
+        json.raw('{');
+        var previous = ProtoMessage.EMPTY;
+        for (int i = 0; i < pairs.size(); i += 2) {
+            var name = pairs.get(i);
+            var value = pairs.get(i + 1);
+            if (!isPlain(name)
+                    || !isPlain(value)
+                    || compare(name, previous.bytes(), previous.from(), previous.length()) <= 0) {
+                return false;
+            }
+            previous = name;
+            key.raw(name.bytes(), name.from(), name.length()).raw('"');
+            if (compare(name, NAME, 0, NAME.length) == 0) {
+                key.raw(value.bytes(), value.from(), value.length()).raw('"');
+            } else {
+                json.raw(json.size() == 1 ? "\"" : ",\"")
+                        .raw(name.bytes(), name.from(), name.length());
+                json.raw("\":\"").raw(value.bytes(), value.from(), value.length()).raw('"');
+            }
+        }
+        json.raw('}');
+        return true;
+    }
+
+    private static int compare(ProtoMessage text, byte[] other, int from, int length) {
+        return Arrays.compare(
+                text.bytes(), text.from(), text.from() + text.length(), other, from, from + length);
+    }
+
+    private static boolean isPlain(ProtoMessage text) {
+        for (int i = text.from(); i < text.from() + text.length(); i++) {
+            byte next = text.bytes()[i];
+            if (next < ' ' || next == '"' || next == '\\') {
+                return false;
+            }
+        }
+        return text.length() > 0;
+    }
+
+    private void begin(Supplier<Labels> source) {
+        if (labelTexts.sizeBytes() + 8 * shapeKeys.sizeBytes() > TEXT_BYTES_MAX) {
+            throw TerraneException.rejected(
+                    ErrorCode.TOO_LARGE,
+                    "the request has too many labels; send fewer series at a time");
+        }
+        if (json.size() > 2 * LABEL_BYTES_MAX) {
+            skipSeries("the labels of a series are too long: bytes_max=" + LABEL_BYTES_MAX);
+            return;
+        }
+        labelText = labelTexts.code(json.bytes(), 0, json.size());
+        shape = shapeKeys.code(key.bytes(), 0, key.size());
+        if (shape == shapes.size()) {
+            var names = source.get().toMap();
+            var metric = names.remove(Labels.NAME);
+            shapes.add(new Shape(metric == null ? "" : metric, List.copyOf(names.keySet())));
+        }
+    }
+
+    /// Says why no table can have such series.
+    static Optional<String> mistake(Shape shape) {
+        boolean isValid =
+                isName(shape.metric())
+                        && shape.labels().size() <= LABELS_MAX
+                        && shape.labels().stream().allMatch(MetricSamples::isName);
+        return isValid
+                ? Optional.empty()
+                : Optional.of(
+                        ("a series needs __name__, at most %d labels,"
+                                        + " and names of 1 to %d characters: metric=%s")
+                                .formatted(
+                                        LABELS_MAX,
+                                        NAME_CHARS_MAX,
+                                        TerraneException.quoted(shape.metric())));
+    }
+
+    private static boolean isName(String name) {
+        return !name.isBlank() && name.length() <= NAME_CHARS_MAX && name.indexOf(0) < 0;
+    }
+
+    private void skipSeries(String why) {
+        shape = -1;
+        refuse(0, why);
+    }
+
+    /// Adds a sample to the current series.
+    ///
+    /// @param value [SampleSink#ABSENT] for a stale marker
+    public void add(long millis, double value) {
+        if (shape < 0 || millis > TIME_MAX || millis < -TIME_MAX) {
+            refuse(1, "the time of a sample is out of bounds; send milliseconds since 1970");
+            return;
+        }
+        if (count == times.length) {
+            shapeOf = Arrays.copyOf(shapeOf, 2 * count);
+            labelsOf = Arrays.copyOf(labelsOf, 2 * count);
+            times = Arrays.copyOf(times, 2 * count);
+            values = Arrays.copyOf(values, 2 * count);
+        }
+        shapeOf[count] = shape;
+        labelsOf[count] = labelText;
+        times[count] = millis;
+        values[count++] = value;
+    }
+
+    /// Says what a metric is.
+    public void describe(String metric, String type, String help, String unit) {
+        metadata.add(
+                Labels.of(
+                        Map.of(
+                                Labels.NAME,
+                                MetricWriter.METADATA,
+                                "metric",
+                                metric,
+                                "type",
+                                type,
+                                "help",
+                                help.substring(0, Math.min(help.length(), 1_024)),
+                                "unit",
+                                unit)));
+    }
+
+    /// Counts samples that are left out. The client learns the first reason.
+    public void refuse(long samples, String why) {
+        refusedCount += samples;
+        reason = reason.isEmpty() ? why : reason;
+    }
+
+    public long refusedCount() {
+        return refusedCount;
+    }
+
+    public String reason() {
+        return reason;
+    }
+
+    String metric() {
+        return shape < 0 ? "" : shapes.get(shape).metric();
+    }
+
+    Set<Labels> metadata() {
+        return metadata;
+    }
+
+    List<Shape> shapes() {
+        return shapes;
+    }
+
+    int count() {
+        return count;
+    }
+
+    /// The rows of one physical table.
+    ///
+    /// @param dataIds by the numbers of the shapes that belong there
+    TableRows rows(Table physical, Map<Integer, String> dataIds) {
+        var ids = new Dictionary();
+        int[] idOf = new int[shapes.size()];
+        Arrays.fill(idOf, -1);
+        dataIds.forEach((number, id) -> {
+            byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
+            idOf[number] = ids.code(bytes, 0, bytes.length);
+        });
+        int[] rows = IntStream.range(0, count).filter(row -> idOf[shapeOf[row]] >= 0).toArray();
+        var batches = new ArrayList<RowBatch>();
+        for (int from = 0; from < rows.length; from += RowBatch.ROWS_MAX) {
+            batches.add(
+                    batch(
+                            physical.schema(),
+                            ids,
+                            idOf,
+                            Arrays.copyOfRange(
+                                    rows, from, Math.min(rows.length, from + RowBatch.ROWS_MAX))));
+        }
+        return new TableRows(physical, batches);
+    }
+
+    private RowBatch batch(TableSchema schema, Dictionary ids, int[] idOf, int[] rows) {
+        var type = schema.timeIndex().type();
+        long factor = type.unitsPerSecond() / 1_000;
+        var time =
+                new ColumnValues.Longs(
+                        MetricTables.TIME_COLUMN, type, Optional.empty(), new long[rows.length]);
+        var id =
+                new ColumnValues.Bytes(
+                        MetricTables.DATA_ID_COLUMN,
+                        ColumnType.STRING,
+                        Optional.empty(),
+                        ids.entries(),
+                        new int[rows.length]);
+        var labels =
+                new ColumnValues.Bytes(
+                        MetricTables.LABELS_COLUMN,
+                        ColumnType.STRING,
+                        Optional.empty(),
+                        labelTexts.entries(),
+                        new int[rows.length]);
+        double[] numbers = new double[rows.length];
+        var present = new BitSet(rows.length);
+        for (int i = 0; i < rows.length; i++) {
+            int row = rows[i];
+            time.values()[i] = factor == 0 ? Math.floorDiv(times[row], 1_000) : times[row] * factor;
+            id.codes()[i] = idOf[shapeOf[row]];
+            labels.codes()[i] = labelsOf[row];
+            if (!SampleSink.isAbsent(values[row])) {
+                numbers[i] = values[row];
+                present.set(i);
+            }
+        }
+        Optional<long[]> validity =
+                present.cardinality() == rows.length
+                        ? Optional.empty()
+                        : Optional.of(
+                                Arrays.copyOf(present.toLongArray(), (rows.length + 63) >> 6));
+        return new RowBatch(
+                schema.version(),
+                rows.length,
+                List.of(
+                        time,
+                        new ColumnValues.Doubles(
+                                MetricTables.VALUE_COLUMN, ColumnType.FLOAT64, validity, numbers),
+                        id,
+                        labels));
+    }
+}

@@ -1,0 +1,129 @@
+package terrane.frontend.protocol.prometheus;
+
+import org.xerial.snappy.Snappy;
+
+import terrane.core.bytes.ByteWriter;
+import terrane.core.scan.TimeRange;
+import terrane.core.table.MetricTables;
+import terrane.frontend.protocol.http.ApiCall;
+import terrane.frontend.protocol.http.ApiEndpoint;
+import terrane.frontend.statement.StatementExecutor;
+import terrane.frontend.write.ProtoMessage;
+import terrane.query.promql.Fragment;
+import terrane.query.promql.LabelMatcher;
+import terrane.query.promql.PromValues;
+import terrane.query.promql.QueryMemory;
+import terrane.query.promql.RawSeries;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// The endpoints of remote write and remote read.
+public record RemoteStorageApi(StatementExecutor executor, MetricWriter writer) {
+    private static final String WRITTEN = "X-Prometheus-Remote-Write-%s-Written";
+
+    public List<ApiEndpoint> endpoints() {
+        return Stream.of("/v1/prometheus", PrometheusApi.PREFIX)
+                .flatMap(prefix ->
+                        Stream.of(
+                                new ApiEndpoint("POST", prefix + "/write", this::write),
+                                new ApiEndpoint("POST", prefix + "/read", this::read)))
+                .toList();
+    }
+
+    private void write(ApiCall call) throws IOException, InterruptedException {
+        if (call.parameter("get_vm_proto_version").isPresent()) {
+            // VictoriaMetrics' agent then sends zstd.
+            call.send(200, "text/plain", new byte[] {'1'});
+            return;
+        }
+        List.of("Samples", "Histograms", "Exemplars")
+                .forEach(kind -> call.setHeader(WRITTEN.formatted(kind), "0"));
+        var type = call.contentType();
+        boolean isSecond = type.contains("io.prometheus.write.v2.Request");
+        if (type.contains("proto=") && !isSecond && !type.contains("prometheus.WriteRequest")) {
+            call.sendJson(
+                    415,
+                    Map.of(
+                            "error",
+                            "unknown message; send prometheus.WriteRequest or"
+                                    + " io.prometheus.write.v2.Request"));
+            return;
+        }
+        byte[] body = call.body(true);
+        var samples = isSecond ? RemoteWrite.decodeSecond(body) : RemoteWrite.decodeFirst(body);
+        long written =
+                writer.write(
+                        samples,
+                        call.session(),
+                        call.parameter("physical_table").orElse(MetricTables.DEFAULT_NAME));
+        call.setHeader(WRITTEN.formatted("Samples"), Long.toString(written));
+        if (samples.refusedCount() > 0) {
+            throw PromValues.invalid(
+                    "%d samples were written and %d refused: %s"
+                            .formatted(written, samples.refusedCount(), samples.reason()));
+        }
+        call.send(204);
+    }
+
+    /// Answers with plain samples, which every Prometheus accepts.
+    private void read(ApiCall call) throws IOException, InterruptedException {
+        record Query(List<LabelMatcher> matchers, TimeRange times) {}
+        var queries = new ArrayList<Query>();
+        for (var query : new ProtoMessage(call.body(true)).all(1)) {
+            var matchers = new ArrayList<LabelMatcher>();
+            for (var matcher : query.all(3)) {
+                long kind = matcher.number(1); // =, !=, =~, !~
+                matchers.add(
+                        new LabelMatcher(
+                                matcher.text(2), kind >= 2, kind % 2 == 1, matcher.text(3)));
+            }
+            queries.add(new Query(matchers, new TimeRange(time(query, 1), time(query, 2))));
+        }
+        executor.queryMetrics(
+                "remote read " + queries,
+                call.session(),
+                (store, memory) -> {
+                    var response = new ByteWriter();
+                    for (var query : queries) {
+                        response.u8(ProtoMessage.sizedTag(1))
+                                .bytes(
+                                        encode(
+                                                store.read(
+                                                        query.matchers(),
+                                                        new Fragment.Samples(query.times()),
+                                                        memory),
+                                                memory));
+                    }
+                    call.setHeader("Content-Encoding", "snappy");
+                    call.send(200, ApiCall.PROTOBUF, pack(response.toBytes()));
+                });
+    }
+
+    private static long time(ProtoMessage query, int field) throws IOException {
+        return Math.clamp(query.number(field), -PromValues.MILLIS_MAX, PromValues.MILLIS_MAX);
+    }
+
+    private static byte[] encode(List<RawSeries> all, QueryMemory memory) {
+        var result = new ByteWriter();
+        for (var series : all.stream().sorted(Comparator.comparing(RawSeries::labels)).toList()) {
+            byte[] bytes = RemoteWrite.encode(series);
+            memory.add(4L * bytes.length); // it is copied until it is sent
+            result.u8(ProtoMessage.sizedTag(1)).bytes(bytes);
+        }
+        return result.toBytes();
+    }
+
+    private static byte[] pack(byte[] message) {
+        try {
+            return Snappy.compress(message);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package terrane.frontend.protocol.prometheus;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
+
+import terrane.core.bytes.ByteWriter;
+import terrane.frontend.write.ProtoMessage;
+import terrane.query.promql.RawSeries;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+
+/// Decodes the requests of remote write. Exemplars are not stored.
+public final class RemoteWrite {
+    private static final List<String> TYPES =
+            List.of(
+                    "unknown",
+                    "counter",
+                    "gauge",
+                    "histogram",
+                    "gaugehistogram",
+                    "summary",
+                    "info",
+                    "stateset");
+
+    // The tags of a sample's fields.
+    private static final int VALUE = 1 << 3 | WireFormat.WIRETYPE_FIXED64;
+    private static final int TIME = 2 << 3;
+
+    private final MetricSamples samples = new MetricSamples();
+    private final List<ProtoMessage> pairs = new ArrayList<>();
+
+    private RemoteWrite() {}
+
+    /// Version 1.0: `prometheus.WriteRequest`.
+    public static MetricSamples decodeFirst(byte[] body) throws IOException {
+        var request = new ProtoMessage(body);
+        var decoder = new RemoteWrite();
+        for (var series : request.all(1)) {
+            decoder.pairs.clear();
+            for (var label : series.all(1)) {
+                decoder.label(label);
+            }
+            decoder.series(series, 4);
+        }
+        for (var metadata : request.all(3)) {
+            decoder.samples.describe(
+                    metadata.text(2), type(metadata), metadata.text(4), metadata.text(5));
+        }
+        return decoder.samples;
+    }
+
+    /// Version 2.0: `io.prometheus.write.v2.Request`, whose texts are references to symbols.
+    public static MetricSamples decodeSecond(byte[] body) throws IOException {
+        var request = new ProtoMessage(body);
+        var symbols = request.all(4);
+        var decoder = new RemoteWrite();
+        var described = new HashSet<String>();
+        for (var series : request.all(5)) {
+            decoder.pairs.clear();
+            for (var in = series.message(1).open(); !in.isAtEnd(); ) {
+                decoder.pairs.add(symbol(symbols, in.readUInt32()));
+                decoder.pairs.add(symbol(symbols, in.readUInt32()));
+            }
+            decoder.series(series, 3);
+            var metadata = series.message(5);
+            var metric = decoder.samples.metric();
+            if (metadata.length() > 0 && described.add(metric)) {
+                var type = type(metadata);
+                decoder.samples.describe(
+                        type.matches("histogram|summary")
+                                ? metric.replaceFirst("_(bucket|sum|count)$", "")
+                                : metric,
+                        type,
+                        brief(symbol(symbols, metadata.number(3))),
+                        brief(symbol(symbols, metadata.number(4))));
+            }
+        }
+        return decoder.samples;
+    }
+
+    /// Each series may refer to the same long symbol.
+    private static String brief(ProtoMessage text) {
+        return new ProtoMessage(text.bytes(), text.from(), Math.min(text.length(), 1_024)).text();
+    }
+
+    private static ProtoMessage symbol(List<ProtoMessage> symbols, long number) throws IOException {
+        if (number < 0 || number >= symbols.size()) {
+            throw new IOException("it refers to symbol " + number + " of " + symbols.size());
+        }
+        return symbols.get((int) number);
+    }
+
+    private static String type(ProtoMessage metadata) throws IOException {
+        long number = metadata.number(1);
+        return TYPES.get(number > 0 && number < TYPES.size() ? (int) number : 0);
+    }
+
+    private void label(ProtoMessage label) throws IOException {
+        var name = ProtoMessage.EMPTY;
+        var value = ProtoMessage.EMPTY;
+        var in = label.open();
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            if (tag == ProtoMessage.sizedTag(1)) {
+                name = label.next(in);
+            } else if (tag == ProtoMessage.sizedTag(2)) {
+                value = label.next(in);
+            } else {
+                in.skipField(tag);
+            }
+        }
+        pairs.add(name);
+        pairs.add(value);
+    }
+
+    private void series(ProtoMessage series, int histogramField) throws IOException {
+        samples.series(pairs);
+        var in = series.open();
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            if (tag == ProtoMessage.sizedTag(2)) {
+                int outer = in.pushLimit(in.readRawVarint32());
+                sample(in);
+                in.popLimit(outer);
+            } else {
+                in.skipField(tag);
+            }
+            if (tag == ProtoMessage.sizedTag(histogramField)) {
+                samples.refuse(
+                        1,
+                        "native histograms are not supported; send classic ones"
+                                + " (always_scrape_classic_histograms: true)");
+            }
+        }
+    }
+
+    private void sample(CodedInputStream in) throws IOException {
+        double value = 0;
+        long time = 0;
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            switch (tag) {
+                case VALUE -> value = in.readDouble();
+                case TIME -> time = in.readInt64();
+                default -> in.skipField(tag);
+            }
+        }
+        samples.add(time, value);
+    }
+
+    /// Encodes a `TimeSeries` of version 1.0, which remote read returns too.
+    public static byte[] encode(RawSeries series) {
+        var out = new ByteWriter();
+        series.labels()
+                .toMap()
+                .forEach((name, value) ->
+                        out.u8(ProtoMessage.sizedTag(1))
+                                .bytes(
+                                        new ByteWriter()
+                                                .u8(ProtoMessage.sizedTag(1))
+                                                .string(name)
+                                                .u8(ProtoMessage.sizedTag(2))
+                                                .string(value)
+                                                .toBytes()));
+        for (int i = 0; i < series.times().length; i++) {
+            long time = series.times()[i];
+            out.u8(ProtoMessage.sizedTag(2)).u8(10 + CodedOutputStream.computeInt64SizeNoTag(time));
+            out.u8(VALUE).i64(Double.doubleToRawLongBits(series.values()[i])).u8(TIME).varint(time);
+        }
+        return out.toBytes();
+    }
+}

@@ -1,0 +1,28 @@
+package terrane.frontend.protocol.tcp;
+
+import terrane.core.MemoryLimiter;
+import terrane.core.time.Clock;
+import terrane.frontend.statement.StatementDescriber;
+import terrane.frontend.statement.StatementExecutor;
+import terrane.frontend.write.AutoSchema;
+import terrane.wire.tls.NodeTls;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/// What the connections of one port need.
+///
+/// @param tls for encrypted connections, and then for no others
+/// @param budget for large messages
+/// @param timeout of a query, if the client names none
+/// @param version of Terrane
+public record PortContext(
+        PortLogin login,
+        StatementExecutor executor,
+        StatementDescriber describer,
+        AutoSchema tables,
+        Optional<NodeTls> tls,
+        MemoryLimiter budget,
+        Duration timeout,
+        String version,
+        Clock clock) {}

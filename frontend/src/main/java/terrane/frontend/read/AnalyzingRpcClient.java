@@ -1,0 +1,147 @@
+package terrane.frontend.read;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.Address;
+import terrane.core.TerraneException;
+import terrane.core.time.Clock;
+import terrane.frontend.catalog.RpcClient;
+import terrane.wire.Reply;
+import terrane.wire.Request;
+import terrane.wire.message.RegionRequest.Analyze;
+import terrane.wire.message.RegionRequest.AnalyzeReply;
+import terrane.wire.message.RegionRequest.ReadRequest;
+import terrane.wire.message.RegionRequest.ReadStatistics;
+import terrane.wire.message.RegionRequest.ScanChunk;
+import terrane.wire.rpc.ReplyStream;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/// Has datanodes report what they do for the requests of one query. The rows of the replies pass
+/// through it as they are.
+final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
+    /// So many parts are read of a region whose rows were not all needed, to get its report.
+    private static final int UNUSED_PARTS_MAX = 16;
+
+    private final RpcClient client;
+    private final Clock clock;
+    private final Queue<AnalyzedStream> streams = new ConcurrentLinkedQueue<>();
+
+    /// What a request has taken.
+    ///
+    /// @param bytes of the replies
+    /// @param elapsed until the last reply had arrived
+    record AnalyzedRequest(
+            Address address,
+            ReadRequest request,
+            ReadStatistics statistics,
+            long rows,
+            long bytes,
+            Duration elapsed) {}
+
+    AnalyzingRpcClient(RpcClient client, Clock clock) {
+        this.client = client;
+        this.clock = clock;
+    }
+
+    @Override
+    public <R extends Reply> R call(Address to, Request<R> request, Duration atMost)
+            throws InterruptedException {
+        return client.call(to, request, atMost);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the replies to a ReadRequest are ScanChunks
+    public <R extends Reply> ReplyStream<R> stream(Address to, Request<R> request, Duration atMost)
+            throws InterruptedException {
+        if (!(request instanceof ReadRequest read)) {
+            return client.stream(to, request, atMost);
+        }
+        long beganNanos = clock.nanos();
+        var replies = client.stream(to, new Analyze(read), atMost);
+        var stream = new AnalyzedStream(to, read, replies, beganNanos);
+        streams.add(stream);
+        return (ReplyStream<R>) stream;
+    }
+
+    private final class AnalyzedStream implements ReplyStream<ScanChunk> {
+        private final Address address;
+        private final ReadRequest request;
+        private final ReplyStream<AnalyzeReply> replies;
+        private final long beganNanos;
+        private long rows;
+        private long bytes;
+        private @Nullable AnalyzedRequest result;
+
+        AnalyzedStream(
+                Address address,
+                ReadRequest request,
+                ReplyStream<AnalyzeReply> replies,
+                long beganNanos) {
+            this.address = address;
+            this.request = request;
+            this.replies = replies;
+            this.beganNanos = beganNanos;
+        }
+
+        @Override
+        public synchronized Optional<ScanChunk> next() throws InterruptedException {
+            while (true) {
+                switch (replies.next().orElse(null)) {
+                    case null -> {
+                        return Optional.empty();
+                    }
+                    case ScanChunk chunk -> {
+                        rows += chunk.rowCount();
+                        bytes += chunk.arrow().length;
+                        return Optional.of(chunk);
+                    }
+                    case ReadStatistics statistics -> {
+                        var elapsed = Duration.ofNanos(clock.nanos() - beganNanos);
+                        result =
+                                new AnalyzedRequest(
+                                        address, request, statistics, rows, bytes, elapsed);
+                    }
+                }
+            }
+        }
+
+        /// Stays open, because the report may still come.
+        @Override
+        public void close() {}
+
+        synchronized Optional<AnalyzedRequest> result() throws InterruptedException {
+            try {
+                for (int i = 0; result == null && i < UNUSED_PARTS_MAX; i++) {
+                    if (next().isEmpty()) {
+                        break;
+                    }
+                }
+            } catch (TerraneException e) {
+                return Optional.empty(); // the query has gone on without this request
+            }
+            return Optional.ofNullable(result);
+        }
+    }
+
+    /// To be called when the query has ended.
+    ///
+    /// @return the requests that were answered, in the order in which they were sent
+    List<AnalyzedRequest> results() throws InterruptedException {
+        var results = new ArrayList<AnalyzedRequest>();
+        for (var stream : streams) {
+            stream.result().ifPresent(results::add);
+        }
+        return results;
+    }
+
+    @Override
+    public void close() {
+        streams.forEach(stream -> stream.replies.close());
+    }
+}

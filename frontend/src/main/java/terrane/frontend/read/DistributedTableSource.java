@@ -1,0 +1,38 @@
+package terrane.frontend.read;
+
+import terrane.core.scan.ScanRequest;
+import terrane.core.table.Table;
+import terrane.core.time.Clock;
+import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.RegionPruner;
+import terrane.frontend.catalog.RpcClient;
+import terrane.query.execute.ChunkStream;
+import terrane.query.execute.TableSource;
+
+import java.time.Duration;
+import java.util.Arrays;
+
+/// Reads tables from the leaders of their regions, several at a time. It leaves out regions that
+/// have no rows for the query.
+public final class DistributedTableSource implements TableSource {
+    private final RemoteRegionScan.World world;
+    private final Duration atMost;
+
+    /// @param atMost how long one scan may wait for leaders
+    public DistributedTableSource(
+            CatalogCache cache, RpcClient rpcClient, Clock clock, Duration atMost) {
+        this.world = new RemoteRegionScan.World(cache, rpcClient, clock);
+        this.atMost = atMost;
+    }
+
+    @Override
+    public ChunkStream scan(Table table, ScanRequest spec) {
+        long deadline = world.clock().nanosAfter(atMost);
+        var scans =
+                Arrays.stream(new RegionPruner(table).mayHold(spec.predicates()))
+                        .mapToObj(number -> table.id().region(number))
+                        .map(region -> new RemoteRegionScan(world, region, spec, deadline))
+                        .toList();
+        return new MergeScan(scans);
+    }
+}

@@ -1,0 +1,76 @@
+package terrane.frontend.read;
+
+import terrane.core.LeaderHint;
+import terrane.query.plan.AggregateQuery;
+import terrane.query.plan.RowQuery;
+import terrane.query.plan.SelectPlan;
+import terrane.query.sql.distribute.DistributedSelect;
+import terrane.wire.message.RegionRequest.Relation;
+
+import java.util.List;
+
+/// Says which part of a SELECT runs where. A [QueryPlanner] makes it, and a [SelectRunner] carries
+/// it out.
+sealed interface QueryPlan {
+    /// The ways to run a SELECT, the fastest first.
+    enum Method {
+        AGGREGATES,
+        ROWS,
+        DATANODE,
+        DISTRIBUTED,
+        FRONTEND
+    }
+
+    Method method();
+
+    /// Each leader computes the groups of its region without DuckDB, and the frontend adds them up.
+    record Aggregates(AggregateQuery query, List<LeaderHint> leaders) implements QueryPlan {
+        @Override
+        public Method method() {
+            return Method.AGGREGATES;
+        }
+    }
+
+    /// Each leader finds the rows of its region without DuckDB, and the frontend passes them on.
+    ///
+    /// @param isMerged whether the rows of several regions must be brought into one order
+    record Rows(RowQuery query, boolean isMerged, List<LeaderHint> leaders) implements QueryPlan {
+        @Override
+        public Method method() {
+            return Method.ROWS;
+        }
+    }
+
+    /// One datanode leads all regions. It runs the statement in DuckDB, so that only the result
+    /// goes over the network.
+    ///
+    /// @param leader of one of the regions
+    record OnDatanode(SelectPlan select, LeaderHint leader, List<Relation> relations)
+            implements QueryPlan {
+        @Override
+        public Method method() {
+            return Method.DATANODE;
+        }
+    }
+
+    /// Each datanode runs a statement over the rows of its regions in DuckDB, and the frontend
+    /// combines the results.
+    ///
+    /// @param select the whole statement
+    /// @param parts what each datanode does
+    record Distributed(SelectPlan select, DistributedSelect query, List<OnDatanode> parts)
+            implements QueryPlan {
+        @Override
+        public Method method() {
+            return Method.DISTRIBUTED;
+        }
+    }
+
+    /// The frontend fetches the rows of all regions, and runs the statement in DuckDB.
+    record OnFrontend(SelectPlan select) implements QueryPlan {
+        @Override
+        public Method method() {
+            return Method.FRONTEND;
+        }
+    }
+}

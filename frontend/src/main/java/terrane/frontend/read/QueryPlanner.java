@@ -1,0 +1,297 @@
+package terrane.frontend.read;
+
+import terrane.core.LeaderHint;
+import terrane.core.TerraneException;
+import terrane.core.scan.Predicate;
+import terrane.core.scan.RowRequest.Selection;
+import terrane.core.table.Table;
+import terrane.core.time.Clock;
+import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.RegionPruner;
+import terrane.frontend.read.QueryPlan.Method;
+import terrane.frontend.session.ReadableTables;
+import terrane.frontend.session.Session;
+import terrane.query.plan.ParsedQuery;
+import terrane.query.plan.SelectPlan;
+import terrane.query.sql.SelectPlanner;
+import terrane.query.sql.dialect.Dialect;
+import terrane.query.sql.parse.Statement.Select;
+import terrane.query.sql.simple.AggregateQueryParser;
+import terrane.query.sql.simple.QueryScope;
+import terrane.query.sql.simple.RowQueryParser;
+import terrane.wire.message.RegionRequest.LedRegion;
+import terrane.wire.message.RegionRequest.Relation;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Decides which part of a SELECT runs where. The first way that is possible is the fastest:
+///
+/// | method | when |
+/// | --- | --- |
+/// | `AGGREGATES` | aggregates by time and tags, as [AggregateQueryParser] knows them |
+/// | `ROWS` | rows of one table as they are, as [RowQueryParser] knows them |
+/// | `DATANODE` | one datanode leads all regions that the statement reads |
+/// | `DISTRIBUTED` | one table; [SelectPlanner#distribute] can divide the statement |
+/// | `FRONTEND` | everything else |
+///
+/// DuckDB's parser, which takes longer than a small query, reads the statement only for the last
+/// three.
+public final class QueryPlanner {
+    /// All of them send rows at the same time, and each may send some megabytes ahead.
+    private static final int ROW_REGIONS_MAX = 16;
+
+    private static final String NO_LEADER = "a region has no leader at the moment";
+
+    private final SelectPlanner planner;
+    private final CatalogCache cache;
+    private final Clock clock;
+    private final boolean hasDirectScan;
+
+    /// @param hasDirectScan whether the first two methods are possible, unless a session says
+    ///   something else
+    public QueryPlanner(
+            SelectPlanner planner, CatalogCache cache, Clock clock, boolean hasDirectScan) {
+        this.clock = clock;
+        this.hasDirectScan = hasDirectScan;
+        this.planner = planner;
+        this.cache = cache;
+    }
+
+    /// @param excluded methods that are not possible, with the reason. This adds those that it
+    ///   finds impossible; the caller adds one that has failed, and plans again
+    /// @throws TerraneException.Rejected as [SelectPlanner#plan]
+    QueryPlan plan(Select select, Session session, Map<Method, String> excluded)
+            throws InterruptedException {
+        if (!session.directScan().orElse(hasDirectScan)) {
+            excludeDirectScan("direct_scan is off", excluded);
+        }
+        var tables = ReadableTables.of(cache, session.client());
+        var scope =
+                new QueryScope(
+                        select.schema(),
+                        session.timeZone(),
+                        clock.now(),
+                        tables::stored,
+                        dialect());
+        var direct = aggregates(select, scope, excluded).or(() -> rows(select, scope, excluded));
+        if (direct.isPresent()) {
+            return direct.get();
+        }
+        if (!session.hasDatanodeQuery()) {
+            var _ = notOnDatanodes("datanode_query is off", excluded);
+        }
+        var plan = select(select, session);
+        var remote = onDatanodes(plan, excluded);
+        return remote.isPresent() ? remote.get() : new QueryPlan.OnFrontend(plan);
+    }
+
+    public Dialect dialect() {
+        return cache.dialect();
+    }
+
+    SelectPlanner selectPlanner() {
+        return planner;
+    }
+
+    private static void excludeDirectScan(String reason, Map<Method, String> excluded) {
+        excluded.putIfAbsent(Method.AGGREGATES, reason);
+        excluded.putIfAbsent(Method.ROWS, reason);
+    }
+
+    /// Plans a statement for DuckDB, wherever that runs.
+    public SelectPlan select(Select select, Session session) throws InterruptedException {
+        var tables = new TqlTables(ReadableTables.of(cache, session.client()), select.schema());
+        return planner.plan(
+                tables.rewrite(select.sql()),
+                select.schema(),
+                session.timeZone(),
+                tables,
+                session.variables());
+    }
+
+    /// Whether the next method may succeed where one has failed. If not, the query fails or starts
+    /// again.
+    static boolean canContinue(Method failed, TerraneException e) {
+        return switch (failed) {
+            case AGGREGATES, ROWS ->
+                    switch (e) {
+                        case TerraneException.NotLeader _,
+                                TerraneException.Unavailable _,
+                                TerraneException.Uncertain _ ->
+                                true;
+                        case TerraneException.Rejected _ ->
+                                switch (e.code()) {
+                                    case UNSUPPORTED, TOO_LARGE, REGION_NOT_FOUND -> true;
+                                    default -> false;
+                                };
+                        case TerraneException.Corrupt _ -> false;
+                    };
+            case DATANODE, DISTRIBUTED ->
+                    e instanceof TerraneException.Rejected
+                            && switch (e.code()) {
+                                // The datanode has no room for all files at once, or the statement
+                                // failed on some row. DuckDB does not say why a streamed result
+                                // fails, but the frontend's run will.
+                                case TOO_LARGE, INVALID_SQL -> true;
+                                default -> false;
+                            };
+            case FRONTEND -> false;
+        };
+    }
+
+    private Optional<QueryPlan> aggregates(
+            Select select, QueryScope scope, Map<Method, String> excluded) {
+        if (excluded.containsKey(Method.AGGREGATES)) {
+            return Optional.empty();
+        }
+        var parsed = AggregateQueryParser.parse(select.sql(), scope);
+        return found(parsed, Method.AGGREGATES, excluded)
+                .flatMap(query -> {
+                    var leaders = leaders(query.table(), query.request().conditions());
+                    if (leaders.isEmpty()) {
+                        excluded.put(Method.AGGREGATES, NO_LEADER);
+                    }
+                    return leaders.map(known -> new QueryPlan.Aggregates(query, known));
+                });
+    }
+
+    private static <Q> Optional<Q> found(
+            ParsedQuery<Q> parsed, Method method, Map<Method, String> excluded) {
+        if (parsed.query().isEmpty()) {
+            excluded.put(method, parsed.reason());
+        }
+        return parsed.query();
+    }
+
+    private Optional<QueryPlan> rows(
+            Select select, QueryScope scope, Map<Method, String> excluded) {
+        if (excluded.containsKey(Method.ROWS)) {
+            return Optional.empty();
+        }
+        var parsed = RowQueryParser.parse(select.sql(), scope);
+        return found(parsed, Method.ROWS, excluded)
+                .flatMap(query -> {
+                    var leaders = leaders(query.table(), query.request().rows().predicates());
+                    int count = leaders.map(List::size).orElse(0);
+                    boolean isMerged =
+                            count > 1 && !(query.request().selection() instanceof Selection.All);
+                    if (count == 0) {
+                        excluded.put(Method.ROWS, NO_LEADER);
+                    } else if (count > ROW_REGIONS_MAX) {
+                        excluded.put(Method.ROWS, "it reads more than 16 regions");
+                    } else if (isMerged && !RowMerge.canMerge(query)) {
+                        excluded.put(
+                                Method.ROWS, "a tag by which it is sorted is not of type STRING");
+                    } else {
+                        return Optional.of(
+                                new QueryPlan.Rows(query, isMerged, leaders.orElseThrow()));
+                    }
+                    return Optional.empty();
+                });
+    }
+
+    /// The leaders of the regions that may hold such rows; empty if one has none.
+    private Optional<List<LeaderHint>> leaders(Table table, List<Predicate> predicates) {
+        int[] numbers = new RegionPruner(table).mayHold(predicates);
+        var leaders = new ArrayList<LeaderHint>(numbers.length);
+        for (int number : numbers) {
+            var region = cache.leader(table.id().region(number));
+            var leader = region.flatMap(known -> known.leader());
+            if (leader.isEmpty()) {
+                return Optional.empty();
+            }
+            leaders.add(
+                    new LeaderHint(
+                            region.get().region(),
+                            region.get().epoch(),
+                            leader.get().node(),
+                            leader.get().address()));
+        }
+        return Optional.of(leaders);
+    }
+
+    private Optional<QueryPlan> onDatanodes(SelectPlan select, Map<Method, String> excluded)
+            throws InterruptedException {
+        if (excluded.containsKey(Method.DATANODE) && excluded.containsKey(Method.DISTRIBUTED)) {
+            return Optional.empty();
+        }
+        if (!select.virtual().isEmpty()
+                || select.scans().isEmpty()
+                || select.scans().stream()
+                        .anyMatch(scan -> TqlTables.query(scan.table()).isPresent())) {
+            return notOnDatanodes("it reads something else than stored tables", excluded);
+        }
+        var leaders = new ArrayList<List<LeaderHint>>();
+        for (var scan : select.scans()) {
+            var known = leaders(scan.table(), scan.spec().predicates());
+            if (known.isEmpty()) {
+                return notOnDatanodes(NO_LEADER, excluded);
+            }
+            leaders.add(known.get());
+        }
+        var datanodes = leaders.stream().flatMap(List::stream).map(LeaderHint::leader).distinct();
+        if (datanodes.count() > 1) {
+            excluded.putIfAbsent(
+                    Method.DATANODE, "several datanodes lead the regions that it reads");
+            return distributed(select, leaders, excluded);
+        }
+        return excluded.containsKey(Method.DATANODE)
+                ? Optional.empty()
+                : Optional.of(onDatanode(select, leaders));
+    }
+
+    private static Optional<QueryPlan> notOnDatanodes(String reason, Map<Method, String> excluded) {
+        excluded.putIfAbsent(Method.DATANODE, reason);
+        excluded.putIfAbsent(Method.DISTRIBUTED, reason);
+        return Optional.empty();
+    }
+
+    /// @param leaders of the regions that each scan reads, all on one datanode
+    private static QueryPlan.OnDatanode onDatanode(
+            SelectPlan select, List<List<LeaderHint>> leaders) {
+        var relations = new ArrayList<Relation>();
+        for (int i = 0; i < leaders.size(); i++) {
+            var scan = select.scans().get(i);
+            var regions =
+                    leaders.get(i).stream()
+                            .map(leader -> new LedRegion(leader.region(), leader.epoch()))
+                            .toList();
+            relations.add(new Relation(scan.relation(), regions, scan.spec()));
+        }
+        return new QueryPlan.OnDatanode(select, leaders.getFirst().getFirst(), relations);
+    }
+
+    private Optional<QueryPlan> distributed(
+            SelectPlan select, List<List<LeaderHint>> leaders, Map<Method, String> excluded)
+            throws InterruptedException {
+        if (excluded.containsKey(Method.DISTRIBUTED)) {
+            return Optional.empty();
+        }
+        if (leaders.size() > 1 || !select.isReadOnce()) {
+            excluded.put(Method.DISTRIBUTED, "it reads several tables, or one several times");
+            return Optional.empty();
+        }
+        var parsed = planner.distribute(select);
+        return found(parsed, Method.DISTRIBUTED, excluded)
+                .map(query -> {
+                    var part = new SelectPlan(query.datanodeSql(), select.scans(), List.of(), true);
+                    var parts =
+                            leaders.getFirst().stream()
+                                    .collect(
+                                            Collectors.groupingBy(
+                                                    LeaderHint::leader,
+                                                    LinkedHashMap::new,
+                                                    Collectors.toList()))
+                                    .values()
+                                    .stream()
+                                    .map(regions -> onDatanode(part, List.of(regions)))
+                                    .toList();
+                    return new QueryPlan.Distributed(select, query, parts);
+                });
+    }
+}

@@ -1,0 +1,168 @@
+package terrane.frontend.read;
+
+import terrane.core.RegionId;
+import terrane.core.TerraneException;
+import terrane.core.scan.ScanRequest;
+import terrane.core.scan.TimeRange;
+import terrane.core.table.Column;
+import terrane.core.table.TableName;
+import terrane.frontend.catalog.RegionPruner;
+import terrane.frontend.session.ReadableTables;
+import terrane.frontend.session.Session;
+import terrane.query.promql.Fragment;
+import terrane.query.promql.FragmentCodec;
+import terrane.query.promql.LabelMatcher;
+import terrane.query.promql.MetricStore;
+import terrane.query.promql.QueryMemory;
+import terrane.query.promql.RawSeries;
+import terrane.wire.message.RegionRequest;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+
+/// Has the leaders of regions compute the fragments of one PromQL query. If a region moves
+/// meanwhile, its new leader computes the fragment again.
+public final class RegionMetricStore implements MetricStore {
+    /// Queries of metrics that do not exist are common, and must not wait long for a metasrv that
+    /// is away.
+    private static final Duration REFRESH_TIMEOUT = Duration.ofMillis(200);
+
+    /// Of one selector at a time. A datanode refuses too many.
+    private static final int REQUESTS_MAX = 8;
+
+    private final SelectRunner runner;
+    private final SelectRunner.Sources sources;
+    private final Session session;
+    private final MetricCatalog catalog;
+    private boolean isRefreshed;
+
+    RegionMetricStore(SelectRunner runner, SelectRunner.Sources sources, Session session) {
+        this.runner = runner;
+        this.sources = sources;
+        this.session = session;
+        this.catalog =
+                new MetricCatalog(
+                        ReadableTables.of(sources.cache(), session.client()), session.schema());
+    }
+
+    public MetricCatalog catalog() {
+        return catalog;
+    }
+
+    /// One request.
+    record RegionRead(TableName table, RegionId region, ScanRequest rows, byte[] fragment) {}
+
+    List<RegionRead> plan(List<LabelMatcher> matchers, Fragment.Task task)
+            throws InterruptedException {
+        if (!isRefreshed && catalog.named(matchers).isEmpty()) {
+            isRefreshed = true;
+            refresh();
+        }
+        var reads = new ArrayList<RegionRead>();
+        for (var target : catalog.targets(matchers, sources.cache())) {
+            var table = target.table();
+            var columns =
+                    Stream.concat(
+                                    table.schema().tags().stream(),
+                                    task.needsSamples()
+                                            ? Stream.of(target.field())
+                                            : Stream.empty())
+                            .map(Column::id)
+                            .toList();
+            long perSecond = table.schema().timeIndex().type().unitsPerSecond();
+            var times =
+                    new TimeRange(
+                            units(task.times().from(), perSecond),
+                            units(task.times().to() + 1, perSecond) - 1);
+            var rows = new ScanRequest(columns, times, target.conditions(), ScanRequest.NO_LIMIT);
+            byte[] fragment =
+                    FragmentCodec.encode(new Fragment(target.source(), target.matchers(), task));
+            for (int number : new RegionPruner(table).mayHold(target.conditions())) {
+                reads.add(new RegionRead(table.name(), table.id().region(number), rows, fragment));
+            }
+        }
+        return reads;
+    }
+
+    /// Another frontend may have created a metric a moment ago.
+    private void refresh() throws InterruptedException {
+        try {
+            sources.cache().refresh(REFRESH_TIMEOUT);
+        } catch (TerraneException e) {
+            // No metasrv replied: use the metrics that this frontend knows.
+        }
+    }
+
+    /// The first time in a table's unit that is not before `millis`.
+    private static long units(long millis, long perSecond) {
+        long factor = perSecond / 1_000;
+        return factor == 0
+                ? Math.ceilDiv(millis, 1_000)
+                : Math.clamp(millis, -Long.MAX_VALUE / factor, Long.MAX_VALUE / factor) * factor;
+    }
+
+    @Override
+    public List<RawSeries> read(List<LabelMatcher> matchers, Fragment.Task task, QueryMemory memory)
+            throws InterruptedException {
+        var reads = plan(matchers, task);
+        if (reads.size() == 1) {
+            return read(reads.getFirst(), memory);
+        }
+        var all = new ArrayList<RawSeries>();
+        var permits = new Semaphore(REQUESTS_MAX);
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var running =
+                    reads.stream()
+                            .map(read ->
+                                    threads.submit(() -> {
+                                        permits.acquire();
+                                        try {
+                                            return read(read, memory);
+                                        } finally {
+                                            permits.release();
+                                        }
+                                    }))
+                            .toList();
+            try {
+                for (var region : running) {
+                    all.addAll(region.get());
+                }
+            } finally {
+                threads.shutdownNow();
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof TerraneException known
+                    ? known
+                    : new IllegalStateException("a region could not be read", e);
+        }
+        return all;
+    }
+
+    List<RawSeries> read(RegionRead read, QueryMemory memory) throws InterruptedException {
+        return runner.askLeader(
+                read.region(),
+                session,
+                (leader, atMost) -> {
+                    var request =
+                            new RegionRequest.Evaluate(
+                                    read.region(),
+                                    leader.epoch(),
+                                    leader.leader().incarnation(),
+                                    read.rows(),
+                                    read.fragment());
+                    var series = new ArrayList<RawSeries>();
+                    try (var parts =
+                            sources.rpcClient().stream(leader.address(), request, atMost)) {
+                        for (var part = parts.next(); part.isPresent(); part = parts.next()) {
+                            FragmentCodec.receive(part.get().arrow(), series, memory);
+                        }
+                    }
+                    return series;
+                });
+    }
+}

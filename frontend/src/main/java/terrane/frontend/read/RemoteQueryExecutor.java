@@ -1,0 +1,117 @@
+package terrane.frontend.read;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.frontend.catalog.RpcClient;
+import terrane.query.execute.Chunk;
+import terrane.query.execute.ChunkStream;
+import terrane.query.execute.SelectExecutor;
+import terrane.query.result.RowSink;
+import terrane.wire.message.RegionRequest.Query;
+import terrane.wire.message.RegionRequest.ScanChunk;
+import terrane.wire.rpc.ReplyStream;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Has datanodes run statements in DuckDB. Passes the result of one on, and combines those of
+/// several.
+final class RemoteQueryExecutor {
+    private final RpcClient rpcClient;
+    private final SelectExecutor executor;
+
+    RemoteQueryExecutor(RpcClient rpcClient, SelectExecutor executor) {
+        this.rpcClient = rpcClient;
+        this.executor = executor;
+    }
+
+    /// @throws TerraneException.Unavailable if the datanode no longer leads a region; then the
+    ///   query can start again, unless the sink has sent rows
+    void run(QueryPlan.OnDatanode plan, Duration atMost, RowSink sink) throws InterruptedException {
+        try (var results = new Results(List.of(plan), atMost)) {
+            pass(results, sink);
+        } catch (TerraneException.Rejected e) {
+            if (e.code() == ErrorCode.INVALID_SQL && !sink.hasSent()) {
+                executor.findMistake(plan.select(), atMost);
+            }
+            throw e;
+        }
+    }
+
+    /// @throws TerraneException.Unavailable as the other method
+    void run(QueryPlan.Distributed plan, Duration atMost, RowSink sink)
+            throws InterruptedException {
+        try (var results = new Results(plan.parts(), atMost)) {
+            if (plan.query().frontendSql().isPresent()) {
+                executor.execute(plan.select(), plan.query(), results, atMost, sink);
+            } else {
+                pass(results, sink);
+            }
+        }
+    }
+
+    private void pass(Results results, RowSink sink) throws InterruptedException {
+        boolean hasColumns = false;
+        for (var part = results.next(); part.isPresent(); part = results.next()) {
+            // The first part of each result only names the columns, which are the same.
+            if (part.get().rowCount() > 0 || !hasColumns) {
+                executor.pass(part.get().arrow(), part.get().rowCount(), sink);
+                sink.flush();
+                hasColumns = true;
+            }
+        }
+    }
+
+    /// The results of some datanodes, one after the other. All of them compute at the same time,
+    /// and each sends some megabytes ahead.
+    private final class Results implements ChunkStream {
+        private final List<ReplyStream<ScanChunk>> streams = new ArrayList<>();
+        private int current;
+
+        Results(List<QueryPlan.OnDatanode> parts, Duration atMost) throws InterruptedException {
+            try {
+                for (var part : parts) {
+                    var select = part.select();
+                    var leader = part.leader();
+                    var query =
+                            new Query(
+                                    leader.leader().incarnation(),
+                                    select.sql(),
+                                    part.relations(),
+                                    select.isReadOnce(),
+                                    atMost);
+                    streams.add(rpcClient.stream(leader.address(), query, atMost));
+                }
+            } catch (InterruptedException | RuntimeException e) {
+                close();
+                throw e;
+            }
+        }
+
+        @Override
+        public Optional<Chunk> next() throws InterruptedException {
+            try {
+                while (current < streams.size()) {
+                    var part = streams.get(current).next();
+                    if (part.isPresent()) {
+                        return Optional.of(new Chunk(part.get().rowCount(), part.get().arrow()));
+                    }
+                    current++;
+                }
+                return Optional.empty();
+            } catch (TerraneException.Rejected e) {
+                if (e.code() == ErrorCode.REGION_NOT_FOUND) {
+                    throw new TerraneException.Unavailable(e.code(), e.text(), Duration.ZERO, e);
+                }
+                throw e;
+            }
+        }
+
+        @Override
+        public void close() {
+            streams.forEach(ReplyStream::close);
+        }
+    }
+}

@@ -1,0 +1,320 @@
+package terrane.frontend.read;
+
+import terrane.core.ErrorCode;
+import terrane.core.LeaderHint;
+import terrane.core.MemoryLimiter;
+import terrane.core.RegionId;
+import terrane.core.TerraneException;
+import terrane.core.TerraneException.NotLeader;
+import terrane.core.TerraneException.Rejected;
+import terrane.core.TerraneException.Unavailable;
+import terrane.core.TerraneException.Uncertain;
+import terrane.core.WalOffset;
+import terrane.core.table.Table;
+import terrane.core.time.Clock;
+import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.RpcClient;
+import terrane.frontend.read.QueryPlan.Method;
+import terrane.frontend.session.ReadableTables;
+import terrane.frontend.session.Session;
+import terrane.query.execute.SelectExecutor;
+import terrane.query.execute.SelectedKeys;
+import terrane.query.plan.SelectPlan;
+import terrane.query.promql.QueryMemory;
+import terrane.query.result.QueryResult;
+import terrane.query.result.RowSink;
+import terrane.query.sql.SelectPlanner;
+import terrane.query.sql.parse.Statement.Delete;
+import terrane.query.sql.parse.Statement.Select;
+import terrane.query.sql.parse.TqlQuery;
+import terrane.query.sql.system.InformationSchemaSource;
+import terrane.wire.message.RegionRequest;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/// Runs queries. If a region's leader is lost in the middle, the query starts again: it has changed
+/// nothing, and the client has received nothing yet.
+public final class SelectRunner {
+    private static final Duration PAUSE = Duration.ofMillis(20);
+
+    /// Other queries may have had the memory, but a query that needs it all fails each time.
+    private static final int MEMORY_ATTEMPTS_MAX = 3;
+
+    /// How long a query about an unknown table waits for a metasrv's reply.
+    private static final Duration REFRESH_MAX = Duration.ofSeconds(3);
+
+    /// The sources of a query's rows.
+    public record Sources(
+            CatalogCache cache, RpcClient rpcClient, InformationSchemaSource virtual) {}
+
+    private final QueryPlanner planner;
+    private final SelectExecutor executor;
+    private final Sources sources;
+    private final Clock clock;
+    private final AggregateExecutor aggregates;
+    private final RowExecutor rows;
+    private final RemoteQueryExecutor remote;
+    private final MemoryLimiter promqlMemory = QueryMemory.newLimiter();
+
+    public SelectRunner(
+            QueryPlanner planner, SelectExecutor executor, Sources sources, Clock clock) {
+        this.planner = planner;
+        this.executor = executor;
+        this.sources = sources;
+        this.clock = clock;
+        this.aggregates = new AggregateExecutor(sources.rpcClient());
+        this.rows = new RowExecutor(sources.rpcClient(), executor);
+        this.remote = new RemoteQueryExecutor(sources.rpcClient(), executor);
+    }
+
+    /// Runs queries as this does, but sends their requests through another client.
+    SelectRunner with(RpcClient rpcClient) {
+        var others = new Sources(sources.cache(), rpcClient, sources.virtual());
+        return new SelectRunner(planner, executor, others, clock);
+    }
+
+    public ExplainExecutor explainExecutor() {
+        return new ExplainExecutor(this, planner, executor, sources, clock);
+    }
+
+    /// One attempt of a query.
+    private interface Attempt<T> {
+        T run(Duration atMost) throws InterruptedException;
+    }
+
+    /// Passes a result on that Terrane has computed itself.
+    public void pass(QueryResult result, RowSink sink) {
+        executor.pass(result, sink);
+        sink.end();
+    }
+
+    /// @param sink gets the result
+    public void run(Select select, Session session, RowSink sink) throws InterruptedException {
+        var _ = run(select, session, sink, new EnumMap<>(Method.class));
+    }
+
+    /// @param excluded gets the methods that were not possible at last, with the reason
+    /// @return the plan that led to the result
+    QueryPlan run(Select select, Session session, RowSink sink, Map<Method, String> excluded)
+            throws InterruptedException {
+        var answered =
+                repeat(
+                        session,
+                        atMost -> {
+                            excluded.clear(); // what failed may work with the next leader
+                            var plan = planner.plan(select, session, excluded);
+                            while (!execute(plan, session, atMost, sink, excluded)) {
+                                plan = planner.plan(select, session, excluded);
+                            }
+                            return plan;
+                        },
+                        sink::hasSent);
+        sink.end();
+        return answered;
+    }
+
+    /// @param excluded gets the method if another one must be tried
+    /// @return whether the result is complete
+    private boolean execute(
+            QueryPlan plan,
+            Session session,
+            Duration atMost,
+            RowSink sink,
+            Map<Method, String> excluded)
+            throws InterruptedException {
+        try {
+            switch (plan) {
+                case QueryPlan.Aggregates query ->
+                        aggregates.run(query, atMost).pass(executor.allocator(), sink);
+                case QueryPlan.Rows query -> rows.run(query, atMost, sink);
+                case QueryPlan.OnDatanode query -> remote.run(query, atMost, sink);
+                case QueryPlan.Distributed query -> remote.run(query, atMost, sink);
+                case QueryPlan.OnFrontend(var query) -> onFrontend(query, session, atMost, sink);
+            }
+            return true;
+        } catch (TerraneException e) {
+            if (e instanceof NotLeader moved) {
+                moved.hint().ifPresent(sources.cache()::learn);
+            }
+            if (sink.hasSent() || !QueryPlanner.canContinue(plan.method(), e)) {
+                throw e;
+            }
+            excluded.put(plan.method(), e.text());
+            return false;
+        }
+    }
+
+    /// Finds the rows of a table that meet a condition.
+    public SelectedKeys keys(Table table, Delete delete, Session session)
+            throws InterruptedException {
+        var select = new Select(SelectedKeys.query(table, delete.condition()), delete.schema());
+        if (!TqlQuery.replaceAll(select.sql(), _ -> "").equals(select.sql())) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED, "the condition of a DELETE cannot have TQL");
+        }
+        return repeat(
+                session,
+                atMost ->
+                        executor.selectKeys(
+                                planner.select(select, session),
+                                table,
+                                ReadableTables.of(sources.cache(), session.client()),
+                                regions(atMost),
+                                new VisibleInformationSchema(sources.virtual(), session.client()),
+                                atMost),
+                () -> false);
+    }
+
+    public SelectPlanner selectPlanner() {
+        return planner.selectPlanner();
+    }
+
+    /// Asks a region's leader at which times rows have changed from an offset on.
+    public RegionRequest.ChangedTimes changes(RegionId region, WalOffset since, Session session)
+            throws InterruptedException {
+        return askLeader(
+                region,
+                session,
+                (leader, atMost) ->
+                        sources.rpcClient()
+                                .call(
+                                        leader.address(),
+                                        new RegionRequest.ListChanges(
+                                                region, leader.epoch(), since),
+                                        Collections.min(List.of(atMost, REFRESH_MAX))));
+    }
+
+    /// A request that changes nothing.
+    interface LeaderRequest<T> {
+        T send(LeaderHint leader, Duration atMost) throws InterruptedException;
+    }
+
+    /// Repeats a request until a leader of the region has replied, or the session's time is over.
+    <T> T askLeader(RegionId region, Session session, LeaderRequest<T> request)
+            throws InterruptedException {
+        return repeat(
+                session,
+                atMost -> {
+                    while (true) {
+                        var leader = leader(region);
+                        try {
+                            return request.send(leader, atMost);
+                        } catch (NotLeader e) {
+                            e.hint().ifPresent(sources.cache()::learn);
+                            if (leader(region).equals(leader)) {
+                                throw e;
+                            }
+                        }
+                    }
+                },
+                () -> false);
+    }
+
+    private LeaderHint leader(RegionId region) {
+        var known =
+                sources.cache()
+                        .leader(region)
+                        .orElseThrow(() ->
+                                TerraneException.rejected(
+                                        ErrorCode.REGION_NOT_FOUND,
+                                        "the table was dropped: region=%s",
+                                        region));
+        var lost = sources.cache().lostLog(region);
+        if (known.leader().isEmpty() && lost.isPresent()) {
+            throw lost.get();
+        }
+        var leader =
+                known.leader()
+                        .orElseThrow(() ->
+                                TerraneException.unavailable(
+                                        ErrorCode.NOT_READY,
+                                        "a region has no leader: region=%s",
+                                        region));
+        return new LeaderHint(region, known.epoch(), leader.node(), leader.address());
+    }
+
+    public RegionMetricStore metrics(Session session) {
+        return new RegionMetricStore(this, sources, session);
+    }
+
+    public QueryMemory newPromqlMemory() {
+        return new QueryMemory(promqlMemory);
+    }
+
+    private void onFrontend(SelectPlan query, Session session, Duration atMost, RowSink sink)
+            throws InterruptedException {
+        try (var memory = newPromqlMemory()) {
+            var source =
+                    new TqlExecutor(this, session, memory)
+                            .source(query, regions(atMost), executor.allocator());
+            executor.execute(
+                    query,
+                    ReadableTables.of(sources.cache(), session.client()),
+                    source,
+                    new VisibleInformationSchema(sources.virtual(), session.client()),
+                    atMost,
+                    sink);
+        }
+    }
+
+    private DistributedTableSource regions(Duration atMost) {
+        return new DistributedTableSource(sources.cache(), sources.rpcClient(), clock, atMost);
+    }
+
+    /// @param isFinal whether a failed attempt cannot be repeated
+    private <T> T repeat(Session session, Attempt<T> attempt, BooleanSupplier isFinal)
+            throws InterruptedException {
+        long deadline = clock.nanosAfter(session.timeout());
+        boolean refreshed = false;
+        int withoutMemory = 0;
+        while (true) {
+            try {
+                return attempt.run(clock.until(deadline));
+            } catch (NotLeader | Uncertain e) {
+                pause(e, PAUSE, deadline, isFinal);
+            } catch (Unavailable e) {
+                if (e.code() == ErrorCode.WAL_LOST) {
+                    throw e; // only an operator can help
+                }
+                if (e.code() == ErrorCode.OUT_OF_MEMORY && ++withoutMemory == MEMORY_ATTEMPTS_MAX) {
+                    throw e;
+                }
+                pause(e, e.retryAfter(), deadline, isFinal);
+            } catch (Rejected e) {
+                // Another frontend may have created the table or the column a moment ago.
+                boolean unknown =
+                        e.code() == ErrorCode.TABLE_NOT_FOUND
+                                || e.code() == ErrorCode.COLUMN_NOT_FOUND;
+                if (refreshed || !unknown) {
+                    throw e;
+                }
+                refreshed = true;
+                refresh(e);
+            }
+        }
+    }
+
+    private void refresh(Rejected e) throws InterruptedException {
+        try {
+            sources.cache().refresh(REFRESH_MAX);
+        } catch (TerraneException unanswered) {
+            // No metasrv replied: use the tables that this frontend knows.
+            e.addSuppressed(unanswered);
+            throw e;
+        }
+    }
+
+    private void pause(TerraneException e, Duration atLeast, long deadline, BooleanSupplier isFinal)
+            throws InterruptedException {
+        var wait = atLeast.compareTo(PAUSE) > 0 ? atLeast : PAUSE;
+        if (isFinal.getAsBoolean() || clock.until(deadline).compareTo(wait) <= 0) {
+            throw e;
+        }
+        clock.sleep(wait);
+    }
+}

@@ -1,0 +1,232 @@
+package terrane.frontend.read;
+
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.ipc.ArrowStreamWriter;
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.scan.TimeRange;
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.core.table.TableName;
+import terrane.core.time.Clock;
+import terrane.frontend.session.Session;
+import terrane.frontend.statement.StatementResult;
+import terrane.query.execute.Chunk;
+import terrane.query.execute.ChunkStream;
+import terrane.query.execute.TableSource;
+import terrane.query.plan.SelectPlan;
+import terrane.query.promql.Evaluator;
+import terrane.query.promql.MetricStore;
+import terrane.query.promql.PromValues;
+import terrane.query.promql.QueryMemory;
+import terrane.query.promql.RawSeries;
+import terrane.query.promql.StepSeries;
+import terrane.query.promql.Steps;
+import terrane.query.promql.parse.PromParser;
+import terrane.query.result.CollectedRows;
+import terrane.query.result.QueryResult;
+import terrane.query.result.ResultVectors;
+import terrane.query.sql.parse.Statement;
+import terrane.query.sql.parse.StatementParser;
+import terrane.query.sql.parse.TqlQuery;
+import terrane.query.value.IsoTimeParser;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/// Evaluates the PromQL in a statement of SQL.
+public record TqlExecutor(SelectRunner selects, Session session, QueryMemory memory) {
+    private static final int CHUNK_ROWS = 32_768;
+
+    private record Result(Steps steps, List<StepSeries> series) {}
+
+    /// Evaluates the [TqlTables] of a plan, before the plan takes one of DuckDB's sessions.
+    ///
+    /// @param stored has the other tables
+    TableSource source(SelectPlan plan, TableSource stored, BufferAllocator allocator)
+            throws InterruptedException {
+        var results = new HashMap<TableName, Result>();
+        for (var scan : plan.scans()) {
+            var query = TqlTables.query(scan.table());
+            if (query.isPresent()) {
+                results.put(scan.table().name(), evaluate(query.get(), selects.metrics(session)));
+            }
+        }
+        return (table, spec) -> {
+            var result = results.get(table.name());
+            return result == null
+                    ? stored.scan(table, spec)
+                    : new ResultChunks(
+                            result,
+                            spec.columnIds().stream()
+                                    .map(id -> table.schema().column(id).orElseThrow())
+                                    .toList(),
+                            allocator);
+        };
+    }
+
+    private Result evaluate(TqlQuery query, MetricStore store) throws InterruptedException {
+        var rows = new CollectedRows();
+        selects.run(
+                (Statement.Select)
+                        StatementParser.parse("SELECT " + query.bounds(), session.schema())
+                                .getFirst(),
+                session,
+                rows);
+        var bounds = rows.result();
+        int count = bounds.columns().size();
+        if (count < 3 || count > 4 || bounds.rows().size() != 1) {
+            throw PromValues.invalid(
+                    "TQL takes start, end, step and maybe a lookback, as in TQL EVAL (now() -"
+                            + " INTERVAL '1h', now(), '1m') up");
+        }
+        var times = new TimeRange(millis(bounds, 0), millis(bounds, 1));
+        var steps = Steps.of(times.from(), times.to(), millis(bounds, 2));
+        var evaluator =
+                new Evaluator(
+                        store,
+                        steps,
+                        count == 4 ? millis(bounds, 3) : Evaluator.LOOKBACK_MILLIS,
+                        memory);
+        return new Result(
+                steps,
+                evaluator.evaluate(PromParser.parse(query.promql(), times, steps.interval())));
+    }
+
+    /// A number counts seconds.
+    private long millis(QueryResult bounds, int column) {
+        var cell = bounds.rows().getFirst().get(column);
+        var type =
+                ColumnType.ofLabel(bounds.columns().get(column).type())
+                        .filter(ColumnType::isTimestamp);
+        if (type.isPresent() && cell instanceof Long time) {
+            return type.get().instant(time).toEpochMilli();
+        }
+        var text = String.valueOf(cell);
+        return column >= 2
+                ? PromValues.duration(text)
+                : IsoTimeParser.parseInstant(text, session.timeZone())
+                        .map(Instant::toEpochMilli)
+                        .orElseGet(() -> PromValues.time(text));
+    }
+
+    /// Shows what each region computes. If analyzed, the regions do so one after the other.
+    public StatementResult explain(Statement.ExplainTql statement, Clock clock)
+            throws InterruptedException {
+        var store = selects.metrics(session);
+        var lines = new ArrayList<List<@Nullable Object>>();
+        long began = clock.nanos();
+        var result =
+                evaluate(
+                        statement.query(),
+                        (matchers, task, held) -> {
+                            var all = new ArrayList<RawSeries>();
+                            for (var read : store.plan(matchers, task)) {
+                                long sent = clock.nanos();
+                                var series =
+                                        statement.isAnalyzed()
+                                                ? store.read(read, held)
+                                                : List.<RawSeries>of();
+                                all.addAll(series);
+                                lines.add(
+                                        List.of(
+                                                "region %s of %s"
+                                                        .formatted(
+                                                                read.region(),
+                                                                read.table().table()),
+                                                task.describe()
+                                                        + " of "
+                                                        + matchers
+                                                        + figures(
+                                                                statement,
+                                                                series.size(),
+                                                                clock.nanos() - sent)));
+                            }
+                            return all;
+                        });
+        lines.add(
+                List.of(
+                        "frontend",
+                        statement.query().promql()
+                                + figures(
+                                        statement, result.series().size(), clock.nanos() - began)));
+        return StatementResult.strings(List.of("plan_type", "plan"), lines);
+    }
+
+    private static String figures(Statement.ExplainTql statement, int series, long nanos) {
+        return statement.isAnalyzed()
+                ? String.format(Locale.ROOT, ": series=%d elapsed=%.1fms", series, nanos / 1e6)
+                : "";
+    }
+
+    /// One row for each sample.
+    private static final class ResultChunks implements ChunkStream {
+        private final Steps steps;
+        private final Iterator<StepSeries> series;
+        private final List<Column> columns;
+        private final BufferAllocator allocator;
+
+        ResultChunks(Result result, List<Column> columns, BufferAllocator allocator) {
+            this.steps = result.steps();
+            this.series = result.series().iterator();
+            this.columns = columns;
+            this.allocator = allocator;
+        }
+
+        @Override
+        public Optional<Chunk> next() {
+            var rows = new ArrayList<List<@Nullable Object>>();
+            while (series.hasNext() && rows.size() < CHUNK_ROWS) {
+                var next = series.next();
+                IntStream.range(0, steps.count())
+                        .filter(next::has)
+                        .forEach(step -> rows.add(row(next, step)));
+            }
+            if (rows.isEmpty()) {
+                return Optional.empty();
+            }
+            var names =
+                    columns.stream()
+                            .map(column ->
+                                    new QueryResult.ResultColumn(
+                                            column.name(), column.type().label()))
+                            .toList();
+            var bytes = new ByteArrayOutputStream();
+            try (var root = ResultVectors.of(new QueryResult(names, rows), allocator);
+                    var writer = new ArrowStreamWriter(root, null, bytes)) {
+                writer.writeBatch();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return Optional.of(new Chunk(rows.size(), bytes.toByteArray()));
+        }
+
+        private List<@Nullable Object> row(StepSeries of, int step) {
+            var cells = new ArrayList<@Nullable Object>(columns.size());
+            for (var column : columns) {
+                switch (column.id()) {
+                    case TqlTables.TIME_COLUMN -> cells.add(steps.time(step));
+                    case TqlTables.VALUE_COLUMN -> cells.add(of.values()[step]);
+                    default -> {
+                        var label = of.labels().value(column.name());
+                        cells.add(label.isEmpty() ? null : label);
+                    }
+                }
+            }
+            return cells;
+        }
+
+        @Override
+        public void close() { // The series are in the heap.
+        }
+    }
+}

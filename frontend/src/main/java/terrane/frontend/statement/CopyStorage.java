@@ -1,0 +1,20 @@
+package terrane.frontend.statement;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/// The files that COPY may read and write, by the paths that clients give.
+public interface CopyStorage {
+    /// @throws terrane.core.TerraneException.Rejected if COPY may not use the path
+    void check(String path);
+
+    /// The paths of the files in a folder.
+    List<String> list(String folder) throws InterruptedException;
+
+    /// @param file must not exist
+    /// @return false if there is nothing at the path
+    boolean download(String path, Path file) throws InterruptedException;
+
+    /// Replaces what is at the path.
+    void upload(String path, Path file) throws InterruptedException;
+}

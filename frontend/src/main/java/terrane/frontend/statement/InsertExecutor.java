@@ -1,0 +1,181 @@
+package terrane.frontend.statement;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.TerraneException.Rejected;
+import terrane.core.rows.RowBatch;
+import terrane.core.table.Column;
+import terrane.core.table.Table;
+import terrane.core.time.Clock;
+import terrane.frontend.read.SelectRunner;
+import terrane.frontend.session.Session;
+import terrane.frontend.write.IdempotencyKeyFactory.RequestKeys;
+import terrane.frontend.write.TableRows;
+import terrane.query.execute.FileConverter;
+import terrane.query.sql.parse.Statement.Insert;
+import terrane.query.sql.parse.Statement.InsertComputed;
+import terrane.query.sql.parse.Statement.InsertQuery;
+import terrane.query.value.ArrowValues;
+import terrane.query.value.InsertRows;
+import terrane.query.value.SqlValue;
+import terrane.query.value.TypeCoercion;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Executes INSERT.
+///
+/// An INSERT of a query writes batch by batch. It is not atomic: if it fails, the rows of the
+/// batches before stay, and the error says how many. Repeating it is harmless, except in append
+/// mode.
+public final class InsertExecutor {
+    private static final Duration REFRESH_MAX = Duration.ofSeconds(3);
+
+    private final StatementExecutor.Catalog catalog;
+    private final StatementExecutor.Writes writes;
+    private final SelectRunner selects;
+    private final Clock clock;
+
+    InsertExecutor(
+            StatementExecutor.Catalog catalog,
+            StatementExecutor.Writes writes,
+            SelectRunner selects,
+            Clock clock) {
+        this.catalog = catalog;
+        this.writes = writes;
+        this.selects = selects;
+        this.clock = clock;
+    }
+
+    StatementResult insert(Insert insert, Session session, RequestKeys keys)
+            throws InterruptedException {
+        var table = catalog.changer().existing(insert.table());
+        List<RowBatch> batches;
+        try {
+            batches = bind(insert, table, session);
+        } catch (Rejected e) {
+            if (e.code() != ErrorCode.COLUMN_NOT_FOUND) {
+                throw e;
+            }
+            // Another frontend may have added the column a moment ago.
+            catalog.cache().refresh(REFRESH_MAX);
+            table = catalog.changer().existing(insert.table());
+            batches = bind(insert, table, session);
+        }
+        return new StatementResult.AffectedRows(
+                writes.writer().write(List.of(new TableRows(table, batches)), keys).rows());
+    }
+
+    private List<RowBatch> bind(Insert insert, Table table, Session session) {
+        return InsertRows.bind(insert, table.schema(), clock.now().atZone(session.timeZone()));
+    }
+
+    /// Computes the values that are no constants, then inserts as usual.
+    StatementResult insert(InsertComputed insert, Session session, RequestKeys keys)
+            throws InterruptedException {
+        var constants = insert.constants();
+        var columns = columns(catalog.changer().existing(constants.table()), constants.columns());
+        var values = new ArrayList<SqlValue>();
+        for (var query : insert.queries(catalog.cache().dialect())) {
+            var result =
+                    new ComputedRows<>(
+                            rows -> ArrowValues.row(rows, 0),
+                            row -> {
+                                for (var value : row) {
+                                    int column = insert.computed().get(values.size()).column();
+                                    values.add(cast(value, columns, column));
+                                }
+                            });
+            selects.run(query, session, result);
+            result.writeRest();
+        }
+        return insert(insert.insert(values), session, keys);
+    }
+
+    /// Runs the query and writes its rows as they come.
+    ///
+    /// @param keys of the request
+    public StatementResult.AffectedRows insertQuery(
+            InsertQuery insert, Session session, RequestKeys keys) throws InterruptedException {
+        refuseClientKey(keys, "INSERT … SELECT");
+        var table = catalog.changer().existing(insert.table());
+        var written = new AtomicLong();
+        try {
+            insertAll(
+                    table,
+                    insert.columns(),
+                    session,
+                    sink -> selects.run(insert.query(), session, sink),
+                    written);
+        } catch (TerraneException e) {
+            throw partly(written.get(), e);
+        }
+        return new StatementResult.AffectedRows(written.get());
+    }
+
+    static void refuseClientKey(RequestKeys keys, String statement) {
+        if (keys.ofClient()) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED,
+                    "%s takes no Idempotency-Key, because it may read other rows when it is"
+                            + " repeated; send it without the header",
+                    statement);
+        }
+    }
+
+    /// @param names of the source's columns; empty for all of the table
+    /// @param written counts the rows, also if this fails
+    void insertAll(
+            Table table,
+            List<String> names,
+            Session session,
+            FileConverter.RowSource source,
+            AtomicLong written)
+            throws InterruptedException {
+        var result =
+                new ComputedRows<>(
+                        rows ->
+                                ArrowValues.bind(
+                                        rows, table, names, clock.now().atZone(session.timeZone())),
+                        rows -> {
+                            var batches = List.of(new TableRows(table, rows));
+                            // New keys each time, because the query may select other rows when
+                            // repeated.
+                            var fresh = writes.keys().fresh();
+                            written.addAndGet(writes.writer().write(batches, fresh).rows());
+                        });
+        try {
+            source.read(result);
+            result.writeRest();
+        } catch (ComputedRows.WriteInterruptedException e) {
+            throw e.interrupt();
+        }
+    }
+
+    static TerraneException partly(long rows, TerraneException e) {
+        if (rows == 0) {
+            return e;
+        }
+        return new TerraneException.Uncertain(
+                ErrorCode.PARTLY_WRITTEN,
+                "%d rows are written, then the statement failed (%s); repeat it to write the rest"
+                        .formatted(rows, e.text()),
+                e);
+    }
+
+    /// In the order of the values; those that the table does not have are refused later.
+    private static List<Optional<Column>> columns(Table table, List<String> names) {
+        return names.isEmpty()
+                ? table.schema().columns().stream().map(Optional::of).toList()
+                : names.stream().map(table.schema()::column).toList();
+    }
+
+    private static SqlValue cast(SqlValue value, List<Optional<Column>> columns, int index) {
+        return index < columns.size() && columns.get(index).isPresent()
+                ? TypeCoercion.cast(value, columns.get(index).get().type())
+                : value;
+    }
+}

@@ -1,0 +1,293 @@
+package terrane.frontend.statement;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.access.AccessScope;
+import terrane.core.access.Privilege;
+import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.CatalogObject.Database;
+import terrane.core.catalog.CatalogObject.Flow;
+import terrane.core.catalog.ObjectKey;
+import terrane.core.table.Column;
+import terrane.core.table.Table;
+import terrane.core.table.TableName;
+import terrane.core.time.Clock;
+import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.DdlClient;
+import terrane.frontend.job.flow.FlowScheduler;
+import terrane.frontend.job.flow.FlowSink;
+import terrane.frontend.session.ReadableTables;
+import terrane.frontend.session.Session;
+import terrane.query.result.QueryResult;
+import terrane.query.sql.SelectPlanner;
+import terrane.query.sql.flow.FlowQuery;
+import terrane.query.sql.parse.CreateTablePrinter;
+import terrane.query.sql.parse.Statement;
+import terrane.query.sql.parse.Statement.IfExists;
+import terrane.query.sql.system.InformationSchemaTable;
+import terrane.wire.message.FrontendRequest;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// Executes the statements about databases, views and flows.
+final class ObjectExecutor {
+    private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(10);
+
+    /// Between two runs of a flow that computes only the windows that have changed.
+    private static final Duration WINDOWS_INTERVAL = Duration.ofSeconds(5);
+
+    private static final Duration WHOLE_INTERVAL = Duration.ofMinutes(1);
+
+    private final CatalogCache cache;
+    private final DdlClient ddl;
+    private final SelectPlanner planner;
+    private final FlowScheduler flows;
+    private final Clock clock;
+
+    ObjectExecutor(
+            StatementExecutor.Catalog catalog,
+            SelectPlanner planner,
+            FlowScheduler flows,
+            Clock clock) {
+        this.cache = catalog.cache();
+        this.ddl = catalog.changer();
+        this.planner = planner;
+        this.flows = flows;
+        this.clock = clock;
+    }
+
+    StatementResult run(Statement.OfObject statement, Session session) throws InterruptedException {
+        cache.refresh(REFRESH_TIMEOUT);
+        var key = statement.key();
+        switch (statement) {
+            case Statement.CreateDatabase create -> {
+                create(create);
+                return new StatementResult.AffectedRows(1);
+            }
+            case Statement.AlterDatabase alter -> alter(alter);
+            case Statement.CreateView create -> create(create, session);
+            case Statement.CreateFlow create -> create(create, session);
+            case Statement.DropObject drop -> drop(drop, session);
+            case Statement.FlushFlow _ -> {
+                var column =
+                        new QueryResult.ResultColumn(
+                                "flush_flow('%s')".formatted(key.shortName()), "Int64");
+                return new StatementResult.Records(
+                        new QueryResult(List.of(column), List.of(List.of(flows.flush(key)))));
+            }
+            case Statement.ShowCreateObject _ -> {
+                var kind =
+                        key.kind().name().charAt(0)
+                                + key.kind().name().substring(1).toLowerCase(Locale.ROOT);
+                var sql = CreateTablePrinter.print(cache.object(key).orElseThrow(key::notFound));
+                return StatementResult.strings(
+                        List.of(kind, "Create " + kind), List.of(List.of(key.shortName(), sql)));
+            }
+        }
+        return new StatementResult.AffectedRows(0);
+    }
+
+    /// @param text empty to delete the document
+    void changeDocument(ObjectKey key, Optional<String> text, Session session)
+            throws InterruptedException {
+        session.client().check(Privilege.DEFINE, new AccessScope.OneDatabase(key.name().schema()));
+        if (!key.shortName().matches("[\\w.-]{1,128}")) {
+            throw invalid(
+                    "the name of %s must have 1 to 128 letters, digits, '_', '.' or '-'"
+                            .formatted(key));
+        }
+        if (text.isEmpty() && ddl.find(key).isEmpty()) {
+            throw key.notFound();
+        }
+        Optional<CatalogObject> wanted =
+                text.map(yaml ->
+                        new CatalogObject.Document(
+                                key, yaml, session.client().user(), clock.now()));
+        ddl.change(key, _ -> wanted);
+    }
+
+    /// @return whether the statement has nothing to do
+    private static boolean isKept(ObjectKey key, boolean exists, IfExists ifExists) {
+        if (exists && ifExists == IfExists.FAIL) {
+            throw TerraneException.rejected(
+                    key.kind() == ObjectKey.Kind.VIEW
+                            ? ErrorCode.TABLE_EXISTS
+                            : ErrorCode.INVALID_ARGUMENT,
+                    "%s exists; choose another name, or add IF NOT EXISTS",
+                    key);
+        }
+        return exists && ifExists == IfExists.KEEP;
+    }
+
+    private void put(CatalogObject object, IfExists ifExists) throws InterruptedException {
+        ddl.change(
+                object.key(),
+                known ->
+                        isKept(object.key(), known.isPresent(), ifExists)
+                                ? known
+                                : Optional.of(object));
+    }
+
+    private void create(Statement.CreateDatabase create) throws InterruptedException {
+        var name = create.key().shortName();
+        if (!name.matches("[\\pL\\pN_][\\pL\\pN_:.@#-]*")
+                || name.startsWith(TableName.CATALOG + "-")) {
+            throw invalid(
+                    "the name of a database has letters, digits and _:.@#-, and does not begin with"
+                            + " 'greptime-': "
+                            + name);
+        }
+        if (!isKept(create.key(), InformationSchemaTable.isSystem(name), create.ifExists())) {
+            put(new Database(name, create.options()), create.ifExists());
+        }
+    }
+
+    private void create(Statement.CreateView create, Session session) throws InterruptedException {
+        var query = create.query();
+        var columns = columns(query, session);
+        if (!create.columns().isEmpty()) {
+            if (create.columns().size() != columns.size()) {
+                throw invalid(
+                        "the query has %d columns, but the view names %d"
+                                .formatted(columns.size(), create.columns().size()));
+            }
+            var names =
+                    create.columns().stream()
+                            .map(CreateTablePrinter::quoted)
+                            .collect(Collectors.joining(", "));
+            query =
+                    new CatalogObject.Query(
+                            "SELECT * FROM (%s\n) AS named(%s)".formatted(query.sql(), names),
+                            query.schema(),
+                            query.statement());
+            columns = columns(query, session);
+        }
+        put(new CatalogObject.View(create.key().name(), query, columns), create.ifExists());
+    }
+
+    private void create(Statement.CreateFlow create, Session session) throws InterruptedException {
+        var key = create.key();
+        if (isKept(key, cache.object(key).isPresent(), create.ifExists())) {
+            return;
+        }
+        var given = create.options();
+        var query = planner.flow(create.query(), ReadableTables.of(cache, session.client()));
+        var sources = query.sources().stream().map(Table::name).toList();
+        if (sources.contains(given.sink())) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED,
+                    "a flow cannot write to a table that it reads; choose another sink");
+        }
+        var sink = new FlowSink(sink(given.sink(), query, session.client()), query);
+        var usual = sink.window().isPresent() ? WINDOWS_INTERVAL : WHOLE_INTERVAL;
+        var options =
+                new CatalogObject.FlowOptions(
+                        given.sink(),
+                        given.interval().isZero() ? usual : given.interval(),
+                        given.expireAfter(),
+                        given.comment());
+        var now = clock.now();
+        ddl.change(
+                key,
+                known -> {
+                    if (isKept(key, known.isPresent(), create.ifExists())) {
+                        return known;
+                    }
+                    var before = known.map(Flow.class::cast);
+                    // A run of the former query keeps its lease until it has stopped.
+                    var progress =
+                            CatalogObject.FlowProgress.NONE.leased(
+                                    before.flatMap(flow -> flow.progress().lease()));
+                    return Optional.of(
+                            new Flow(
+                                    key.name(),
+                                    create.query(),
+                                    options,
+                                    sources,
+                                    session.client().user(),
+                                    before.map(Flow::created).orElse(now),
+                                    now,
+                                    progress));
+                });
+    }
+
+    private Table sink(TableName name, FlowQuery query, Session.Client client)
+            throws InterruptedException {
+        FlowSink.checkPrivileges(name, client);
+        if (cache.table(name).isEmpty()) {
+            client.check(Privilege.DEFINE, new AccessScope.OneTable(name));
+            boolean wouldAppend =
+                    cache.object(ObjectKey.database(name.schema())).orElse(null)
+                                    instanceof Database database
+                            && database.options().containsKey("append_mode");
+            ddl.create(FlowSink.create(name, query, wouldAppend));
+        }
+        return ddl.existing(name);
+    }
+
+    private List<Column> columns(CatalogObject.Query query, Session session)
+            throws InterruptedException {
+        return planner.columns(
+                planner.plan(
+                        query.sql(), query.schema(), ReadableTables.of(cache, session.client())));
+    }
+
+    private void alter(Statement.AlterDatabase alter) throws InterruptedException {
+        ddl.change(
+                alter.key(),
+                known -> {
+                    var database = (Database) known.orElseThrow(alter.key()::notFound);
+                    var options = new TreeMap<>(database.options());
+                    options.putAll(alter.set());
+                    alter.unset().forEach(options::remove);
+                    return Optional.of(new Database(database.name(), options));
+                });
+    }
+
+    private void drop(Statement.DropObject drop, Session session) throws InterruptedException {
+        var key = drop.key();
+        if (key.kind() == ObjectKey.Kind.DATABASE
+                && (key.equals(CatalogObject.PUBLIC.key())
+                        || InformationSchemaTable.isSystem(key.shortName()))) {
+            throw invalid(key + " is a part of every cluster, and cannot be dropped");
+        }
+        if (cache.object(key).isEmpty()) {
+            if (drop.ifExists()) {
+                return;
+            }
+            throw key.notFound();
+        }
+        if (key.kind() == ObjectKey.Kind.DATABASE) {
+            empty(key, session);
+        }
+        ddl.change(key, _ -> Optional.empty());
+    }
+
+    /// The tables are kept for a while, like any that is dropped.
+    private void empty(ObjectKey database, Session session) throws InterruptedException {
+        var schema = database.shortName();
+        if (schema.equals(session.schema())) {
+            throw invalid(database + " is in use by this session; USE another one first");
+        }
+        ddl.changeAll(() ->
+                cache.objects().stream()
+                        .filter(object -> !(object instanceof Database))
+                        .filter(object -> object.key().name().schema().equals(schema))
+                        .map(CatalogObject.Replacement::drop)
+                        .toList());
+        for (var table : cache.all()) {
+            if (table.name().schema().equals(schema)) {
+                ddl.drop(new FrontendRequest.DropTable(table.name(), true, false));
+            }
+        }
+    }
+
+    private static TerraneException invalid(String text) {
+        return new TerraneException.Rejected(ErrorCode.INVALID_ARGUMENT, text, null);
+    }
+}

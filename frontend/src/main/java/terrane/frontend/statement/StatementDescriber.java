@@ -1,0 +1,98 @@
+package terrane.frontend.statement;
+
+import terrane.core.TerraneException;
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.core.table.TableSchema;
+import terrane.frontend.catalog.DdlClient;
+import terrane.frontend.read.QueryPlanner;
+import terrane.frontend.session.Session;
+import terrane.query.execute.SelectDatabase;
+import terrane.query.execute.SelectDescription;
+import terrane.query.sql.parse.Statement;
+import terrane.query.sql.parse.StatementParser;
+import terrane.query.sql.parse.StatementText;
+import terrane.query.value.SqlValue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/// Finds out what a statement takes and returns, without running it. For protocols that tell
+/// clients so before they send values.
+public final class StatementDescriber {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /// Stands in the place of a parameter. Texts of clients do not begin so.
+    private static final String MARK = "terrane parameter 6c1f0b7e ";
+
+    private final QueryPlanner planner;
+    private final SelectDatabase database;
+    private final DdlClient tables;
+
+    public StatementDescriber(QueryPlanner planner, SelectDatabase database, DdlClient tables) {
+        this.planner = planner;
+        this.database = database;
+        this.tables = tables;
+    }
+
+    /// @param sql a query, which may have the parameters `$1`, `$2`, …
+    /// @throws TerraneException.Rejected if the query is wrong, or reads what the client may not
+    public SelectDescription select(String sql, Session session) throws InterruptedException {
+        var statement = parse(sql, session);
+        if (!(statement instanceof Statement.Select select)) {
+            return new SelectDescription(Optional.of(List.of()), List.of());
+        }
+        return SelectDescription.of(database, planner.select(select, session), TIMEOUT);
+    }
+
+    private Statement parse(String sql, Session session) {
+        return StatementParser.parse(sql, session.schema(), session.timeZone(), planner.dialect())
+                .getFirst();
+    }
+
+    /// The types of the columns that the parameters of an INSERT are for; empty for a parameter
+    /// that is not a whole value.
+    public List<Optional<ColumnType>> insertedTypes(StatementText insert, Session session)
+            throws InterruptedException {
+        var marks =
+                IntStream.rangeClosed(1, insert.parameterCount())
+                        .mapToObj(number -> new SqlValue.Text(MARK + number))
+                        .toList();
+        var types = new ArrayList<Optional<ColumnType>>();
+        marks.forEach(_ -> types.add(Optional.empty()));
+        var sql = insert.bind(marks.stream().map(SqlValue::text).toList(), 0);
+        var statement = parse(sql, session);
+        if (!(statement instanceof Statement.Insert found)) {
+            return types;
+        }
+        StatementPrivileges.check(statement, session);
+        var schema = tables.existing(found.table()).schema();
+        for (var row : found.rows()) {
+            for (int i = 0; i < row.size(); i++) {
+                int parameter = marks.indexOf(row.get(i));
+                if (parameter >= 0) {
+                    types.set(parameter, type(found, schema, i));
+                }
+            }
+        }
+        return types;
+    }
+
+    private static Optional<ColumnType> type(
+            Statement.Insert insert, TableSchema schema, int value) {
+        var columns = schema.columns();
+        if (insert.columns().isEmpty()) {
+            return value < columns.size()
+                    ? Optional.of(columns.get(value).type())
+                    : Optional.empty();
+        }
+        var name = insert.columns().get(value);
+        return columns.stream()
+                .filter(column -> column.name().equalsIgnoreCase(name))
+                .map(Column::type)
+                .findFirst();
+    }
+}

@@ -1,6 +1,0 @@
-/// What the ports besides that of HTTP share: a listener with one virtual thread for each
-/// connection, and the way to find out who a client is.
-@NullMarked
-package terrane.frontend.tcp;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,131 @@
+package terrane.query.execute;
+
+import org.apache.arrow.c.ArrowArrayStream;
+import org.apache.arrow.c.Data;
+import org.apache.arrow.vector.ipc.ArrowStreamReader;
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.table.Column;
+import terrane.query.plan.SelectPlan;
+import terrane.query.plan.TableScan;
+import terrane.query.sql.system.InformationSchemaTable;
+import terrane.query.sql.system.VirtualRow;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Copies the rows of a scan to a temporary table of DuckDB, one chunk at a time, in steps of a
+/// [SelectSession].
+public final class ArrowLoad {
+    private final SelectSession session;
+    private final TableScan scan;
+    private final List<Column> columns;
+    private long counted;
+    private int streams;
+
+    ArrowLoad(SelectSession session, TableScan scan) {
+        this.session = session;
+        this.scan = scan;
+        this.columns =
+                scan.spec().columnIds().stream()
+                        .map(id -> scan.table().schema().column(id).orElseThrow())
+                        .toList();
+    }
+
+    boolean begin() throws SQLException {
+        if (!columns.isEmpty()) {
+            session.execute(
+                    columns.stream()
+                            .map(column -> quoted(column.name()) + " " + column.type().duckType())
+                            .collect(
+                                    Collectors.joining(
+                                            ", ",
+                                            "CREATE TEMP TABLE " + scan.relation() + " (",
+                                            ")")));
+        }
+        return true;
+    }
+
+    boolean add(Chunk chunk) throws SQLException, IOException {
+        counted += chunk.rowCount();
+        if (columns.isEmpty() || chunk.rowCount() == 0) {
+            return true;
+        }
+        insert(session, scan.relation(), scan.relation() + "_" + streams++, chunk.arrow());
+        return true;
+    }
+
+    /// Within a step: adds rows to a relation by the positions of their columns, because names may
+    /// differ from one region to another after a change of schema.
+    ///
+    /// @param view a name that this query has not used
+    static void insert(SelectSession session, String relation, String view, byte[] arrow)
+            throws SQLException, IOException {
+        try (var reader =
+                        new ArrowStreamReader(
+                                new ByteArrayInputStream(arrow), session.allocator());
+                var stream = ArrowArrayStream.allocateNew(session.allocator())) {
+            Data.exportArrayStream(session.allocator(), reader, stream);
+            session.connection().registerArrowStream(view, stream);
+            session.execute("INSERT INTO temp.main." + relation + " SELECT * FROM " + view);
+            session.execute("DROP VIEW IF EXISTS " + view);
+        }
+    }
+
+    /// Of a scan without columns only the number of rows matters.
+    boolean end() throws SQLException {
+        if (columns.isEmpty()) {
+            session.execute(
+                    "CREATE TEMP TABLE %s AS SELECT NULL::BOOLEAN AS \"\u00a0\" FROM range(%d)"
+                            .formatted(scan.relation(), counted));
+        }
+        return true;
+    }
+
+    /// Replaces the empty relation by one with rows; they are few.
+    static boolean virtual(
+            SelectSession session, SelectPlan.VirtualScan scan, List<? extends VirtualRow> rows)
+            throws SQLException {
+        String marks =
+                scan.table().columns().stream().map(_ -> "?").collect(Collectors.joining(", "));
+        String sql = "INSERT INTO temp.main." + scan.relation() + " VALUES (" + marks + ")";
+        try (var insert = session.connection().prepareStatement(sql)) {
+            for (var row : rows) {
+                for (int i = 0; i < row.cells().size(); i++) {
+                    insert.setObject(
+                            i + 1, value(row.cells().get(i), scan.table().columns().get(i)));
+                }
+                insert.addBatch();
+            }
+            if (!rows.isEmpty()) {
+                var _ = insert.executeBatch();
+            }
+        }
+        return true;
+    }
+
+    private static @Nullable Object value(
+            @Nullable Object cell, InformationSchemaTable.VirtualColumn column) {
+        return switch (column.type().kind()) {
+            case UINT64 -> cell == null ? null : Long.toUnsignedString((Long) cell);
+            case TIMESTAMP_MILLISECOND, TIMESTAMP_NANOSECOND ->
+                    cell == null ? null : time((Long) cell, column.type().unitsPerSecond());
+            default -> cell;
+        };
+    }
+
+    private static LocalDateTime time(long value, long unitsPerSecond) {
+        long nanos = Math.floorMod(value, unitsPerSecond) * (1_000_000_000L / unitsPerSecond);
+        return LocalDateTime.ofEpochSecond(
+                Math.floorDiv(value, unitsPerSecond), (int) nanos, ZoneOffset.UTC);
+    }
+
+    public static String quoted(String name) {
+        return "\"" + name.replace("\"", "\"\"") + "\"";
+    }
+}

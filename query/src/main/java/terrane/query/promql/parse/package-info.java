@@ -1,0 +1,5 @@
+/// Parses PromQL and checks its types.
+@NullMarked
+package terrane.query.promql.parse;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,306 @@
+package terrane.query.sql;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.catalog.CatalogObject;
+import terrane.core.scan.ScanRequest;
+import terrane.core.table.Column;
+import terrane.core.table.Table;
+import terrane.query.execute.SelectDatabase;
+import terrane.query.execute.SelectDescription;
+import terrane.query.execute.SelectExecutor;
+import terrane.query.execute.SelectSession;
+import terrane.query.plan.OtherQueryException;
+import terrane.query.plan.ParsedQuery;
+import terrane.query.plan.SelectPlan;
+import terrane.query.plan.TableLookup;
+import terrane.query.plan.TableScan;
+import terrane.query.sql.analyze.QueryAnalyzer;
+import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.analyze.TimeLiterals;
+import terrane.query.sql.dialect.QuerySyntax;
+import terrane.query.sql.dialect.SessionVariables;
+import terrane.query.sql.distribute.DistributedSelect;
+import terrane.query.sql.distribute.SelectDistributor;
+import terrane.query.sql.flow.FlowAnalyzer;
+import terrane.query.sql.flow.FlowQuery;
+import terrane.query.sql.parse.TqlQuery;
+import terrane.query.sql.rewrite.FunctionRewriter;
+import terrane.query.sql.rewrite.LogicalScan;
+import terrane.query.sql.rewrite.ViewExpansion;
+import terrane.query.sql.system.CatalogExpansion;
+import terrane.query.sql.system.InformationSchemaTable;
+import terrane.query.sql.system.SystemCatalog;
+import terrane.query.sql.tree.FunctionKinds;
+import terrane.query.sql.tree.SqlAst;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Plans a SELECT: finds out which columns and rows of which tables it needs.
+public final class SelectPlanner {
+    /// Planning takes about a millisecond; under load it waits for a thread.
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final SelectDatabase database;
+    private final SystemCatalog catalog = new SystemCatalog();
+    private volatile @Nullable FunctionKinds functions;
+
+    public SelectPlanner(SelectDatabase database) {
+        this.database = database;
+    }
+
+    /// As [#plan(String, String, ZoneId, TableLookup)] in UTC.
+    public SelectPlan plan(String sql, String schema, TableLookup tables)
+            throws InterruptedException {
+        return plan(sql, schema, ZoneOffset.UTC, tables);
+    }
+
+    /// As the method below, with the variables' defaults.
+    public SelectPlan plan(String sql, String schema, ZoneId zone, TableLookup tables)
+            throws InterruptedException {
+        return plan(sql, schema, zone, tables, new SessionVariables());
+    }
+
+    /// @param sql one SELECT
+    /// @param schema where unqualified table names are looked up
+    /// @param zone of times without an offset
+    /// @param variables what the query may read of the client's session
+    /// @throws terrane.core.TerraneException.Rejected if the query cannot be read, names a table
+    ///   that does not exist, or does something that queries may not
+    public SelectPlan plan(
+            String sql, String schema, ZoneId zone, TableLookup tables, SessionVariables variables)
+            throws InterruptedException {
+        long deadline = database.clock().nanosAfter(TIMEOUT);
+        try (var session = database.session(deadline)) {
+            String text = QuerySyntax.toDuck(TqlQuery.replaceAll(sql, SelectPlanner::refuse));
+            var tree = SqlAst.parse(session, text);
+            boolean hasViews = ViewExpansion.expand(session, tree, schema, tables);
+            boolean isRewritten =
+                    new FunctionRewriter(tables, schema, zone)
+                            .rewrite(session, tree, this::functions, database.clock().now());
+            var scope = new CatalogExpansion.Scope(schema, tables, variables);
+            boolean isExpanded = CatalogExpansion.expand(catalog, session, tree, scope);
+            var walk = walk(tree, schema, tables);
+            var times = TimeLiterals.find(tree, walk.mentions(), zone);
+            if (!times.isEmpty()) {
+                var copy = tree.deepCopy();
+                var relations = replace(walk(copy, schema, tables));
+                session.run(() -> SelectExecutor.makeEmpty(session, relations.plan("", false)));
+                times.convert(session, copy);
+                walk = walk(tree, schema, tables);
+            }
+            boolean isUnchanged = !hasViews && !isRewritten && !isExpanded && times.isEmpty();
+            if (isUnchanged && walk.mentions().isEmpty()) {
+                return new SelectPlan(text, List.of(), List.of(), true); // nothing was replaced
+            }
+            var relations = replace(walk);
+            return relations.plan(SqlAst.print(session, tree), !walk.hasCommonTables());
+        }
+    }
+
+    private static String refuse(TqlQuery query) {
+        throw TerraneException.rejected(
+                ErrorCode.UNSUPPORTED,
+                "views and flows cannot have TQL; write a SELECT in place of %s",
+                TerraneException.quoted(query.promql()));
+    }
+
+    /// Divides a SELECT between the datanodes that have its rows and the frontend.
+    ///
+    /// @param plan reads one table, once
+    public ParsedQuery<DistributedSelect> distribute(SelectPlan plan) throws InterruptedException {
+        var table = plan.scans().getFirst().table();
+        try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
+            var tree = SqlAst.parse(session, plan.sql());
+            var columns = session.run(() -> resultColumns(session, plan));
+            var query =
+                    new SelectDistributor(tree, table, columns, functions(session))
+                            .distribute(plan.sql(), part -> SqlAst.print(session, part));
+            session.run(() -> SelectExecutor.bind(session, query));
+            return new ParsedQuery<>(Optional.of(query), "");
+        } catch (OtherQueryException e) {
+            return new ParsedQuery<>(Optional.empty(), e.reason());
+        } catch (TerraneException.Rejected e) {
+            return new ParsedQuery<>(Optional.empty(), e.text());
+        }
+    }
+
+    /// The columns that a table needs for the result of a query, as fields.
+    public List<Column> columns(SelectPlan plan) throws InterruptedException {
+        var found = SelectDescription.of(database, plan, TIMEOUT);
+        if (!found.parameters().isEmpty()) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_QUERY,
+                    "a stored query has no parameters; write their values");
+        }
+        var columns = new ArrayList<Column>();
+        for (var column : found.columns().orElse(List.of())) {
+            columns.add(
+                    new Column(
+                            columns.size() + 1,
+                            column.name(),
+                            SelectDescription.columnType(column.type()),
+                            Column.Semantic.FIELD,
+                            true));
+        }
+        return columns;
+    }
+
+    /// Finds the keys and the time window of a flow's query.
+    public FlowQuery flow(CatalogObject.Query query, TableLookup tables)
+            throws InterruptedException {
+        var plan = plan(query.sql(), query.schema(), tables);
+        var columns = columns(plan);
+        try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
+            var sources = plan.scans().stream().map(TableScan::table).distinct().toList();
+            if (sources.stream().anyMatch(Table::isPhysical)) { // the query names logical tables
+                var tree = SqlAst.parse(session, QuerySyntax.toDuck(query.sql()));
+                ViewExpansion.expand(session, tree, query.schema(), tables);
+                sources = walk(tree, query.schema(), tables).storedTables();
+            }
+            return new FlowAnalyzer(session, query, sources, functions(session)).analyze(columns);
+        }
+    }
+
+    private FunctionKinds functions(SelectSession session) throws InterruptedException {
+        var known = functions;
+        if (known == null) {
+            known = session.run(() -> FunctionKinds.read(session));
+            functions = known;
+        }
+        return known;
+    }
+
+    /// Within a step: also makes the relations, empty.
+    private static List<String> resultColumns(SelectSession session, SelectPlan plan)
+            throws SQLException {
+        SelectExecutor.makeEmpty(session, plan);
+        try (var statement = session.connection().prepareStatement(plan.sql())) {
+            var columns = statement.getMetaData();
+            var names = new ArrayList<String>();
+            for (int i = 1; i <= columns.getColumnCount(); i++) {
+                names.add(columns.getColumnName(i));
+            }
+            return names;
+        }
+    }
+
+    private QueryAnalyzer walk(JsonNode tree, String schema, TableLookup tables) {
+        var walk = new QueryAnalyzer(tables, schema, database.clock().now());
+        walk.walk(tree.path("statements"), Set.of());
+        return walk;
+    }
+
+    /// Puts relations in the places of the tables.
+    private static Relations replace(QueryAnalyzer walk) {
+        var relations = new Relations();
+        for (var mention : walk.mentions()) {
+            mention.allColumns |= walk.everyColumn() || walk.wholeRow(mention.alias);
+            relations.replace(mention, walk);
+        }
+        shorten(walk);
+        return relations;
+    }
+
+    /// `schema.table.column` no longer resolves once the table is another relation.
+    private static void shorten(QueryAnalyzer walk) {
+        for (var reference : walk.columnReferences()) {
+            var parts = new ArrayList<String>();
+            reference.path("column_names").forEach(part -> parts.add(part.asString("")));
+            walk.mentions().stream()
+                    .filter(mention -> mention.path.size() > 1)
+                    .filter(mention -> parts.size() == mention.path.size() + 1)
+                    .filter(mention -> parts.subList(0, parts.size() - 1).equals(mention.path))
+                    .findFirst()
+                    .ifPresent(mention -> rename(reference, mention.alias, parts.getLast()));
+        }
+    }
+
+    private static void rename(ObjectNode reference, String alias, String column) {
+        var names = (ArrayNode) reference.path("column_names");
+        names.removeAll();
+        names.add(alias);
+        names.add(column);
+    }
+
+    /// The relations that take the tables' places.
+    private static final class Relations {
+        private final Map<Object, String> names = new LinkedHashMap<>();
+        private final List<TableScan> scans = new ArrayList<>();
+        private final List<SelectPlan.VirtualScan> virtual = new ArrayList<>();
+
+        private int mentionCount;
+
+        private record Scanned(Table table, ScanRequest spec) {}
+
+        void replace(TableReference mention, QueryAnalyzer walk) {
+            mentionCount++;
+            if (mention.source instanceof TableReference.Source.Stored(var table)
+                    && table.isLogical()) {
+                var scan = new LogicalScan(table, mention.spec(table, walk.names()));
+                refer(mention, stored(scan.physical(), scan.spec()));
+                scan.wrap(mention.node, mention.alias);
+                return;
+            }
+            String relation =
+                    switch (mention.source) {
+                        case TableReference.Source.Stored(var table) ->
+                                stored(table, mention.spec(table, walk.names()));
+                        case TableReference.Source.Virtual(var table) ->
+                                names.computeIfAbsent(table, _ -> virtual(table));
+                    };
+            refer(mention, relation);
+        }
+
+        private static void refer(TableReference mention, String relation) {
+            if (!mention.node.has("alias")) {
+                mention.node.put("alias", mention.alias);
+            }
+            // The two parts before the name keep it apart from any common table expression.
+            var path = mention.node.putObject("qualified_name").putArray("path");
+            path.add("temp").add("main").add(relation);
+        }
+
+        private String stored(Table table, ScanRequest spec) {
+            return names.computeIfAbsent(
+                    new Scanned(table, spec),
+                    _ -> {
+                        var scan = new TableScan(table, spec, next());
+                        scans.add(scan);
+                        return scan.relation();
+                    });
+        }
+
+        private String virtual(InformationSchemaTable table) {
+            var scan = new SelectPlan.VirtualScan(table, next());
+            virtual.add(scan);
+            return scan.relation();
+        }
+
+        private String next() {
+            return "__terrane_" + (scans.size() + virtual.size());
+        }
+
+        /// @param isPlain whether the query has no common table expression, which it could read
+        ///   twice
+        SelectPlan plan(String sql, boolean isPlain) {
+            boolean isReadOnce = isPlain && mentionCount == scans.size() + virtual.size();
+            return new SelectPlan(sql, scans, virtual, isReadOnce);
+        }
+    }
+}

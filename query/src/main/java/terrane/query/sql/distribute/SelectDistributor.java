@@ -1,0 +1,295 @@
+package terrane.query.sql.distribute;
+
+import static terrane.query.plan.OtherQueryException.unless;
+
+import terrane.core.table.ColumnType;
+import terrane.core.table.Table;
+import terrane.query.execute.ArrowLoad;
+import terrane.query.sql.analyze.ConstantEvaluator;
+import terrane.query.sql.analyze.PredicatePushdown;
+import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.tree.FunctionKinds;
+import terrane.query.sql.tree.SelectNames;
+import terrane.query.sql.tree.SqlNodes;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Divides a SELECT over one table between the datanodes that lead its regions and the frontend.
+///
+/// If each group of rows lies in one region, each datanode runs the whole SELECT, and the frontend
+/// only sorts, limits and removes duplicates again. Otherwise [PartialAggregation] divides the
+/// aggregates.
+public final class SelectDistributor {
+    /// Expressions that read more than the row, or cannot be moved to another statement.
+    private static final Set<String> REFUSED =
+            Set.of("SUBQUERY", "PARAMETER", "POSITIONAL_REFERENCE");
+
+    private final ObjectNode tree;
+    private final ObjectNode select;
+    private final Table table;
+    private final List<String> resultColumns;
+    private final FunctionKinds functions;
+    private final SelectNames names;
+
+    /// Turns a tree into SQL.
+    public interface Printer {
+        String print(JsonNode tree) throws InterruptedException;
+    }
+
+    /// @param tree of a SELECT that reads the table once; is changed
+    /// @param resultColumns the names of the columns of its result
+    public SelectDistributor(
+            ObjectNode tree, Table table, List<String> resultColumns, FunctionKinds functions) {
+        SqlNodes.removePositions(tree);
+        this.tree = tree;
+        this.select = (ObjectNode) tree.path("statements").path(0).path("node");
+        this.table = table;
+        this.resultColumns = resultColumns;
+        this.functions = functions;
+        this.names = new SelectNames(select, table);
+    }
+
+    /// @param sql of the tree
+    /// @throws terrane.query.plan.OtherQueryException if the frontend must see all rows
+    public DistributedSelect distribute(String sql, Printer printer) throws InterruptedException {
+        checkForm();
+        boolean isAggregated =
+                select.has("having")
+                        || select.has("group_expressions")
+                        || select.path("aggregate_handling").asString("").equals("FORCE_AGGREGATES")
+                        || select.properties().stream()
+                                .filter(field -> !field.getKey().equals("where_clause"))
+                                .anyMatch(field ->
+                                        SelectNames.hasAggregate(field.getValue(), functions));
+        var groups = isAggregated ? names.groups(select, functions) : List.<JsonNode>of();
+        if ((!isAggregated || isWithinRegion(groups)) && hasOnlyLocalWindows(select)) {
+            return whole(sql, printer);
+        }
+        unless(isAggregated, "a window or DISTINCT ON needs rows of several datanodes");
+        var aggregation = new PartialAggregation(select, names, functions, groups);
+        var onDatanodes = aggregation.onDatanodes();
+        var onFrontend = aggregation.onFrontend(resultColumns);
+        return new DistributedSelect(
+                printer.print(with(onDatanodes)), Optional.of(printer.print(with(onFrontend))));
+    }
+
+    private ObjectNode with(ObjectNode node) {
+        var copy = tree.deepCopy();
+        ((ObjectNode) copy.path("statements").path(0)).set("node", node);
+        return copy;
+    }
+
+    private void checkForm() {
+        var from = select.path("from_table");
+        boolean isPlain =
+                select.path("type").asString("").equals("SELECT_NODE")
+                        && from.path("type").asString("").equals("BASE_TABLE")
+                        && select.path("cte_map").path("map").isEmpty();
+        unless(isPlain, "it has a subquery, a join or a UNION");
+        unless(!select.has("sample") && !from.has("sample"), "it has a SAMPLE clause");
+        unless(!from.has("column_name_alias"), "it renames the columns of the table");
+        int groups = select.path("group_expressions").size();
+        var sets = select.path("group_sets");
+        unless(
+                groups == 0 || (sets.size() == 1 && sets.path(0).size() == groups),
+                "it groups rows in several ways");
+        for (var field : select.properties()) {
+            check(field.getValue(), field.getKey().equals("where_clause"));
+        }
+    }
+
+    /// @param isCondition in which the time and random numbers may differ between datanodes
+    private void check(JsonNode node, boolean isCondition) {
+        String kind = node.path("class").asString("");
+        unless(!REFUSED.contains(kind), "it has a subquery or a parameter");
+        if (kind.equals("FUNCTION") && !isCondition) {
+            String name = SelectNames.function(node);
+            unless(
+                    functions.pure().contains(name) || functions.aggregates().contains(name),
+                    name + " may have another result on each datanode");
+        } else if (kind.equals("COLUMN_REF") && !isCondition) {
+            unless(
+                    names.column(node).isPresent() || names.aliased(node).isPresent(),
+                    node.path("column_names").path(0).asString("") + " is not one of its columns");
+        }
+        node.valueStream().forEach(child -> check(child, isCondition));
+    }
+
+    /// Whether rows that are equal in these expressions always lie in one region.
+    private boolean isWithinRegion(List<JsonNode> expressions) {
+        var found =
+                expressions.stream()
+                        .flatMap(expression -> names.column(expression).stream())
+                        .collect(Collectors.toSet());
+        return table.partitions().columns().stream()
+                .allMatch(name ->
+                        found.contains(TableReference.lower(name))
+                                // 0.0 and -0.0 are one group, but may lie in two regions
+                                && table.schema().column(name).orElseThrow().type().physical()
+                                        != ColumnType.Physical.DOUBLE);
+    }
+
+    private boolean hasOnlyLocalWindows(JsonNode node) {
+        if (SelectNames.isA(node, "WINDOW")
+                && !isWithinRegion(node.path("partitions").valueStream().toList())) {
+            return false;
+        }
+        var targets = node.path("distinct_on_targets").valueStream().toList();
+        return (targets.isEmpty() || isWithinRegion(targets))
+                && node.valueStream().allMatch(this::hasOnlyLocalWindows);
+    }
+
+    /// The clauses that the frontend applies to the results of all datanodes once more.
+    private static final class LastClauses {
+        private boolean isDistinct;
+        private boolean hasTargets;
+        private final List<String> order = new ArrayList<>();
+        private final List<JsonNode> added = new ArrayList<>();
+        private Optional<Long> limit = Optional.empty();
+        private long offset;
+
+        String orderBy() {
+            return order.isEmpty() ? "" : " ORDER BY " + String.join(", ", order);
+        }
+    }
+
+    private DistributedSelect whole(String sql, Printer printer) throws InterruptedException {
+        if (select.path("modifiers").isEmpty()) {
+            return new DistributedSelect(sql, Optional.empty());
+        }
+        var last = new LastClauses();
+        for (var modifier : select.path("modifiers")) {
+            add(modifier, last);
+        }
+        unless(
+                last.added.isEmpty() || !last.isDistinct || last.hasTargets,
+                "it sorts distinct rows by something that it does not select");
+        var inner = select.deepCopy();
+        if (last.hasTargets) {
+            // DISTINCT ON takes the first row in this order.
+            var kept = (ArrayNode) inner.path("modifiers");
+            for (int i = kept.size() - 1; i >= 0; i--) {
+                if (kept.path(i).path("type").asString("").equals("LIMIT_MODIFIER")) {
+                    kept.remove(i);
+                }
+            }
+        } else if (last.isDistinct) {
+            inner.putArray("modifiers").addObject().put("type", "DISTINCT_MODIFIER");
+        } else {
+            inner.remove("modifiers");
+        }
+        last.added.forEach(((ArrayNode) inner.path("select_list"))::add);
+        int count = resultColumns.size() + last.added.size();
+        String columns =
+                IntStream.range(0, count).mapToObj(i -> "c" + i).collect(Collectors.joining(", "));
+        String first =
+                last.limit
+                        .map(limit ->
+                                last.orderBy() + " LIMIT " + Math.addExact(limit, last.offset))
+                        .orElse("");
+        return new DistributedSelect(
+                "SELECT * FROM (%s) AS r(%s)%s"
+                        .formatted(printer.print(with(inner)), columns, first),
+                Optional.of(onFrontend(last)));
+    }
+
+    private String onFrontend(LastClauses last) {
+        String items =
+                IntStream.range(0, resultColumns.size())
+                        .mapToObj(i -> column(i) + " AS " + ArrowLoad.quoted(resultColumns.get(i)))
+                        .collect(Collectors.joining(", "));
+        boolean isDistinct = last.isDistinct && !last.hasTargets;
+        return "SELECT %s FROM (%s temp.main.%s) AS r%s%s"
+                .formatted(
+                        items,
+                        isDistinct ? "SELECT DISTINCT * FROM" : "FROM",
+                        DistributedSelect.RESULTS,
+                        last.orderBy(),
+                        last.limit
+                                .map(limit -> " LIMIT %d OFFSET %d".formatted(limit, last.offset))
+                                .orElse(""));
+    }
+
+    /// With its relation, because an alias of the result may have the same name.
+    private static String column(int index) {
+        return "r.c" + index;
+    }
+
+    private void add(JsonNode modifier, LastClauses last) {
+        switch (modifier.path("type").asString("")) {
+            case "DISTINCT_MODIFIER" -> {
+                last.isDistinct = true;
+                last.hasTargets = modifier.has("distinct_on_targets");
+            }
+            case "ORDER_MODIFIER" -> modifier.path("orders").forEach(order -> sort(order, last));
+            case "LIMIT_MODIFIER" -> {
+                unless(PredicatePushdown.isLimit(modifier), "its LIMIT is not a number");
+                if (modifier.has("limit")) {
+                    last.limit = ConstantEvaluator.count(modifier.path("limit"));
+                    unless(last.limit.isPresent(), "its LIMIT is not a number");
+                }
+                if (modifier.has("offset")) {
+                    var offset = ConstantEvaluator.count(modifier.path("offset"));
+                    unless(offset.isPresent() && last.limit.isPresent(), "it skips rows");
+                    last.offset = offset.orElseThrow();
+                }
+            }
+            default -> unless(false, "its LIMIT is not a number");
+        }
+    }
+
+    private void sort(JsonNode order, LastClauses last) {
+        String direction =
+                switch (order.path("type").asString("")) {
+                    case "ASCENDING" -> " ASC";
+                    case "DESCENDING" -> " DESC";
+                    default -> "";
+                };
+        String nulls = order.path("null_order").asString("");
+        String suffix = direction + (nulls.startsWith("NULLS") ? " " + nulls : "");
+        var expression = order.path("expression");
+        if (SelectNames.isAll(expression)) {
+            IntStream.range(0, resultColumns.size())
+                    .forEach(i -> last.order.add(column(i) + suffix));
+        } else {
+            last.order.add(column(sorted(expression, last)) + suffix);
+        }
+    }
+
+    /// @return the number of the column that holds the expression; adds one if need be
+    private int sorted(JsonNode expression, LastClauses last) {
+        if (SelectNames.isA(expression, "CONSTANT")) {
+            long position = ConstantEvaluator.count(expression).orElse(0L);
+            unless(
+                    position >= 1 && position <= resultColumns.size(),
+                    "it sorts by a position that is not there");
+            return (int) position - 1;
+        }
+        var aliased = names.aliased(expression);
+        unless(
+                aliased.isPresent() || names.isCertain(expression),
+                "it sorts by a name that means two things");
+        var wanted = names.canonical(aliased.orElse(expression));
+        var items = select.path("select_list").valueStream().map(names::canonical).toList();
+        boolean isEachOneColumn =
+                items.size() == resultColumns.size() && items.stream().noneMatch(this::isStar);
+        if (isEachOneColumn && items.contains(wanted)) {
+            return items.indexOf(wanted);
+        }
+        last.added.add(wanted);
+        return resultColumns.size() + last.added.size() - 1;
+    }
+
+    private boolean isStar(JsonNode node) {
+        return SelectNames.isA(node, "STAR") || node.valueStream().anyMatch(this::isStar);
+    }
+}

@@ -1,0 +1,235 @@
+package terrane.query.sql.parse;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.table.Column;
+import terrane.core.table.MergeMode;
+import terrane.core.table.MetricTables;
+import terrane.core.table.TableName;
+import terrane.core.table.TableSchema;
+import terrane.core.time.Durations;
+import terrane.query.sql.dialect.Dialect;
+import terrane.query.sql.lex.Cursor;
+import terrane.query.sql.lex.Token;
+import terrane.query.sql.lex.Token.Kind;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Parses and checks the table options in `WITH (name = 'value', …)`.
+public final class TableOptions {
+    /// The `ttl` that a table had in format 1, where it removed no rows. It removes none now
+    /// either.
+    public static final String FORMER_TTL = "former_ttl";
+
+    /// Options by which GreptimeDB tunes its storage. Terrane keeps and shows them; no result
+    /// depends on them.
+    private static final Pattern KEPT =
+            Pattern.compile(
+                    "comment|sst_format|skip_wal|wal_options|write_buffer_size|table_data_model"
+                            + "|former_ttl|primary_key_encoding"
+                            + "|(compaction|memtable|index)\\.[a-z0-9_.]+");
+
+    private TableOptions() {}
+
+    static SortedMap<String, String> parse(Cursor cursor) {
+        var options = new TreeMap<String, String>();
+        cursor.expectSymbol("(");
+        while (!cursor.acceptSymbol(")")) {
+            option(cursor, options);
+            if (!cursor.acceptSymbol(",") && !cursor.token().isSymbol(")")) {
+                throw cursor.expected("',' or ')'");
+            }
+        }
+        return options;
+    }
+
+    /// Parses `name = 'value', …` without brackets.
+    static SortedMap<String, String> parseList(Cursor cursor) {
+        var options = new TreeMap<String, String>();
+        do {
+            option(cursor, options);
+        } while (cursor.acceptSymbol(","));
+        return options;
+    }
+
+    /// The options for new tables, from `x-greptime-hints: ttl=7d,append_mode=true` or
+    /// `x-greptime-hint-ttl: 7d`.
+    public static Map<String, String> hints(Function<String, Optional<String>> headers) {
+        var hints = new TreeMap<String, String>();
+        for (var name : List.of("ttl", "append_mode", "merge_mode", "auto_create_table")) {
+            Arrays.stream(headers.apply("x-greptime-hints").orElse("").split(",", -1))
+                    .map(String::strip)
+                    .filter(hint -> hint.startsWith(name + "="))
+                    .map(hint -> hint.substring(name.length() + 1))
+                    .findFirst()
+                    .or(() -> headers.apply("x-greptime-hint-" + name))
+                    .ifPresent(value -> hints.put(name, value));
+        }
+        return hints;
+    }
+
+    /// The schema of a table whose options came without SQL.
+    ///
+    /// @throws TerraneException.Rejected if an option is wrong
+    public static TableSchema schema(List<Column> columns, Map<String, String> given) {
+        var sql =
+                given.entrySet().stream()
+                        .map(option ->
+                                CreateTablePrinter.string(option.getKey())
+                                        + "="
+                                        + CreateTablePrinter.string(option.getValue()))
+                        .collect(Collectors.joining(",", "(", ")"));
+        var cursor = new Cursor(sql, TableName.SCHEMA);
+        var options = parse(cursor);
+        return new TableSchema(1, columns, mergeMode(cursor, cursor.token(), options))
+                .withOptions(options);
+    }
+
+    static String name(Cursor cursor) {
+        boolean isQuoted = cursor.token().kind() == Kind.STRING;
+        String name = isQuoted ? cursor.advance().text() : cursor.name("an option");
+        return name.toLowerCase(Locale.ROOT);
+    }
+
+    /// Parses the names behind UNSET.
+    static List<String> names(Cursor cursor) {
+        var names = new ArrayList<String>();
+        do {
+            var where = cursor.token();
+            String name = name(cursor);
+            if (!name.matches("append_mode|merge_mode|ttl|followers")
+                    && !(Dialect.isOption(name) && cursor.acceptsDialect())
+                    && !KEPT.matcher(name).matches()) {
+                throw cursor.rejected(
+                        where, ErrorCode.INVALID_ARGUMENT, "there is no option '" + name + "'");
+            }
+            names.add(name);
+        } while (cursor.acceptSymbol(","));
+        return names;
+    }
+
+    private static void option(Cursor cursor, SortedMap<String, String> options) {
+        var where = cursor.token();
+        String name = name(cursor);
+        cursor.expectSymbol("=");
+        var value = cursor.token();
+        switch (value.kind()) {
+            case STRING, WORD, NUMBER, QUOTED -> cursor.advance();
+            case HEX, SYMBOL, END -> throw cursor.expected("the option's value in '…'");
+        }
+        if (name.equals(TableSchema.TTL) && value.text().matches("(?i)|null|forever|0+[a-z]*")) {
+            value = new Token(Kind.STRING, TableSchema.FOREVER, value.begin(), value.end());
+        }
+        check(cursor, where, name, value);
+        if (options.put(name, value.text()) != null) {
+            throw cursor.rejected(where, "option '" + name + "' is given twice");
+        }
+    }
+
+    private static void check(Cursor cursor, Token where, String name, Token value) {
+        switch (name) {
+            case Dialect.INTEGER_DIVISION, Dialect.KEEP_CASE ->
+                    checkDialect(cursor, where, name, value);
+            case "append_mode" ->
+                    checkValue(
+                            cursor,
+                            value,
+                            value.text().matches("(?i)true|false"),
+                            "'true' or 'false'");
+            case "merge_mode" ->
+                    checkValue(
+                            cursor,
+                            value,
+                            value.text().matches("last_row|last_non_null"),
+                            "'last_row' or 'last_non_null'");
+            case MetricTables.PHYSICAL, MetricTables.LOGICAL -> {}
+            case TableSchema.TTL -> checkTtl(cursor, value);
+            case "followers" ->
+                    checkValue(
+                            cursor,
+                            value,
+                            value.text().matches("[01]"),
+                            "0 or 1: how many nodes follow each region, ready to take it over");
+            default -> {
+                if (!KEPT.matcher(name).matches()) {
+                    throw cursor.rejected(
+                            where,
+                            ErrorCode.INVALID_ARGUMENT,
+                            "table option '%s' is not supported; there are: append_mode,"
+                                            .formatted(name)
+                                    + " merge_mode, ttl, followers, and those by which"
+                                    + " GreptimeDB tunes its storage, which change nothing here");
+                }
+                boolean isCount = name.endsWith("_num") || name.endsWith("_count");
+                if (isCount && !value.text().matches("[0-9]{1,18}")) {
+                    throw cursor.rejected(
+                            value,
+                            ErrorCode.INVALID_ARGUMENT,
+                            "option '%s' is %s, expected an integer"
+                                    .formatted(name, value.quoteForMessage()));
+                }
+            }
+        }
+    }
+
+    private static void checkDialect(Cursor cursor, Token where, String name, Token value) {
+        if (!cursor.acceptsDialect()) {
+            throw cursor.rejected(
+                    where,
+                    ErrorCode.INVALID_ARGUMENT,
+                    "option '%s' holds for the whole cluster; set it with ALTER DATABASE public SET"
+                            .formatted(name));
+        }
+        checkValue(cursor, value, value.text().matches("(?i)true|false"), "'true' or 'false'");
+    }
+
+    private static void checkTtl(Cursor cursor, Token value) {
+        if (value.text().equals("instant")) {
+            throw cursor.unsupported(
+                    value,
+                    "ttl = 'instant' keeps no rows, but flows read stored rows here; give a time"
+                            + " that is longer than their windows, such as '1h'");
+        }
+        if (value.text().equals(TableSchema.FOREVER)) {
+            return;
+        }
+        try {
+            Durations.parse(TableSchema.TTL, value.text());
+        } catch (TerraneException.Rejected e) {
+            throw cursor.rejected(value, e.text() + ", or ttl = 'forever'");
+        }
+    }
+
+    private static void checkValue(Cursor cursor, Token value, boolean isValid, String expected) {
+        if (!isValid) {
+            throw cursor.rejected(
+                    value, "found " + value.quoteForMessage() + ", expected " + expected);
+        }
+    }
+
+    /// @param where the position for an error if the options contradict each other
+    static MergeMode mergeMode(Cursor cursor, Token where, SortedMap<String, String> options) {
+        boolean isAppendMode =
+                options.getOrDefault("append_mode", "false").equalsIgnoreCase("true");
+        if (isAppendMode && options.containsKey("merge_mode")) {
+            throw cursor.rejected(
+                    where, "append_mode = 'true' keeps every row: leave out merge_mode");
+        }
+        if (isAppendMode) {
+            return MergeMode.APPEND;
+        }
+        return options.getOrDefault("merge_mode", "last_row").equals("last_row")
+                ? MergeMode.LAST_ROW
+                : MergeMode.LAST_NON_NULL;
+    }
+}

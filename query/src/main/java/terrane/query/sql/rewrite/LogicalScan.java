@@ -1,0 +1,77 @@
+package terrane.query.sql.rewrite;
+
+import terrane.core.partition.PartitionExpr;
+import terrane.core.scan.Predicate;
+import terrane.core.scan.ScanRequest;
+import terrane.core.table.Column;
+import terrane.core.table.Literal;
+import terrane.core.table.MetricTables;
+import terrane.core.table.Table;
+import terrane.query.sql.tree.SqlNodes;
+
+import tools.jackson.databind.node.ObjectNode;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Reads a logical table from its physical one.
+///
+/// @param wanted what a query needs of the logical table
+public record LogicalScan(Table table, ScanRequest wanted) {
+    public Table physical() {
+        return table.storage().orElseThrow().physical();
+    }
+
+    /// What the physical table must return. The query itself tests the conditions on labels.
+    public ScanRequest spec() {
+        var conditions = new ArrayList<Predicate>();
+        conditions.add(
+                new Predicate.Compare(
+                        MetricTables.DATA_ID_COLUMN,
+                        PartitionExpr.Operator.EQ,
+                        new Literal.Text(table.storage().orElseThrow().dataId())));
+        var onValues =
+                wanted.predicates().stream()
+                        .filter(each -> each.columnId() <= MetricTables.VALUE_COLUMN)
+                        .toList();
+        conditions.addAll(onValues);
+        var columns =
+                wanted.columnIds().stream()
+                        .map(id -> Math.min(id, MetricTables.LABELS_COLUMN))
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return new ScanRequest(
+                columns,
+                wanted.times(),
+                conditions,
+                onValues.equals(wanted.predicates()) ? wanted.limit() : ScanRequest.NO_LIMIT);
+    }
+
+    /// Replaces a reference to the rows of [#spec] by a subquery with the logical columns.
+    public void wrap(ObjectNode reference, String alias) {
+        var rows = reference.deepCopy();
+        rows.remove(List.of("column_name_alias", "sample"));
+        var items =
+                table.schema().columns().stream()
+                        .map(column -> value(column).put("alias", column.name()))
+                        .toList();
+        reference
+                .retain("column_name_alias", "sample")
+                .setAll(SqlNodes.subquery(SqlNodes.select(items, rows), alias));
+    }
+
+    private ObjectNode value(Column column) {
+        if (!wanted.columnIds().contains(column.id())) {
+            return SqlNodes.integer(0); // only its name counts, which an error may suggest
+        }
+        if (column.semantic() != Column.Semantic.TAG) {
+            return SqlNodes.column(column.name());
+        }
+        var pointer = "/" + column.name().replace("~", "~0").replace("/", "~1");
+        return SqlNodes.call(
+                "json_extract_string",
+                SqlNodes.column(MetricTables.LABELS),
+                SqlNodes.text(pointer));
+    }
+}

@@ -1,0 +1,196 @@
+package terrane.query.sql.system;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.catalog.CatalogObject;
+import terrane.core.table.Column;
+import terrane.core.table.Table;
+import terrane.core.table.TableName;
+import terrane.query.plan.TableLookup;
+import terrane.query.sql.parse.ColumnDefaults;
+import terrane.query.sql.parse.CreateTablePrinter;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Creates the rows of `information_schema`: of some tables from the catalog, of the others from
+/// [InformationSchemaSource].
+public final class InformationSchemaRows {
+    private InformationSchemaRows() {}
+
+    public static List<? extends VirtualRow> rows(
+            InformationSchemaTable table, TableLookup tables, InformationSchemaSource virtual)
+            throws InterruptedException {
+        var stored = tables.withLogical().filter(each -> !each.name().isDropped());
+        var views = tables.objects(CatalogObject.View.class);
+        return switch (table) {
+            case TABLES ->
+                    Stream.concat(
+                                    stored.map(InformationSchemaRows::table),
+                                    views.map(InformationSchemaRows::table))
+                            .toList();
+            case COLUMNS ->
+                    Stream.concat(
+                                    stored.flatMap(
+                                            each -> columns(each.name(), each.schema().columns())),
+                                    views.flatMap(view -> columns(view.name(), view.columns())))
+                            .toList();
+            case SCHEMATA ->
+                    tables.objects(CatalogObject.Database.class)
+                            .map(each -> row(each.name(), options(each.options())))
+                            .toList();
+            case VIEWS ->
+                    views.map(view ->
+                                    row(
+                                            view.name().catalog(),
+                                            view.name().schema(),
+                                            view.name().table(),
+                                            view.query().statement()))
+                            .toList();
+            case FLOWS ->
+                    tables.objects(CatalogObject.Flow.class)
+                            .map(InformationSchemaRows::flow)
+                            .toList();
+            case PARTITIONS ->
+                    tables.all().stream().flatMap(InformationSchemaRows::partitions).toList();
+            case REGION_PEERS -> virtual.regionPeers();
+            case REGION_STATISTICS -> virtual.regionStatistics();
+            case BALANCE_PLAN -> virtual.balancePlan();
+            case CLUSTER_INFO -> virtual.members();
+            case MAINTENANCE -> virtual.maintenance();
+            case PROCEDURE_INFO -> virtual.procedures();
+            case REGION_MIGRATIONS -> virtual.regionMigrations();
+            case PROCESS_LIST -> virtual.processes();
+            case EVENTS -> virtual.events();
+            case SLOW_QUERIES -> virtual.slowQueries();
+        };
+    }
+
+    private static VirtualRow row(@Nullable Object... cells) {
+        return new VirtualRow.OfCatalog(VirtualRow.row(cells));
+    }
+
+    private static String options(Map<String, String> options) {
+        return options.entrySet().stream()
+                .map(option -> option.getKey() + "=" + option.getValue())
+                .collect(Collectors.joining(" "));
+    }
+
+    private static VirtualRow flow(CatalogObject.Flow flow) {
+        var progress = flow.progress();
+        return row(
+                flow.name().table(),
+                flow.name().catalog(),
+                flow.name().schema(),
+                flow.query().statement(),
+                flow.options().comment(),
+                flow.options().expireAfter().map(Duration::toSeconds).orElse(null),
+                flow.options().sink().toString(),
+                flow.sources().stream().map(TableName::toString).collect(Collectors.joining(",")),
+                flow.created().toEpochMilli(),
+                flow.updated().toEpochMilli(),
+                progress.lastRun().map(Instant::toEpochMilli).orElse(null),
+                0L, // a flow keeps no rows between its runs
+                progress.lease().isPresent()
+                        ? "RUNNING"
+                        : progress.error().isEmpty() ? "IDLE" : "FAILED",
+                progress.rowCount(),
+                progress.error());
+    }
+
+    private static VirtualRow table(CatalogObject.View view) {
+        var name = view.name();
+        return row(
+                name.catalog(),
+                name.schema(),
+                name.table(),
+                "VIEW",
+                SystemCatalog.oid(view),
+                null,
+                "",
+                0L);
+    }
+
+    private static VirtualRow table(Table table) {
+        String options = options(table.options());
+        return new VirtualRow.OfCatalog(
+                VirtualRow.row(
+                        table.name().catalog(),
+                        table.name().schema(),
+                        table.name().table(),
+                        "BASE TABLE",
+                        SystemCatalog.oid(table),
+                        CreateTablePrinter.engine(table),
+                        options,
+                        table.isLogical() ? 0L : (long) table.partitions().regionCount()));
+    }
+
+    private static Stream<VirtualRow> columns(TableName table, List<Column> columns) {
+        var rows = new ArrayList<VirtualRow>();
+        for (var column : columns) {
+            rows.add(
+                    new VirtualRow.OfCatalog(
+                            VirtualRow.row(
+                                    table.catalog(),
+                                    table.schema(),
+                                    table.table(),
+                                    column.name(),
+                                    rows.size() + 1L,
+                                    CreateTablePrinter.type(column.type())
+                                            .toLowerCase(java.util.Locale.ROOT),
+                                    column.type().label(),
+                                    column.semantic().name(),
+                                    VirtualRow.yesOrNo(column.nullable()),
+                                    key(column),
+                                    column.defaultValue().isEmpty()
+                                            ? null
+                                            : ColumnDefaults.describe(column),
+                                    column.attributes().get(Column.COMMENT),
+                                    indexes(column))));
+        }
+        return rows.stream();
+    }
+
+    /// GreptimeDB's indexes, such as `fulltext inverted`.
+    private static String indexes(Column column) {
+        return column.attributes().keySet().stream()
+                .filter(name -> name.endsWith("_index"))
+                .map(name -> name.substring(0, name.length() - "_index".length()))
+                .collect(Collectors.joining(" "));
+    }
+
+    private static String key(Column column) {
+        return switch (column.semantic()) {
+            case TAG -> "PRI";
+            case TIMESTAMP -> "TIME INDEX";
+            case FIELD -> "";
+        };
+    }
+
+    private static Stream<VirtualRow> partitions(Table table) {
+        var rule = table.partitions();
+        String columns = String.join(", ", rule.columns());
+        return IntStream.range(0, rule.regionCount())
+                .mapToObj(number ->
+                        new VirtualRow.OfCatalog(
+                                VirtualRow.row(
+                                        table.name().catalog(),
+                                        table.name().schema(),
+                                        table.name().table(),
+                                        "p" + number,
+                                        number + 1L,
+                                        columns.isEmpty() ? null : "RANGE",
+                                        columns.isEmpty() ? null : columns,
+                                        rule.regions().isEmpty()
+                                                ? null
+                                                : CreateTablePrinter.print(
+                                                        rule.regions().get(number), table.schema()),
+                                        table.id().region(number).value())));
+    }
+}

@@ -1,0 +1,28 @@
+package terrane.query.sql.system;
+
+import java.util.List;
+
+/// Provides the rows of `information_schema` that are not in the catalog. A method is called only
+/// if the query reads that table. The rows of `tables`, `columns` and `partitions` come from
+/// `TableLookup`.
+public interface InformationSchemaSource {
+    List<VirtualRow.RegionPeer> regionPeers() throws InterruptedException;
+
+    List<VirtualRow.RegionStatistic> regionStatistics() throws InterruptedException;
+
+    List<VirtualRow.PlannedMove> balancePlan() throws InterruptedException;
+
+    List<VirtualRow.Member> members() throws InterruptedException;
+
+    List<VirtualRow.MaintenanceMode> maintenance() throws InterruptedException;
+
+    List<VirtualRow.Procedure> procedures() throws InterruptedException;
+
+    List<VirtualRow.RegionMigration> regionMigrations() throws InterruptedException;
+
+    List<VirtualRow.RunningQuery> processes();
+
+    List<VirtualRow.Event> events();
+
+    List<VirtualRow.SlowQuery> slowQueries();
+}

@@ -1,0 +1,5 @@
+/// `information_schema` and `pg_catalog`.
+@NullMarked
+package terrane.query.sql.system;
+
+import org.jspecify.annotations.NullMarked;

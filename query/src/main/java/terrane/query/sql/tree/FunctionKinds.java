@@ -1,0 +1,47 @@
+package terrane.query.sql.tree;
+
+import terrane.query.execute.SelectSession;
+import terrane.query.sql.analyze.TableReference;
+
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.Set;
+
+/// Which functions of DuckDB compute one value from many rows, and which depend on nothing but
+/// their arguments.
+///
+/// @param aggregates their names in lower case
+/// @param pure scalar functions that have the same result on every datanode
+public record FunctionKinds(Set<String> aggregates, Set<String> pure) {
+    /// Macros of DuckDB that it expands to pure functions. Others may hide an aggregate. Ours,
+    /// which are not internal, are pure.
+    private static final Set<String> PURE_MACROS =
+            Set.of("nullif", "if", "split_part", "date_add", "fdiv", "fmod", "days_in_month");
+
+    private static final String QUERY =
+            """
+            SELECT function_name, bool_or(function_type = 'aggregate'),
+              bool_and(function_type = 'scalar' AND stability = 'CONSISTENT'
+                OR function_type = 'macro' AND NOT internal)
+            FROM duckdb_functions() GROUP BY 1
+            """;
+
+    /// Within a step; takes some milliseconds.
+    public static FunctionKinds read(SelectSession session) throws SQLException {
+        var aggregates = new HashSet<String>();
+        var pure = new HashSet<>(PURE_MACROS);
+        try (var statement = session.statement();
+                var rows = statement.executeQuery(QUERY)) {
+            while (rows.next()) {
+                String name = TableReference.lower(rows.getString(1));
+                if (rows.getBoolean(2)) {
+                    aggregates.add(name);
+                } else if (rows.getBoolean(3)) {
+                    pure.add(name);
+                }
+            }
+        }
+        pure.remove("age"); // with one argument it counts from today
+        return new FunctionKinds(Set.copyOf(aggregates), Set.copyOf(pure));
+    }
+}

@@ -1,0 +1,58 @@
+package terrane.frontend.pipeline;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.frontend.protocol.elasticsearch.ElasticsearchApi;
+import terrane.frontend.protocol.logs.LogBodies;
+import terrane.frontend.protocol.loki.LokiApi;
+
+import tools.jackson.core.JacksonException;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Reads what shippers of logs send, and the pipelines for it.
+public final class LogsTarget {
+    private LogsTarget() {}
+
+    /// The first byte chooses the protocol.
+    public static void body(byte[] input) {
+        byte[] body = Arrays.copyOfRange(input, Math.min(1, input.length), input.length);
+        try {
+            switch (input.length == 0 ? 0 : input[0] & 3) {
+                case 0 -> LokiApi.decodeJson(body);
+                case 1 -> LokiApi.decodeProtobuf(body);
+                case 2 ->
+                        ElasticsearchApi.decode(body, "logs")
+                                .forEach(action ->
+                                        ElasticsearchApi.fields(action, Optional.of("m"), true));
+                default -> run(LogPipeline.identity(Optional.empty()), LogBodies.read("", body));
+            }
+        } catch (IOException | JacksonException e) {
+            throw new TerraneException.Rejected(ErrorCode.INVALID_ARGUMENT, "malformed", e);
+        }
+    }
+
+    /// The first line is a log, the rest its pipeline.
+    public static void pipeline(byte[] input) {
+        var parts = new String(input, StandardCharsets.UTF_8).split("\n", 2);
+        run(LogPipeline.parse(parts[parts.length - 1]), List.of(LogBodies.ofLine(parts[0])));
+    }
+
+    private static void run(LogPipeline pipeline, List<Map<String, Object>> logs) {
+        var run = new LogPipeline.Run(pipeline, Instant.EPOCH, _ -> pipeline);
+        convert(logs.stream().flatMap(log -> run.apply(log, "logs").stream()).toList());
+    }
+
+    /// As for a new table.
+    public static void convert(List<LogRow> rows) {
+        if (!rows.isEmpty()) {
+            var _ = new LogBatch(Optional.empty(), rows);
+        }
+    }
+}
