@@ -2,7 +2,6 @@ package terrane.query.sql.range;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.table.Column;
 import terrane.core.table.Table;
 import terrane.query.execute.SelectSession;
 import terrane.query.sql.analyze.ConstantEvaluator;
@@ -55,7 +54,7 @@ public final class RangeRewriter {
     private static final Pattern NUMBER = Pattern.compile("-?\\s*[0-9.]+(?:[eE][-+]?[0-9]+)?");
 
     private final ObjectNode select;
-    private final Column time;
+    private final RangeSource source;
     private final FunctionKinds functions;
     private final long stepMicros;
     private final Instant origin;
@@ -71,12 +70,21 @@ public final class RangeRewriter {
     private record RangeAggregate(JsonNode call, Range range) {}
 
     /// @param table whose time index and tags count
-    /// @param zone in which days begin
     public RangeRewriter(
             ObjectNode select, Table table, FunctionKinds functions, ZoneId zone, Instant now) {
+        this(select, RangeSource.of(table), functions, zone, now);
+    }
+
+    /// @param zone in which days begin
+    public RangeRewriter(
+            ObjectNode select,
+            RangeSource source,
+            FunctionKinds functions,
+            ZoneId zone,
+            Instant now) {
         SqlNodes.removePositions(select);
         this.select = select;
-        this.time = table.schema().timeIndex();
+        this.source = source;
         this.functions = functions;
         var align = select.path("group_expressions").path(0).path("arguments");
         this.stepMicros = micros(align.path(0).path("expression"));
@@ -88,11 +96,12 @@ public final class RangeRewriter {
                         ? by.valueStream()
                                 .map(argument -> argument.path("expression"))
                                 .filter(key -> !SelectNames.isA(key, "CONSTANT"))
-                                .map(RangeRewriter::canonical)
                                 .toList()
-                        : table.schema().tags().stream()
-                                .map(tag -> canonical(SqlNodes.column(tag.name())))
-                                .toList();
+                        : source.tags().stream().map(RangeRewriter::column).toList();
+    }
+
+    private static JsonNode column(List<String> names) {
+        return SqlNodes.column(names.toArray(String[]::new));
     }
 
     private static TerraneException refused(String reason) {
@@ -208,12 +217,14 @@ public final class RangeRewriter {
                     range.orElseThrow(() ->
                             refused("in a query with ALIGN each aggregate needs a RANGE '…'")));
         }
-        int key = keys.indexOf(canonical(node));
+        int key = keys.stream().map(RangeRewriter::canonical).toList().indexOf(canonical(node));
         if (key >= 0) {
             return SqlNodes.column("__key_" + key);
         }
         var names = node.path("column_names");
-        if (names.path(names.size() - 1).asString("").equalsIgnoreCase(time.name())) {
+        if (names.path(names.size() - 1)
+                .asString("")
+                .equalsIgnoreCase(source.timeColumn().getLast())) {
             return SqlNodes.column("__slot");
         }
         if (range.isPresent() && SelectNames.isA(node, "WINDOW")) {
@@ -247,7 +258,7 @@ public final class RangeRewriter {
     }
 
     private ObjectNode rowTime() {
-        return SqlNodes.cast(SqlNodes.column(time.name()), "TIMESTAMP");
+        return SqlNodes.cast(column(source.timeColumn()), "TIMESTAMP");
     }
 
     private static ObjectNode interval(JsonNode micros) {
@@ -338,7 +349,8 @@ public final class RangeRewriter {
                 IntStream.range(0, aggregates.size())
                         .mapToObj(i -> isFilled ? fill(i) + " AS __value_" + i : "__value_" + i)
                         .collect(Collectors.joining(", "));
-        return "__slot::%s AS __slot, %s%s".formatted(time.type().duckType(), keyList(""), values);
+        return "__slot::%s AS __slot, %s%s"
+                .formatted(source.timeType().duckType(), keyList(""), values);
     }
 
     /// The keys, each with a comma behind it.
