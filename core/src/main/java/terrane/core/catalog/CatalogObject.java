@@ -11,6 +11,7 @@ import terrane.core.table.TableSchema;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -56,8 +57,35 @@ public sealed interface CatalogObject {
     /// The query of a view or flow.
     ///
     /// @param schema of tables without a schema in their name
-    /// @param statement the whole CREATE, as it was written
-    record Query(String sql, String schema, String statement) {}
+    /// @param stored the whole CREATE, perhaps behind a comment that names the creator's zone. What
+    ///   a client has written begins with the word CREATE, so it cannot pass for that comment
+    record Query(String sql, String schema, String stored) {
+        private static final String ZONE_BEGIN = "/* time_zone=";
+        private static final String ZONE_END = " */ ";
+
+        /// The whole CREATE, as it was written.
+        public String statement() {
+            return stored.startsWith(ZONE_BEGIN)
+                    ? stored.substring(stored.indexOf(ZONE_END) + ZONE_END.length())
+                    : stored;
+        }
+
+        /// The zone of the session that has created the object; empty if a release has created it
+        /// that kept none.
+        public Optional<ZoneId> zone() {
+            return stored.startsWith(ZONE_BEGIN)
+                    ? Optional.of(
+                            ZoneId.of(
+                                    stored.substring(
+                                            ZONE_BEGIN.length(), stored.indexOf(ZONE_END))))
+                    : Optional.empty();
+        }
+
+        /// The same query, created in a zone.
+        public Query in(ZoneId zone) {
+            return new Query(sql, schema, ZONE_BEGIN + zone.getId() + ZONE_END + statement());
+        }
+    }
 
     /// @param columns as they were when the view was created
     record View(TableName name, Query query, List<Column> columns) implements CatalogObject {

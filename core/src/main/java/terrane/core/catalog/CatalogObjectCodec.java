@@ -120,7 +120,7 @@ public final class CatalogObjectCodec {
     }
 
     private static ByteWriter query(ByteWriter out, Query query) {
-        return out.string(query.sql()).string(query.schema()).string(query.statement());
+        return out.string(query.sql()).string(query.schema()).string(query.stored());
     }
 
     private static Query query(ByteReader in) {

@@ -148,7 +148,7 @@ final class ObjectExecutor {
     }
 
     private void create(Statement.CreateView create, Session session) throws InterruptedException {
-        var query = create.query();
+        var query = create.query().in(session.timeZone());
         var columns = columns(query, session);
         if (!create.columns().isEmpty()) {
             if (create.columns().size() != columns.size()) {
@@ -164,7 +164,7 @@ final class ObjectExecutor {
                     new CatalogObject.Query(
                             "SELECT * FROM (%s\n) AS named(%s)".formatted(query.sql(), names),
                             query.schema(),
-                            query.statement());
+                            query.stored());
             columns = columns(query, session);
         }
         put(new CatalogObject.View(create.key().name(), query, columns), create.ifExists());
@@ -176,7 +176,8 @@ final class ObjectExecutor {
             return;
         }
         var given = create.options();
-        var query = planner.flow(create.query(), ReadableTables.of(cache, session.client()));
+        var stored = create.query().in(session.timeZone());
+        var query = planner.flow(stored, ReadableTables.of(cache, session.client()));
         var sources = query.sources().stream().map(Table::name).toList();
         if (sources.contains(given.sink())) {
             throw TerraneException.rejected(
@@ -206,7 +207,7 @@ final class ObjectExecutor {
                     return Optional.of(
                             new Flow(
                                     key.name(),
-                                    create.query(),
+                                    stored,
                                     options,
                                     sources,
                                     session.client().user(),
@@ -234,7 +235,10 @@ final class ObjectExecutor {
             throws InterruptedException {
         return planner.columns(
                 planner.plan(
-                        query.sql(), query.schema(), ReadableTables.of(cache, session.client())));
+                        query.sql(),
+                        query.schema(),
+                        session.timeZone(),
+                        ReadableTables.of(cache, session.client())));
     }
 
     private void alter(Statement.AlterDatabase alter) throws InterruptedException {

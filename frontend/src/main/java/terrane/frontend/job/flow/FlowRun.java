@@ -64,6 +64,7 @@ public final class FlowRun {
         var cache = uses.catalog().cache();
         var client = Session.Client.ofTask(flow.key().toString(), flow.owner(), cache::access);
         session = new Session(client, flow.query().schema(), TIMEOUT);
+        flow.query().zone().ifPresent(zone -> session.setTimeZone(zone.getId()));
         var query =
                 uses.selects().selectPlanner().flow(flow.query(), ReadableTables.of(cache, client));
         source = query.sources().getFirst();
