@@ -6,18 +6,28 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/// Parses a date, or a date and a time with a space or a `T` between them. A second may have nine
-/// decimal places.
+/// Parses a date, or a date and a time with a space or a `T` between them. Besides ISO 8601 it
+/// reads what DuckDB reads: `2025/3/10 0:00`, `24:00:00`, and the name of a zone behind the time.
+/// It cuts a second after nine decimal places.
 public final class IsoTimeParser {
     private static final Pattern FORM =
             Pattern.compile(
-                    "(\\d{4}|[+-]\\d{4,9})-(\\d{2})-(\\d{2})"
-                            + "(?:[ T](\\d{2}):(\\d{2})(?::(\\d{2})(?:\\.(\\d{1,9}))?)?)?"
-                            + " ?(Z|z|UTC|[+-]\\d{2}(?::?\\d{2})?)?");
+                    "(?<year>[+-]?\\d{1,9})(?<mark>[-/\\\\ ])(?<month>\\d{1,2})\\k<mark>"
+                            + "(?<day>\\d{1,2})(?<bc> \\((?i:BC)\\))?"
+                            + "(?:[ T]\\s*+(?<hour>\\d{1,9}):(?:(?<minute>\\d{1,2})"
+                            + "(?::(?:(?<second>\\d{1,2})(?:\\.(?<fraction>\\d{0,9})\\d*+)?)?)?)?)?"
+                            + "(?: ?(?<offset>[Zz]|UTC|[+-]\\d{2}(?::?\\d{2}(?::\\d{2})?)?)"
+                            + "| (?<name>[A-Za-z][\\w/+:-]{1,40}))?");
+
+    /// `10/03/25` means another day in each country.
+    private static final Pattern SHORT_YEAR = Pattern.compile("\\s*[+-]?\\d{1,3}\\D");
 
     private IsoTimeParser() {}
 
@@ -27,48 +37,95 @@ public final class IsoTimeParser {
     }
 
     /// @param zone of a text without an offset
-    /// @return empty if the text has another form or the time does not exist
+    /// @return empty if the text has another form, its year has fewer than four digits, or the time
+    ///   does not exist
     public static Optional<Instant> parseInstant(String text, ZoneId zone) {
+        return hasShortYear(text) ? Optional.empty() : parseInstantOfAnyYear(text, zone);
+    }
+
+    /// As [#parseInstant(String, ZoneId)], but `25-3-10` is in the year 25, as for DuckDB.
+    public static Optional<Instant> parseInstantOfAnyYear(String text, ZoneId zone) {
+        return parse(text, zone).map(ZonedDateTime::toInstant);
+    }
+
+    /// @return empty if the text is not a date without a time, or the day does not exist
+    public static Optional<LocalDate> parseDate(String text) {
+        var match = FORM.matcher(text.strip());
+        if (hasShortYear(text)
+                || !match.matches()
+                || Stream.of("hour", "offset", "name").anyMatch(part -> match.start(part) >= 0)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(date(match));
+        } catch (DateTimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean hasShortYear(String text) {
+        return SHORT_YEAR.matcher(text).lookingAt();
+    }
+
+    private static Optional<ZonedDateTime> parse(String text, ZoneId zone) {
         var match = FORM.matcher(text.strip());
         if (!match.matches()) {
             return Optional.empty();
         }
         try {
-            var fraction = Optional.ofNullable(match.group(7)).orElse("");
-            var offset = Optional.ofNullable(match.group(8));
-            var local =
-                    LocalDateTime.of(
-                            number(match, 1),
-                            number(match, 2),
-                            number(match, 3),
-                            number(match, 4),
-                            number(match, 5),
-                            number(match, 6),
-                            number(match, 7) * Math.powExact(10, 9 - fraction.length()));
-            return Optional.of(
-                    local.atZone(offset.map(IsoTimeParser::offset).orElse(zone)).toInstant());
+            return Optional.of(local(match).atZone(zone(match, zone)));
         } catch (DateTimeException e) {
             return Optional.empty();
         }
     }
 
+    private static LocalDate date(Matcher match) {
+        int year = number(match, "year");
+        return LocalDate.of(
+                match.group("bc") == null ? year : 1 - year,
+                number(match, "month"),
+                number(match, "day"));
+    }
+
+    private static LocalDateTime local(Matcher match) {
+        int hour = number(match, "hour");
+        int minute = number(match, "minute");
+        int second = number(match, "second");
+        int places = match.end("fraction") - match.start("fraction");
+        int nanos = number(match, "fraction") * Math.powExact(10, 9 - places);
+        boolean isEndOfDay = hour == 24 && minute == 0 && second == 0 && nanos == 0;
+        return isEndOfDay
+                ? date(match).plusDays(1).atStartOfDay()
+                : date(match).atTime(hour, minute, second, nanos);
+    }
+
     /// @return 0 if the text does not have that group
-    private static int number(Matcher match, int group) {
+    private static int number(Matcher match, String group) {
         var digits = match.group(group);
-        return digits == null ? 0 : Integer.parseInt(digits);
+        return digits == null || digits.isEmpty() ? 0 : Integer.parseInt(digits);
     }
 
-    private static ZoneId offset(String text) {
-        boolean isUtc = text.equalsIgnoreCase("Z") || text.equals("UTC");
-        return isUtc ? ZoneOffset.UTC : ZoneOffset.of(text);
+    private static ZoneId zone(Matcher match, ZoneId otherwise) {
+        var offset = match.group("offset");
+        if (offset != null) {
+            boolean isUtc = offset.equalsIgnoreCase("Z") || offset.equals("UTC");
+            return isUtc ? ZoneOffset.UTC : ZoneOffset.of(offset);
+        }
+        var name = match.group("name");
+        return name == null ? otherwise : named(name);
     }
 
-    /// @return empty if the text is not like `2026-11-22` or the day does not exist
-    public static Optional<LocalDate> parseDate(String text) {
+    /// Ignores case, as DuckDB does.
+    private static ZoneId named(String name) {
         try {
-            return Optional.of(LocalDate.parse(text.strip()));
+            return ZoneId.of(name, ZoneId.SHORT_IDS);
         } catch (DateTimeException e) {
-            return Optional.empty();
+            String known =
+                    ZoneId.getAvailableZoneIds().stream()
+                            .filter(name::equalsIgnoreCase)
+                            .findFirst()
+                            .orElse(name.toUpperCase(Locale.ROOT));
+            return ZoneId.of(known, ZoneId.SHORT_IDS);
         }
     }
 }
