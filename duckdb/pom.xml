@@ -11,7 +11,14 @@
   </parent>
 
   <artifactId>terrane-duckdb</artifactId>
-  <description>DuckDB's driver without its native libraries, and beside it the one of this machine.</description>
+  <description>DuckDB as Terrane uses it, with its driver, and beside that the native library of this machine.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>terrane</groupId>
+      <artifactId>terrane-core</artifactId>
+    </dependency>
+  </dependencies>
 
   <!-- Decision 0026. The driver loads a library that is in its jar from a copy of 70 MB for each process, and
        else one that lies beside the jar, or beside the folder of the classes. -->

@@ -5,9 +5,9 @@ import org.duckdb.DuckDBDriver;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.scan.DuckSetup;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.duckdb.DuckSetup;
 import terrane.engine.scan.Sql;
 
 import java.io.IOException;
@@ -88,10 +88,8 @@ public final class Duck implements AutoCloseable {
                 folders.stream()
                         .map(folder -> Sql.text(folder.toAbsolutePath().normalize() + "/"))
                         .collect(Collectors.joining(", ", "[", "]"));
+        DuckSetup.apply(root);
         try (var statement = root.createStatement()) {
-            for (String sql : DuckSetup.STATEMENTS) {
-                statement.execute(sql);
-            }
             statement.execute("SET allowed_directories = " + allowed);
             statement.execute("SET enable_external_access = false");
             statement.execute("SET lock_configuration = true");

@@ -6,9 +6,9 @@ import org.duckdb.DuckDBConnection;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.scan.DuckSetup;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.duckdb.DuckSetup;
 import terrane.query.value.SqlValue;
 
 import java.io.IOException;
@@ -71,10 +71,8 @@ public final class SelectDatabase implements AutoCloseable {
         try {
             Files.createDirectories(limits.folder());
             var connection = DriverManager.getConnection("jdbc:duckdb:", settings);
+            DuckSetup.apply(connection);
             try (var statement = connection.createStatement()) {
-                for (String sql : DuckSetup.STATEMENTS) {
-                    statement.execute(sql);
-                }
                 if (hasFiles) {
                     statement.execute(
                             "SET allowed_directories = [%s]"

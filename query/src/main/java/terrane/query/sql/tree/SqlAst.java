@@ -2,7 +2,7 @@ package terrane.query.sql.tree;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.scan.DuckSetup;
+import terrane.duckdb.DuckSetup;
 import terrane.query.execute.SelectSession;
 import terrane.query.sql.lex.SqlPosition;
 

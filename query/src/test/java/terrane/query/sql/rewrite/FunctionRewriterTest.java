@@ -14,10 +14,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.scan.DuckSetup;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
+import terrane.duckdb.DuckSetup;
 import terrane.query.execute.SelectDatabase;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.SelectPlan;

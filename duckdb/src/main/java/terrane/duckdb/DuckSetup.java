@@ -1,8 +1,12 @@
-package terrane.core.scan;
+package terrane.duckdb;
+
+import terrane.duckdb.function.JavaFunctions;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,9 +22,13 @@ public final class DuckSetup {
                     // 990 levels ended the process on a stack of 1 MiB, which Java's threads have.
                     "SET max_expression_depth = 250");
 
-    /// SQL to be executed before the configuration is locked.
+    /// A macro can call only those before it.
+    private static final List<String> MACRO_FILES = List.of("times.sql", "functions.sql");
+
+    /// The settings and the macros.
     public static final List<String> STATEMENTS =
-            Stream.concat(SETTINGS.stream(), functions()).toList();
+            Stream.concat(SETTINGS.stream(), MACRO_FILES.stream().flatMap(DuckSetup::macros))
+                    .toList();
 
     /// Returns the syntax tree of the SELECT that is its parameter, as JSON.
     public static final String SYNTAX_TREE =
@@ -29,15 +37,25 @@ public final class DuckSetup {
 
     private DuckSetup() {}
 
-    private static Stream<String> functions() {
-        try (var file = DuckSetup.class.getResourceAsStream("functions.sql")) {
+    /// Sets a new database up, before its configuration is locked.
+    public static void apply(Connection connection) throws SQLException {
+        JavaFunctions.register(connection);
+        try (var statement = connection.createStatement()) {
+            for (String sql : STATEMENTS) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    private static Stream<String> macros(String name) {
+        try (var file = DuckSetup.class.getResourceAsStream(name)) {
             if (file == null) {
-                throw new IllegalStateException("functions.sql is missing in the program");
+                throw new IllegalStateException(name + " is missing in the program");
             }
             String text = new String(file.readAllBytes(), StandardCharsets.UTF_8);
             return Arrays.stream(text.split(";\\R")).filter(statement -> !statement.isBlank());
         } catch (IOException e) {
-            throw new UncheckedIOException("functions.sql cannot be read", e);
+            throw new UncheckedIOException(name + " cannot be read", e);
         }
     }
 }

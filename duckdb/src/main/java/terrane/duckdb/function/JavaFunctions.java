@@ -1,0 +1,14 @@
+package terrane.duckdb.function;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/// All families of functions that are written in Java.
+public final class JavaFunctions {
+    private JavaFunctions() {}
+
+    /// Makes them known to all connections of a database.
+    public static void register(Connection connection) throws SQLException {
+        TimeFunctions.register(connection);
+    }
+}
