@@ -20,6 +20,9 @@ import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.catalog.MetasrvClient;
 import terrane.frontend.catalog.PooledRpcClient;
 import terrane.frontend.catalog.RpcClient;
+import terrane.frontend.job.flow.FlowManager;
+import terrane.frontend.job.flow.FlowRun;
+import terrane.frontend.job.flow.FlowScheduler;
 import terrane.frontend.protocol.grpc.GrpcServer;
 import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
@@ -39,21 +42,20 @@ import terrane.frontend.protocol.tcp.PortConfig;
 import terrane.frontend.protocol.tcp.PortContext;
 import terrane.frontend.protocol.tcp.PortLogin;
 import terrane.frontend.read.ClusterInformationSchema;
-import terrane.frontend.read.QueryPlanner;
+import terrane.frontend.read.QueryService;
 import terrane.frontend.read.QueryWarmUp;
-import terrane.frontend.read.SelectRunner;
 import terrane.frontend.session.AuditLog;
 import terrane.frontend.session.ProcessManager;
+import terrane.frontend.statement.DeleteExecutor;
+import terrane.frontend.statement.InsertExecutor;
 import terrane.frontend.statement.StatementDescriber;
 import terrane.frontend.statement.StatementExecutor;
-import terrane.frontend.write.AutoSchema;
 import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.frontend.write.Inserter;
 import terrane.frontend.write.WriteGapReporter;
 import terrane.frontend.write.WriteMeters;
+import terrane.frontend.write.WriteService;
 import terrane.query.execute.SelectDatabase;
-import terrane.query.execute.SelectExecutor;
-import terrane.query.sql.SelectPlanner;
 import terrane.wire.Transport;
 import terrane.wire.rpc.Connections;
 import terrane.wire.rpc.RequestHandler;
@@ -128,35 +130,37 @@ public final class FrontendServer implements AutoCloseable {
         var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         var metasrv = new MetasrvClient(config.metasrvs(), rpcClient, clock);
         cache = new CatalogCache(metasrv, clock);
-        var changer = new DdlClient(metasrv, cache, clock, randomness, DDL_TIMEOUT);
+        var ddl = new DdlClient(metasrv, cache, clock, randomness, DDL_TIMEOUT);
         var meters = new WriteMeters(registry);
         gaps = new WriteGapReporter(metasrv, meters);
         var budget = requestMemory(config.writes().heldBytesMax(), registry);
         new JvmMemoryMetrics().bindTo(registry);
-        var writer = new Inserter(cache, rpcClient, clock, config.writes(), budget, meters, gaps);
-        var keys = new IdempotencyKeyFactory(self);
+        var inserter = new Inserter(cache, rpcClient, clock, config.writes(), budget, meters, gaps);
+
         database = new SelectDatabase(config.database(), clock);
         audit = new AuditLog(clock);
         processes = new ProcessManager(() -> address(), config.slowQuery(), registry, clock);
-        var sql =
-                new StatementExecutor(
-                        new StatementExecutor.Catalog(cache, changer, metasrv),
-                        new StatementExecutor.Writes(writer, keys),
-                        new StatementExecutor.CopyFiles(
-                                config.copyStorage(), config.database().folder().resolve("copy")),
-                        selects(rpcClient, metasrv, clock),
+        var virtual = new ClusterInformationSchema(cache, metasrv, processes, audit);
+
+        var queries =
+                new QueryService(
+                        database,
+                        cache,
+                        rpcClient,
+                        virtual,
+                        config.hasDirectScan(),
                         processes,
-                        audit,
-                        randomness,
                         clock);
-        var tables = new AutoSchema(cache, changer);
-        var lines = new LineEndpoint(parsers(randomness), tables, writer, keys, budget, clock);
+        var writes =
+                new WriteService(
+                        cache, ddl, inserter, new IdempotencyKeyFactory(self), audit, clock);
+        var catalog = new StatementExecutor.Catalog(cache, ddl, metasrv);
+        var services = services(catalog, queries, writes, randomness);
         requestGate = new RequestGate(clock);
-        var monitoring = new MonitoringServices(sql, tables, clock);
-        var endpoints = endpoints(sql, lines, monitoring.endpoints(), budget);
+        var monitoring = new MonitoringServices(services, clock);
+        var endpoints = endpoints(services, monitoring.endpoints(), budget, randomness);
         var authenticator = new Authenticator(clock, randomness);
-        var ports =
-                new PortOpener(authenticator, endpoints, registry, sql, tables, monitoring.otlp());
+        var ports = new PortOpener(authenticator, endpoints, registry, services, monitoring.otlp());
         try {
             http = ports.http(config.bind(), config.protection());
         } catch (RuntimeException e) {
@@ -169,9 +173,50 @@ public final class FrontendServer implements AutoCloseable {
                 new FrontendHeartbeat(
                         metasrv, clock, self, address(), requestGate::setClusterFailure);
         connectionWarmer = new ConnectionWarmer(metasrv, rpcClient, clock);
-        schedulers.add(Threads.virtual("flow-scheduler", sql.flows()::run));
+        schedulers.add(Threads.virtual("flow-scheduler", services.flows()::run));
         schedulers.addAll(monitoring.start(config, randomness));
         LOG.log(Level.INFO, () -> "frontend listens: http=" + address());
+    }
+
+    /// What protocols and jobs are made of.
+    record Services(
+            StatementExecutor.Catalog catalog,
+            QueryService queries,
+            WriteService writes,
+            StatementExecutor sql,
+            FlowScheduler flows) {}
+
+    private Services services(
+            StatementExecutor.Catalog catalog,
+            QueryService queries,
+            WriteService writes,
+            Randomness randomness) {
+        var ddl = catalog.ddl();
+        var ofFlows =
+                new FlowRun.Dependencies(
+                        cache,
+                        ddl,
+                        queries,
+                        new InsertExecutor(cache, ddl, writes, queries, clock),
+                        new DeleteExecutor(ddl, writes, queries),
+                        writes,
+                        clock);
+        var flows = new FlowScheduler(ofFlows, randomness);
+        var files =
+                new StatementExecutor.CopyFiles(
+                        config.copyStorage(), config.database().folder().resolve("copy"));
+        var sql =
+                new StatementExecutor(
+                        catalog,
+                        queries,
+                        writes,
+                        new FlowManager(ofFlows, flows),
+                        files,
+                        processes,
+                        audit,
+                        randomness,
+                        clock);
+        return new Services(catalog, queries, writes, sql, flows);
     }
 
     private LineParserPool parsers(Randomness randomness) {
@@ -180,14 +225,14 @@ public final class FrontendServer implements AutoCloseable {
     }
 
     private FrontendHttp.Endpoints endpoints(
-            StatementExecutor sql,
-            LineEndpoint lines,
+            Services services,
             List<ApiEndpoint> apis,
-            MemoryLimiter budget) {
-        var metasrv = sql.catalog().metasrv();
+            MemoryLimiter budget,
+            Randomness randomness) {
+        var metasrv = services.catalog().metasrv();
         return new FrontendHttp.Endpoints(
-                new SqlEndpoint(sql, budget, config.queryTimeout(), clock),
-                lines,
+                new SqlEndpoint(services.sql(), budget, config.queryTimeout(), clock),
+                new LineEndpoint(parsers(randomness), services.writes(), budget, clock),
                 new MetasrvEndpoint(metasrv, config.tls().map(NodeTls::client), budget, clock),
                 apis,
                 new ApiCall.Limits(budget, config.queryTimeout(), clock),
@@ -209,22 +254,19 @@ public final class FrontendServer implements AutoCloseable {
         private final Authenticator authenticator;
         private final FrontendHttp.Endpoints endpoints;
         private final PrometheusMeterRegistry registry;
-        private final StatementExecutor sql;
-        private final AutoSchema tables;
+        private final Services services;
         private final OtlpWriter otlp;
 
         PortOpener(
                 Authenticator authenticator,
                 FrontendHttp.Endpoints endpoints,
                 PrometheusMeterRegistry registry,
-                StatementExecutor sql,
-                AutoSchema tables,
+                Services services,
                 OtlpWriter otlp) {
             this.authenticator = authenticator;
             this.endpoints = endpoints;
             this.registry = registry;
-            this.sql = sql;
-            this.tables = tables;
+            this.services = services;
             this.otlp = otlp;
         }
 
@@ -249,10 +291,11 @@ public final class FrontendServer implements AutoCloseable {
             var context =
                     new PortContext(
                             login,
-                            sql,
+                            services.sql(),
                             new StatementDescriber(
-                                    planner(clock), database, sql.catalog().changer()),
-                            tables,
+                                    services.queries(), cache, services.catalog().ddl()),
+                            services.queries(),
+                            services.writes(),
                             config.tls(),
                             endpoints.limits().budget(),
                             config.queryTimeout(),
@@ -280,21 +323,6 @@ public final class FrontendServer implements AutoCloseable {
             end();
             throw e;
         }
-    }
-
-    private QueryPlanner planner(Clock clock) {
-        return new QueryPlanner(new SelectPlanner(database), cache, clock, config.hasDirectScan());
-    }
-
-    private SelectRunner selects(RpcClient rpcClient, MetasrvClient metasrv, Clock clock) {
-        return new SelectRunner(
-                planner(clock),
-                new SelectExecutor(database),
-                new SelectRunner.Sources(
-                        cache,
-                        rpcClient,
-                        new ClusterInformationSchema(cache, metasrv, processes, audit)),
-                clock);
     }
 
     /// Where clients reach it.

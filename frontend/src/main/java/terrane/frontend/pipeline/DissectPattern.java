@@ -1,5 +1,7 @@
 package terrane.frontend.pipeline;
 
+import terrane.frontend.write.log.LogValues;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,6 +1,7 @@
 package terrane.frontend.pipeline;
 
 import terrane.core.TerraneException;
+import terrane.frontend.write.log.LogValues;
 
 import java.util.ArrayList;
 import java.util.Collection;

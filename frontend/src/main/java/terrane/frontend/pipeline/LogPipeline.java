@@ -1,13 +1,16 @@
 package terrane.frontend.pipeline;
 
-import static terrane.frontend.pipeline.LogValues.invalid;
+import static terrane.frontend.write.log.LogValues.invalid;
 
 import terrane.core.TerraneException;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.frontend.catalog.YamlValue;
 import terrane.frontend.pipeline.Processors.FieldName;
 import terrane.frontend.pipeline.Processors.Processor;
 import terrane.frontend.pipeline.Processors.Time;
+import terrane.frontend.write.log.LogRow;
+import terrane.frontend.write.log.LogValues;
 import terrane.query.value.SqlValue;
 
 import java.time.Instant;

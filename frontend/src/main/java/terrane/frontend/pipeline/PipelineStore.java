@@ -4,10 +4,12 @@ import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
+import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.session.Session;
-import terrane.frontend.statement.StatementExecutor;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,12 +22,14 @@ public final class PipelineStore {
 
     private record Parsed(String text, LogPipeline pipeline) {}
 
-    private final StatementExecutor.Catalog catalog;
+    private final CatalogCache cache;
+    private final DdlClient ddl;
     private final Clock clock;
     private final Map<ObjectKey, Parsed> parsed = new ConcurrentHashMap<>();
 
-    public PipelineStore(StatementExecutor.Catalog catalog, Clock clock) {
-        this.catalog = catalog;
+    public PipelineStore(CatalogCache cache, DdlClient ddl, Clock clock) {
+        this.cache = cache;
+        this.ddl = ddl;
         this.clock = clock;
     }
 
@@ -44,17 +48,21 @@ public final class PipelineStore {
     public CatalogObject.Document document(String name, Session session)
             throws InterruptedException {
         if (cached(name, session).isEmpty()) {
-            var _ = catalog.changer().find(key(name, session));
+            var _ = ddl.find(key(name, session));
         }
         return cached(name, session).orElseThrow(key(name, session)::notFound);
     }
 
+    /// The pipelines of the session's database.
+    public List<CatalogObject.Document> documents(Session session) {
+        return cache.objects(CatalogObject.Document.class)
+                .filter(each -> each.key().equals(key(each.key().shortName(), session)))
+                .toList();
+    }
+
     private Optional<CatalogObject.Document> cached(String name, Session session) {
-        return catalog.cache()
-                .object(key(name, session))
-                .or(() ->
-                        catalog.cache()
-                                .object(new ObjectKey(ObjectKey.Kind.PIPELINE, TableName.of(name))))
+        return cache.object(key(name, session))
+                .or(() -> cache.object(new ObjectKey(ObjectKey.Kind.PIPELINE, TableName.of(name))))
                 .map(CatalogObject.Document.class::cast);
     }
 

@@ -1,13 +1,15 @@
 package terrane.frontend.pipeline;
 
-import static terrane.frontend.pipeline.LogValues.invalid;
-import static terrane.frontend.pipeline.LogValues.text;
+import static terrane.frontend.write.log.LogValues.invalid;
+import static terrane.frontend.write.log.LogValues.text;
 
 import com.google.re2j.Pattern;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.ColumnType;
+import terrane.frontend.catalog.YamlValue;
+import terrane.frontend.write.log.LogValues;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.value.IsoTimeParser;
 

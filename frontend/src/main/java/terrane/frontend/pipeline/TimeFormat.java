@@ -1,5 +1,7 @@
 package terrane.frontend.pipeline;
 
+import terrane.frontend.write.log.LogValues;
+
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -1,5 +1,4 @@
-/// Makes rows of logs, by pipelines of processors, and finds the tables and columns that those rows
-/// need.
+/// Makes rows of logs, by pipelines of processors.
 @NullMarked
 package terrane.frontend.pipeline;
 

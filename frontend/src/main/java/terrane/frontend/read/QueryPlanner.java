@@ -14,7 +14,6 @@ import terrane.frontend.session.Session;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.SelectPlan;
 import terrane.query.sql.SelectPlanner;
-import terrane.query.sql.dialect.Dialect;
 import terrane.query.sql.parse.Statement.Select;
 import terrane.query.sql.simple.AggregateQueryParser;
 import terrane.query.sql.simple.QueryScope;
@@ -77,7 +76,7 @@ public final class QueryPlanner {
                         session.timeZone(),
                         clock.now(),
                         tables::stored,
-                        dialect());
+                        cache.dialect());
         var direct = aggregates(select, scope, excluded).or(() -> rows(select, scope, excluded));
         if (direct.isPresent()) {
             return direct.get();
@@ -88,10 +87,6 @@ public final class QueryPlanner {
         var plan = select(select, session);
         var remote = onDatanodes(plan, excluded);
         return remote.isPresent() ? remote.get() : new QueryPlan.OnFrontend(plan);
-    }
-
-    public Dialect dialect() {
-        return cache.dialect();
     }
 
     SelectPlanner selectPlanner() {

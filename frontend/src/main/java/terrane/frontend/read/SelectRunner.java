@@ -23,7 +23,6 @@ import terrane.query.plan.SelectPlan;
 import terrane.query.promql.QueryMemory;
 import terrane.query.result.QueryResult;
 import terrane.query.result.RowSink;
-import terrane.query.sql.SelectPlanner;
 import terrane.query.sql.parse.Statement.Delete;
 import terrane.query.sql.parse.Statement.Select;
 import terrane.query.sql.parse.TqlQuery;
@@ -39,7 +38,7 @@ import java.util.function.BooleanSupplier;
 
 /// Runs queries. If a region's leader is lost in the middle, the query starts again: it has changed
 /// nothing, and the client has received nothing yet.
-public final class SelectRunner {
+final class SelectRunner {
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     /// Other queries may have had the memory, but a query that needs it all fails each time.
@@ -49,8 +48,7 @@ public final class SelectRunner {
     private static final Duration REFRESH_MAX = Duration.ofSeconds(3);
 
     /// The sources of a query's rows.
-    public record Sources(
-            CatalogCache cache, RpcClient rpcClient, InformationSchemaSource virtual) {}
+    record Sources(CatalogCache cache, RpcClient rpcClient, InformationSchemaSource virtual) {}
 
     private final QueryPlanner planner;
     private final SelectExecutor executor;
@@ -61,8 +59,7 @@ public final class SelectRunner {
     private final RemoteQueryExecutor remote;
     private final MemoryLimiter promqlMemory = QueryMemory.newLimiter();
 
-    public SelectRunner(
-            QueryPlanner planner, SelectExecutor executor, Sources sources, Clock clock) {
+    SelectRunner(QueryPlanner planner, SelectExecutor executor, Sources sources, Clock clock) {
         this.planner = planner;
         this.executor = executor;
         this.sources = sources;
@@ -78,7 +75,7 @@ public final class SelectRunner {
         return new SelectRunner(planner, executor, others, clock);
     }
 
-    public ExplainExecutor explainExecutor() {
+    ExplainExecutor explainExecutor() {
         return new ExplainExecutor(this, planner, executor, sources, clock);
     }
 
@@ -88,13 +85,13 @@ public final class SelectRunner {
     }
 
     /// Passes a result on that Terrane has computed itself.
-    public void pass(QueryResult result, RowSink sink) {
+    void pass(QueryResult result, RowSink sink) {
         executor.pass(result, sink);
         sink.end();
     }
 
     /// @param sink gets the result
-    public void run(Select select, Session session, RowSink sink) throws InterruptedException {
+    void run(Select select, Session session, RowSink sink) throws InterruptedException {
         var _ = run(select, session, sink, new EnumMap<>(Method.class));
     }
 
@@ -150,8 +147,7 @@ public final class SelectRunner {
     }
 
     /// Finds the rows of a table that meet a condition.
-    public SelectedKeys keys(Table table, Delete delete, Session session)
-            throws InterruptedException {
+    SelectedKeys keys(Table table, Delete delete, Session session) throws InterruptedException {
         var select = new Select(SelectedKeys.query(table, delete.condition()), delete.schema());
         if (!TqlQuery.replaceAll(select.sql(), _ -> "").equals(select.sql())) {
             throw TerraneException.rejected(
@@ -170,12 +166,8 @@ public final class SelectRunner {
                 () -> false);
     }
 
-    public SelectPlanner selectPlanner() {
-        return planner.selectPlanner();
-    }
-
     /// Asks a region's leader at which times rows have changed from an offset on.
-    public RegionRequest.ChangedTimes changes(RegionId region, WalOffset since, Session session)
+    RegionRequest.ChangedTimes changes(RegionId region, WalOffset since, Session session)
             throws InterruptedException {
         return askLeader(
                 region,
@@ -238,11 +230,11 @@ public final class SelectRunner {
         return new LeaderHint(region, known.epoch(), leader.node(), leader.address());
     }
 
-    public RegionMetricStore metrics(Session session) {
+    RegionMetricStore metrics(Session session) {
         return new RegionMetricStore(this, sources, session);
     }
 
-    public QueryMemory newPromqlMemory() {
+    QueryMemory newPromqlMemory() {
         return new QueryMemory(promqlMemory);
     }
 

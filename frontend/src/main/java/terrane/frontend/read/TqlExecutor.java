@@ -10,7 +10,6 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.frontend.session.Session;
-import terrane.frontend.statement.StatementResult;
 import terrane.query.execute.Chunk;
 import terrane.query.execute.ChunkStream;
 import terrane.query.execute.TableSource;
@@ -120,7 +119,7 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
     }
 
     /// Shows what each region computes. If analyzed, the regions do so one after the other.
-    public StatementResult explain(Statement.ExplainTql statement, Clock clock)
+    public QueryResult explain(Statement.ExplainTql statement, Clock clock)
             throws InterruptedException {
         var store = selects.metrics(session);
         var lines = new ArrayList<List<@Nullable Object>>();
@@ -159,7 +158,7 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
                         statement.query().promql()
                                 + figures(
                                         statement, result.series().size(), clock.nanos() - began)));
-        return StatementResult.strings(List.of("plan_type", "plan"), lines);
+        return QueryResult.ofStrings(List.of("plan_type", "plan"), lines);
     }
 
     private static String figures(Statement.ExplainTql statement, int series, long nanos) {

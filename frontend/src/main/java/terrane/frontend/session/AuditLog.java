@@ -51,6 +51,22 @@ public final class AuditLog {
         }
     }
 
+    /// Runs a task, and writes down what became of it.
+    ///
+    /// @param action empty if the task changes nothing that is audited
+    public void run(Optional<String> action, Session.Client client, ClientTask task)
+            throws InterruptedException {
+        try {
+            task.run();
+        } catch (TerraneException e) {
+            action.ifPresent(
+                    text -> add(client.login().name(), client.connection(), text, Optional.of(e)));
+            throw e;
+        }
+        action.ifPresent(
+                text -> add(client.login().name(), client.connection(), text, Optional.empty()));
+    }
+
     /// The last events, the oldest first.
     public List<AuditEvent> events() {
         synchronized (events) {

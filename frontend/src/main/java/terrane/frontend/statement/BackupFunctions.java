@@ -129,7 +129,7 @@ final class BackupFunctions {
                                         ? Replacement.of(CatalogObject.PUBLIC, object)
                                         : Replacement.create(object))
                         .toList();
-        if (!catalog.changer().replace(replacements)) {
+        if (!catalog.ddl().replace(replacements)) {
             throw invalid(
                     "a client has created an object of the same name meanwhile; repeat the restore"
                             + " to see which");

@@ -5,7 +5,7 @@ import terrane.core.TerraneException;
 import terrane.core.table.Column;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.DdlClient;
-import terrane.frontend.read.SelectRunner;
+import terrane.frontend.read.QueryService;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.query.execute.FileConverter;
@@ -21,7 +21,7 @@ import java.util.regex.PatternSyntaxException;
 final class CopyExecutor {
     private final StatementExecutor.CopyFiles files;
     private final DdlClient catalog;
-    private final SelectRunner selects;
+    private final QueryService queries;
     private final InsertExecutor inserts;
     private final Clock clock;
     private final ReentrantLock lock = new ReentrantLock(true);
@@ -29,12 +29,12 @@ final class CopyExecutor {
     CopyExecutor(
             StatementExecutor.CopyFiles files,
             DdlClient catalog,
-            SelectRunner selects,
+            QueryService queries,
             InsertExecutor inserts,
             Clock clock) {
         this.files = files;
         this.catalog = catalog;
-        this.selects = selects;
+        this.queries = queries;
         this.inserts = inserts;
         this.clock = clock;
     }
@@ -59,7 +59,7 @@ final class CopyExecutor {
         lock.lockInterruptibly();
         try (var converter =
                 new FileConverter(files.folder(), copy.format(), session.timeout(), clock)) {
-            long rows = converter.write(sink -> selects.run(copy.query(), session, sink));
+            long rows = converter.write(sink -> queries.run(copy.query(), session, sink));
             storage.upload(copy.path(), converter.file());
             return rows;
         } finally {

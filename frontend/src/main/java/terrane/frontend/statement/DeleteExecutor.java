@@ -5,10 +5,11 @@ import terrane.core.TerraneException;
 import terrane.core.table.MergeMode;
 import terrane.core.table.Table;
 import terrane.frontend.catalog.DdlClient;
-import terrane.frontend.read.SelectRunner;
+import terrane.frontend.read.QueryService;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.IdempotencyKeyFactory.RequestKeys;
 import terrane.frontend.write.TableRows;
+import terrane.frontend.write.WriteService;
 import terrane.query.execute.SelectedKeys;
 import terrane.query.result.CollectedRows;
 import terrane.query.sql.parse.Statement.Delete;
@@ -25,13 +26,13 @@ import java.util.List;
 /// table.
 public final class DeleteExecutor {
     private final DdlClient catalog;
-    private final StatementExecutor.Writes writes;
-    private final SelectRunner selects;
+    private final WriteService writes;
+    private final QueryService queries;
 
-    DeleteExecutor(DdlClient catalog, StatementExecutor.Writes writes, SelectRunner selects) {
+    public DeleteExecutor(DdlClient catalog, WriteService writes, QueryService queries) {
         this.catalog = catalog;
         this.writes = writes;
-        this.selects = selects;
+        this.queries = queries;
     }
 
     /// Deletes the rows of a logical table by their keys. A new data id would be faster, but rows
@@ -42,7 +43,7 @@ public final class DeleteExecutor {
         if (table.isLogical()) {
             delete(new Delete(table.name(), "", session.schema()), session, keys);
         } else {
-            writes.writer().truncate(table, keys);
+            writes.truncate(session.client(), table, keys);
         }
         return new StatementResult.AffectedRows(0);
     }
@@ -64,27 +65,28 @@ public final class DeleteExecutor {
         }
         if (statement.condition().isEmpty()) {
             long count = count(table, session);
-            writes.writer().truncate(table, keys);
+            writes.truncate(session.client(), table, keys);
             return new StatementResult.AffectedRows(count);
         }
-        try (var selected = selects.keys(table, statement, session)) {
-            return new StatementResult.AffectedRows(delete(table, selected));
+        try (var selected = queries.keys(table, statement, session)) {
+            return new StatementResult.AffectedRows(delete(table, selected, session));
         }
     }
 
     private long count(Table table, Session session) throws InterruptedException {
         var result = new CollectedRows();
         var query = new Select(SelectedKeys.countQuery(table), table.name().schema());
-        selects.run(query, session, result);
+        queries.run(query, session, result);
         return result.result().rows().getFirst().getFirst() instanceof Long count ? count : 0;
     }
 
-    private long delete(Table table, SelectedKeys selected) throws InterruptedException {
+    private long delete(Table table, SelectedKeys selected, Session session)
+            throws InterruptedException {
         long deleted = 0;
         try {
             for (var batch = selected.next(); batch.isPresent(); batch = selected.next()) {
                 var rows = new TableRows(table, List.of(batch.get()), true);
-                deleted += writes.writer().write(List.of(rows), writes.keys().fresh()).rows();
+                deleted += writes.write(session.client(), rows, writes.freshKeys());
             }
             return deleted;
         } catch (TerraneException e) {

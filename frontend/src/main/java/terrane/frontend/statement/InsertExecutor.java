@@ -7,10 +7,13 @@ import terrane.core.rows.RowBatch;
 import terrane.core.table.Column;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
-import terrane.frontend.read.SelectRunner;
+import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.DdlClient;
+import terrane.frontend.read.QueryService;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.IdempotencyKeyFactory.RequestKeys;
 import terrane.frontend.write.TableRows;
+import terrane.frontend.write.WriteService;
 import terrane.query.execute.FileConverter;
 import terrane.query.sql.parse.Statement.Insert;
 import terrane.query.sql.parse.Statement.InsertComputed;
@@ -34,17 +37,20 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class InsertExecutor {
     private static final Duration REFRESH_MAX = Duration.ofSeconds(3);
 
-    private final StatementExecutor.Catalog catalog;
-    private final StatementExecutor.Writes writes;
-    private final SelectRunner selects;
+    private final CatalogCache cache;
+    private final DdlClient ddl;
+    private final WriteService writes;
+    private final QueryService selects;
     private final Clock clock;
 
-    InsertExecutor(
-            StatementExecutor.Catalog catalog,
-            StatementExecutor.Writes writes,
-            SelectRunner selects,
+    public InsertExecutor(
+            CatalogCache cache,
+            DdlClient ddl,
+            WriteService writes,
+            QueryService selects,
             Clock clock) {
-        this.catalog = catalog;
+        this.cache = cache;
+        this.ddl = ddl;
         this.writes = writes;
         this.selects = selects;
         this.clock = clock;
@@ -52,7 +58,7 @@ public final class InsertExecutor {
 
     StatementResult insert(Insert insert, Session session, RequestKeys keys)
             throws InterruptedException {
-        var table = catalog.changer().existing(insert.table());
+        var table = ddl.existing(insert.table());
         List<RowBatch> batches;
         try {
             batches = bind(insert, table, session);
@@ -61,12 +67,12 @@ public final class InsertExecutor {
                 throw e;
             }
             // Another frontend may have added the column a moment ago.
-            catalog.cache().refresh(REFRESH_MAX);
-            table = catalog.changer().existing(insert.table());
+            cache.refresh(REFRESH_MAX);
+            table = ddl.existing(insert.table());
             batches = bind(insert, table, session);
         }
         return new StatementResult.AffectedRows(
-                writes.writer().write(List.of(new TableRows(table, batches)), keys).rows());
+                writes.write(session.client(), new TableRows(table, batches), keys));
     }
 
     private List<RowBatch> bind(Insert insert, Table table, Session session) {
@@ -77,9 +83,9 @@ public final class InsertExecutor {
     StatementResult insert(InsertComputed insert, Session session, RequestKeys keys)
             throws InterruptedException {
         var constants = insert.constants();
-        var columns = columns(catalog.changer().existing(constants.table()), constants.columns());
+        var columns = columns(ddl.existing(constants.table()), constants.columns());
         var values = new ArrayList<SqlValue>();
-        for (var query : insert.queries(catalog.cache().dialect())) {
+        for (var query : insert.queries(cache.dialect())) {
             var result =
                     new ComputedRows<>(
                             rows -> ArrowValues.row(rows, 0),
@@ -101,7 +107,7 @@ public final class InsertExecutor {
     public StatementResult.AffectedRows insertQuery(
             InsertQuery insert, Session session, RequestKeys keys) throws InterruptedException {
         refuseClientKey(keys, "INSERT … SELECT");
-        var table = catalog.changer().existing(insert.table());
+        var table = ddl.existing(insert.table());
         var written = new AtomicLong();
         try {
             insertAll(
@@ -141,11 +147,11 @@ public final class InsertExecutor {
                                 ArrowValues.bind(
                                         rows, table, names, clock.now().atZone(session.timeZone())),
                         rows -> {
-                            var batches = List.of(new TableRows(table, rows));
+                            var batches = new TableRows(table, rows);
                             // New keys each time, because the query may select other rows when
                             // repeated.
-                            var fresh = writes.keys().fresh();
-                            written.addAndGet(writes.writer().write(batches, fresh).rows());
+                            var fresh = writes.freshKeys();
+                            written.addAndGet(writes.write(session.client(), batches, fresh));
                         });
         try {
             source.read(result);

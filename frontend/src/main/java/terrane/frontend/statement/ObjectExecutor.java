@@ -6,21 +6,16 @@ import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.CatalogObject.Database;
-import terrane.core.catalog.CatalogObject.Flow;
 import terrane.core.catalog.ObjectKey;
 import terrane.core.table.Column;
-import terrane.core.table.Table;
-import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.DatabaseName;
 import terrane.frontend.catalog.DdlClient;
-import terrane.frontend.job.flow.FlowScheduler;
-import terrane.frontend.job.flow.FlowSink;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.result.QueryResult;
 import terrane.query.sql.SelectPlanner;
-import terrane.query.sql.flow.FlowQuery;
 import terrane.query.sql.parse.CreateTablePrinter;
 import terrane.query.sql.parse.Statement;
 import terrane.query.sql.parse.Statement.IfExists;
@@ -35,27 +30,23 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Executes the statements about databases, views and flows.
-final class ObjectExecutor {
+public final class ObjectExecutor {
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(10);
-
-    /// Between two runs of a flow that computes only the windows that have changed.
-    private static final Duration WINDOWS_INTERVAL = Duration.ofSeconds(5);
-
-    private static final Duration WHOLE_INTERVAL = Duration.ofMinutes(1);
 
     private final CatalogCache cache;
     private final DdlClient ddl;
     private final SelectPlanner planner;
-    private final FlowScheduler flows;
+    private final FlowStatements flows;
     private final Clock clock;
 
     ObjectExecutor(
-            StatementExecutor.Catalog catalog,
+            CatalogCache cache,
+            DdlClient ddl,
             SelectPlanner planner,
-            FlowScheduler flows,
+            FlowStatements flows,
             Clock clock) {
-        this.cache = catalog.cache();
-        this.ddl = catalog.changer();
+        this.cache = cache;
+        this.ddl = ddl;
         this.planner = planner;
         this.flows = flows;
         this.clock = clock;
@@ -71,7 +62,7 @@ final class ObjectExecutor {
             }
             case Statement.AlterDatabase alter -> alter(alter);
             case Statement.CreateView create -> create(create, session);
-            case Statement.CreateFlow create -> create(create, session);
+            case Statement.CreateFlow create -> flows.create(create, session);
             case Statement.DropObject drop -> drop(drop, session);
             case Statement.FlushFlow _ -> {
                 var column =
@@ -112,7 +103,7 @@ final class ObjectExecutor {
     }
 
     /// @return whether the statement has nothing to do
-    private static boolean isKept(ObjectKey key, boolean exists, IfExists ifExists) {
+    public static boolean isKept(ObjectKey key, boolean exists, IfExists ifExists) {
         if (exists && ifExists == IfExists.FAIL) {
             throw TerraneException.rejected(
                     key.kind() == ObjectKey.Kind.VIEW
@@ -135,13 +126,7 @@ final class ObjectExecutor {
 
     private void create(Statement.CreateDatabase create) throws InterruptedException {
         var name = create.key().shortName();
-        if (!name.matches("[\\pL\\pN_][\\pL\\pN_:.@#-]*")
-                || name.startsWith(TableName.CATALOG + "-")) {
-            throw invalid(
-                    "the name of a database has letters, digits and _:.@#-, and does not begin with"
-                            + " 'greptime-': "
-                            + name);
-        }
+        DatabaseName.check(name);
         if (!isKept(create.key(), InformationSchemaTable.isSystem(name), create.ifExists())) {
             put(new Database(name, create.options()), create.ifExists());
         }
@@ -168,67 +153,6 @@ final class ObjectExecutor {
             columns = columns(query, session);
         }
         put(new CatalogObject.View(create.key().name(), query, columns), create.ifExists());
-    }
-
-    private void create(Statement.CreateFlow create, Session session) throws InterruptedException {
-        var key = create.key();
-        if (isKept(key, cache.object(key).isPresent(), create.ifExists())) {
-            return;
-        }
-        var given = create.options();
-        var stored = create.query().in(session.timeZone());
-        var query = planner.flow(stored, ReadableTables.of(cache, session.client()));
-        var sources = query.sources().stream().map(Table::name).toList();
-        if (sources.contains(given.sink())) {
-            throw TerraneException.rejected(
-                    ErrorCode.UNSUPPORTED,
-                    "a flow cannot write to a table that it reads; choose another sink");
-        }
-        var sink = new FlowSink(sink(given.sink(), query, session.client()), query);
-        var usual = sink.window().isPresent() ? WINDOWS_INTERVAL : WHOLE_INTERVAL;
-        var options =
-                new CatalogObject.FlowOptions(
-                        given.sink(),
-                        given.interval().isZero() ? usual : given.interval(),
-                        given.expireAfter(),
-                        given.comment());
-        var now = clock.now();
-        ddl.change(
-                key,
-                known -> {
-                    if (isKept(key, known.isPresent(), create.ifExists())) {
-                        return known;
-                    }
-                    var before = known.map(Flow.class::cast);
-                    // A run of the former query keeps its lease until it has stopped.
-                    var progress =
-                            CatalogObject.FlowProgress.NONE.leased(
-                                    before.flatMap(flow -> flow.progress().lease()));
-                    return Optional.of(
-                            new Flow(
-                                    key.name(),
-                                    stored,
-                                    options,
-                                    sources,
-                                    session.client().user(),
-                                    before.map(Flow::created).orElse(now),
-                                    now,
-                                    progress));
-                });
-    }
-
-    private Table sink(TableName name, FlowQuery query, Session.Client client)
-            throws InterruptedException {
-        FlowSink.checkPrivileges(name, client);
-        if (cache.table(name).isEmpty()) {
-            client.check(Privilege.DEFINE, new AccessScope.OneTable(name));
-            boolean wouldAppend =
-                    cache.object(ObjectKey.database(name.schema())).orElse(null)
-                                    instanceof Database database
-                            && database.options().containsKey("append_mode");
-            ddl.create(FlowSink.create(name, query, wouldAppend));
-        }
-        return ddl.existing(name);
     }
 
     private List<Column> columns(CatalogObject.Query query, Session session)

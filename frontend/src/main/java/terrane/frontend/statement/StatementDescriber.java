@@ -4,17 +4,16 @@ import terrane.core.TerraneException;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
+import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.DdlClient;
-import terrane.frontend.read.QueryPlanner;
+import terrane.frontend.read.QueryService;
 import terrane.frontend.session.Session;
-import terrane.query.execute.SelectDatabase;
 import terrane.query.execute.SelectDescription;
 import terrane.query.sql.parse.Statement;
 import terrane.query.sql.parse.StatementParser;
 import terrane.query.sql.parse.StatementText;
 import terrane.query.value.SqlValue;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,18 +22,17 @@ import java.util.stream.IntStream;
 /// Finds out what a statement takes and returns, without running it. For protocols that tell
 /// clients so before they send values.
 public final class StatementDescriber {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /// Stands in the place of a parameter. Texts of clients do not begin so.
     private static final String MARK = "terrane parameter 6c1f0b7e ";
 
-    private final QueryPlanner planner;
-    private final SelectDatabase database;
+    private final QueryService queries;
+    private final CatalogCache cache;
     private final DdlClient tables;
 
-    public StatementDescriber(QueryPlanner planner, SelectDatabase database, DdlClient tables) {
-        this.planner = planner;
-        this.database = database;
+    public StatementDescriber(QueryService queries, CatalogCache cache, DdlClient tables) {
+        this.queries = queries;
+        this.cache = cache;
         this.tables = tables;
     }
 
@@ -45,11 +43,11 @@ public final class StatementDescriber {
         if (!(statement instanceof Statement.Select select)) {
             return new SelectDescription(Optional.of(List.of()), List.of());
         }
-        return SelectDescription.of(database, planner.select(select, session), TIMEOUT);
+        return queries.describe(select, session);
     }
 
     private Statement parse(String sql, Session session) {
-        return StatementParser.parse(sql, session.schema(), session.timeZone(), planner.dialect())
+        return StatementParser.parse(sql, session.schema(), session.timeZone(), cache.dialect())
                 .getFirst();
     }
 

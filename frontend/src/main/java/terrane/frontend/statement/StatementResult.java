@@ -3,7 +3,6 @@ package terrane.frontend.statement;
 import org.jspecify.annotations.Nullable;
 
 import terrane.query.result.QueryResult;
-import terrane.query.result.QueryResult.ResultColumn;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,8 +17,7 @@ public sealed interface StatementResult {
 
     /// Rows of columns that are all strings.
     static Records strings(List<String> columns, List<List<@Nullable Object>> rows) {
-        var typed = columns.stream().map(name -> new ResultColumn(name, "String")).toList();
-        return new Records(new QueryResult(typed, rows));
+        return new Records(QueryResult.ofStrings(columns, rows));
     }
 
     /// One column of strings.

@@ -2,7 +2,6 @@ package terrane.frontend.write;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.partition.PartitionRule;
 import terrane.core.table.Column;
 import terrane.core.table.Table;
 import terrane.core.table.TableAlteration;
@@ -10,9 +9,6 @@ import terrane.core.table.TableName;
 import terrane.core.time.ParallelTasks;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.DdlClient;
-import terrane.frontend.protocol.influx.Points;
-import terrane.frontend.protocol.influx.Points.PointColumn;
-import terrane.frontend.protocol.influx.PointsBinder;
 import terrane.wire.message.FrontendRequest.AlterTable;
 import terrane.wire.message.FrontendRequest.CreateTable;
 
@@ -21,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -57,53 +52,60 @@ public final class AutoSchema {
         this.changer = changer;
     }
 
-    /// See [DdlClient#database].
-    public String database(String name) throws InterruptedException {
-        return changer.database(name);
+    /// @throws TerraneException.Rejected if the rows cannot be written. Nothing is changed
+    void check(SchemalessRows rows) {
+        cache.table(rows.table())
+                .ifPresentOrElse(table -> rows.missing(table.schema()), rows::creation);
     }
 
-    /// @throws TerraneException.Rejected if the points cannot be written. Nothing is changed
-    public void check(String schema, Points points) {
-        var table = cache.table(TableName.of(schema, points.measurement()));
-        if (table.isEmpty()) {
-            PointsBinder.newSchema(points);
-        } else {
-            PointsBinder.missing(points, table.get().schema());
-        }
-    }
-
-    /// The points as rows of their tables, which have every column afterwards.
+    /// The rows bound to their tables, which have every column afterwards.
     ///
     /// @throws TerraneException.Rejected if a column exists with another type
     /// @throws TerraneException.Unavailable if the tables are not ready in time
-    public List<TableRows> bind(String schema, List<Points> all, WriteDeadline deadline)
+    public List<TableRows> bind(List<SchemalessRows> all, WriteDeadline deadline)
             throws InterruptedException {
-        Function<Points, TableName> nameOf = points -> TableName.of(schema, points.measurement());
+
         for (int round = 0; ; round++) {
             var tables = new ArrayList<Table>(all.size());
-            var unfit = new ArrayList<Points>();
-            for (var points : all) {
-                cache.table(nameOf.apply(points))
-                        .filter(table -> missing(points, table).isEmpty())
-                        .ifPresentOrElse(tables::add, () -> unfit.add(points));
+            var unfit = new ArrayList<SchemalessRows>();
+            for (var rows : all) {
+                cache.table(rows.table())
+                        .filter(table -> rows.missing(table.schema()).isEmpty())
+                        .ifPresentOrElse(tables::add, () -> unfit.add(rows));
             }
             if (unfit.isEmpty()) {
                 return IntStream.range(0, all.size())
-                        .mapToObj(i -> bind(all.get(i), tables.get(i)))
+                        .mapToObj(i ->
+                                new TableRows(
+                                        tables.get(i), all.get(i).bind(tables.get(i).schema())))
                         .toList();
             }
             if (round == ROUNDS_MAX) {
                 throw TerraneException.unavailable(
                         ErrorCode.OVERLOADED,
                         "table '%s' changes all the time",
-                        unfit.getFirst().measurement());
+                        unfit.getFirst().table().table());
             }
-            changeAll(unfit, nameOf, points -> change(points, nameOf.apply(points)), deadline);
+            changeAll(unfit, SchemalessRows::table, this::adapt, deadline);
         }
     }
 
-    private static TableRows bind(Points points, Table table) {
-        return new TableRows(table, PointsBinder.bind(points, table.schema()));
+    private void adapt(SchemalessRows rows) throws InterruptedException {
+        var table = cache.table(rows.table());
+        if (table.isEmpty()) {
+            changer.create(rows.creation());
+            return;
+        }
+        var columns = rows.missing(table.get().schema());
+        if (!columns.isEmpty()) {
+            changer.alter(
+                    new AlterTable(
+                            rows.table(), columns.stream().map(AutoSchema::addition).toList()));
+        }
+    }
+
+    private static TableAlteration addition(Column column) {
+        return new TableAlteration.AddColumn(column, Optional.empty(), true);
     }
 
     /// Changes different tables at the same time, and one table in the order of the list.
@@ -146,17 +148,12 @@ public final class AutoSchema {
         }
     }
 
-    /// See [DdlClient#existing].
-    public Table existing(TableName name) throws InterruptedException {
-        return changer.existing(name);
-    }
-
     /// Creates tables, or adds the columns that they lack. It adds none to a table in which a
     /// column has another type.
     ///
     /// @return the table for each element of `wanted`
     /// @throws TerraneException.Unavailable if the tables are not ready in time
-    public List<Table> provide(List<CreateTable> wanted, WriteDeadline deadline)
+    List<Table> provide(List<CreateTable> wanted, WriteDeadline deadline)
             throws InterruptedException {
         var unfit = wanted.stream().filter(each -> findFitting(each).isEmpty()).toList();
         if (!unfit.isEmpty()) {
@@ -164,7 +161,7 @@ public final class AutoSchema {
         }
         var tables = new ArrayList<Table>(wanted.size());
         for (var each : wanted) {
-            tables.add(existing(each.name()));
+            tables.add(changer.existing(each.name()));
         }
         return tables;
     }
@@ -177,7 +174,7 @@ public final class AutoSchema {
         if (cache.table(wanted.name()).isEmpty()) {
             changer.create(wanted);
         }
-        var additions = additions(wanted, existing(wanted.name()));
+        var additions = additions(wanted, changer.existing(wanted.name()));
         if (!additions.isEmpty()) {
             changer.alter(new AlterTable(wanted.name(), additions));
         }
@@ -198,38 +195,7 @@ public final class AutoSchema {
         }
         return wanted.schema().columns().stream()
                 .filter(column -> table.schema().column(column.name()).isEmpty())
-                .<TableAlteration>map(
-                        column -> new TableAlteration.AddColumn(column, Optional.empty(), true))
+                .map(AutoSchema::addition)
                 .toList();
-    }
-
-    private static List<PointColumn> missing(Points points, Table table) {
-        return PointsBinder.missing(points, table.schema());
-    }
-
-    private void change(Points points, TableName name) throws InterruptedException {
-        var table = cache.table(name);
-        if (table.isEmpty()) {
-            var options = new TreeMap<String, String>();
-            options.put("merge_mode", "last_non_null");
-            changer.create(
-                    new CreateTable(
-                            name,
-                            PointsBinder.newSchema(points),
-                            PartitionRule.SINGLE,
-                            options,
-                            true));
-            return;
-        }
-        var columns = missing(points, table.get()).stream().map(AutoSchema::column).toList();
-        if (!columns.isEmpty()) {
-            changer.alter(new AlterTable(name, columns));
-        }
-    }
-
-    private static TableAlteration column(PointColumn column) {
-        var kind = column.kind();
-        var added = new Column(1, column.name(), kind.type(), kind.semantic(), true);
-        return new TableAlteration.AddColumn(added, Optional.empty(), true);
     }
 }

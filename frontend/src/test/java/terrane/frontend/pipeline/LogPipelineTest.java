@@ -13,6 +13,8 @@ import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.frontend.protocol.logs.LogBodies;
+import terrane.frontend.write.log.LogBatch;
+import terrane.frontend.write.log.LogRow;
 import terrane.query.value.TypedValue;
 
 import java.nio.charset.StandardCharsets;

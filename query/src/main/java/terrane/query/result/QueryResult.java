@@ -19,4 +19,10 @@ public record QueryResult(List<ResultColumn> columns, List<List<@Nullable Object
 
     /// @param type as GreptimeDB labels it, for example `Float64` or `TimestampMillisecond`
     public record ResultColumn(String name, String type) {}
+
+    /// Rows of columns that are all strings.
+    public static QueryResult ofStrings(List<String> columns, List<List<@Nullable Object>> rows) {
+        return new QueryResult(
+                columns.stream().map(name -> new ResultColumn(name, "String")).toList(), rows);
+    }
 }

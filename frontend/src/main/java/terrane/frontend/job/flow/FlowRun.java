@@ -7,13 +7,14 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
-import terrane.frontend.read.SelectRunner;
+import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.DdlClient;
+import terrane.frontend.read.QueryService;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.frontend.statement.DeleteExecutor;
 import terrane.frontend.statement.InsertExecutor;
-import terrane.frontend.statement.StatementExecutor;
-import terrane.frontend.write.IdempotencyKeyFactory;
+import terrane.frontend.write.WriteService;
 import terrane.query.result.CollectedRows;
 import terrane.query.sql.dialect.SqlParameters;
 import terrane.query.sql.parse.Statement;
@@ -35,11 +36,12 @@ public final class FlowRun {
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     public record Dependencies(
-            StatementExecutor.Catalog catalog,
-            SelectRunner selects,
+            CatalogCache cache,
+            DdlClient ddl,
+            QueryService selects,
             InsertExecutor inserts,
             DeleteExecutor deletes,
-            IdempotencyKeyFactory keys,
+            WriteService writes,
             Clock clock) {}
 
     /// Is called before each statement that writes.
@@ -61,7 +63,7 @@ public final class FlowRun {
     FlowRun(Dependencies uses, Flow flow) throws InterruptedException {
         this.uses = uses;
         this.flow = flow;
-        var cache = uses.catalog().cache();
+        var cache = uses.cache();
         var client = Session.Client.ofTask(flow.key().toString(), flow.owner(), cache::access);
         session = new Session(client, flow.query().schema(), TIMEOUT);
         flow.query().zone().ifPresent(zone -> session.setTimeZone(zone.getId()));
@@ -69,7 +71,7 @@ public final class FlowRun {
                 uses.selects().selectPlanner().flow(flow.query(), ReadableTables.of(cache, client));
         source = query.sources().getFirst();
         FlowSink.checkPrivileges(flow.options().sink(), client);
-        sink = new FlowSink(uses.catalog().changer().existing(flow.options().sink()), query);
+        sink = new FlowSink(uses.ddl().existing(flow.options().sink()), query);
     }
 
     /// @return whether there is something to compute
@@ -125,14 +127,13 @@ public final class FlowRun {
                     .delete(
                             sink.deleteOthers(windows.from(), windows.before(), session.schema()),
                             session,
-                            uses.keys().fresh());
+                            uses.writes().freshKeys());
         }
         return rows;
     }
 
     private boolean isOnlyWriter() {
-        return uses.catalog()
-                        .cache()
+        return uses.cache()
                         .objects(Flow.class)
                         .filter(other -> other.options().sink().equals(flow.options().sink()))
                         .count()
@@ -184,7 +185,8 @@ public final class FlowRun {
 
     private long insert(String rows) throws InterruptedException {
         return uses.inserts()
-                .insertQuery(sink.insert(rows, session.schema()), session, uses.keys().fresh())
+                .insertQuery(
+                        sink.insert(rows, session.schema()), session, uses.writes().freshKeys())
                 .count();
     }
 }

@@ -56,8 +56,8 @@ public final class FlowScheduler {
 
     public FlowScheduler(FlowRun.Dependencies uses, Randomness randomness) {
         this.uses = uses;
-        this.cache = uses.catalog().cache();
-        this.ddl = uses.catalog().changer();
+        this.cache = uses.cache();
+        this.ddl = uses.ddl();
         this.clock = uses.clock();
         this.randomness = randomness;
     }

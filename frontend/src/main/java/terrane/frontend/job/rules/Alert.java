@@ -17,7 +17,7 @@ import java.util.Map;
 /// @param seenMillis when it held last
 /// @param changedMillis when the alert came to its state
 /// @param sentMillis when Alertmanager last heard of it; 0 for never
-record Alert(
+public record Alert(
         Map<String, String> labels,
         Map<String, String> annotations,
         String value,
@@ -31,12 +31,12 @@ record Alert(
 
     static final long RESEND_MILLIS = Duration.ofMinutes(1).toMillis();
 
-    enum State {
+    public enum State {
         RESOLVED,
         PENDING,
         FIRING;
 
-        String word() {
+        public String word() {
             return this == RESOLVED ? "inactive" : name().toLowerCase(Locale.ROOT);
         }
     }
@@ -106,7 +106,7 @@ record Alert(
                 labels, annotations, value, next, activeMillis, seenMillis, now, sentMillis);
     }
 
-    boolean isActive() {
+    public boolean isActive() {
         return state != State.RESOLVED;
     }
 

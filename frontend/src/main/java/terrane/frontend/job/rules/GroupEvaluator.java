@@ -7,10 +7,10 @@ import terrane.core.table.MetricTables;
 import terrane.core.time.Clock;
 import terrane.frontend.job.rules.GroupState.RuleState;
 import terrane.frontend.job.rules.RuleGroup.Rule;
-import terrane.frontend.protocol.prometheus.MetricSamples;
-import terrane.frontend.protocol.prometheus.MetricWriter;
+import terrane.frontend.read.QueryService;
 import terrane.frontend.session.Session;
-import terrane.frontend.statement.StatementExecutor;
+import terrane.frontend.write.MetricSamples;
+import terrane.frontend.write.WriteService;
 import terrane.query.promql.Evaluator;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
@@ -30,17 +30,17 @@ final class GroupEvaluator {
     /// Of one rule. The alerts of a group lie in one row.
     private static final int ALERTS_MAX = 2_000;
 
-    private final StatementExecutor executor;
-    private final MetricWriter writer;
+    private final QueryService queries;
+    private final WriteService writes;
     private final Clock clock;
 
     /// The series that each rule wrote last. One that ends gets a stale marker. After a change of
     /// the frontend it gets none, and ends five minutes later.
     private Map<Rule, Set<Labels>> written = Map.of();
 
-    GroupEvaluator(StatementExecutor executor, MetricWriter writer, Clock clock) {
-        this.executor = executor;
-        this.writer = writer;
+    GroupEvaluator(QueryService queries, WriteService writes, Clock clock) {
+        this.queries = queries;
+        this.writes = writes;
         this.clock = clock;
     }
 
@@ -111,7 +111,7 @@ final class GroupEvaluator {
             throws InterruptedException {
         var expression = PromParser.parse(promql, time);
         var found = new LinkedHashMap<Labels, Double>();
-        executor.queryMetrics(
+        queries.queryMetrics(
                 promql,
                 session,
                 (store, memory) ->
@@ -206,7 +206,7 @@ final class GroupEvaluator {
             }
         }
         if (!values.isEmpty() || !before.isEmpty()) {
-            writer.write(samples, session, MetricTables.DEFAULT_NAME);
+            writes.write(samples, session, MetricTables.DEFAULT_NAME);
         }
         if (samples.refusedCount() > 0) {
             throw PromValues.invalid(samples.reason());

@@ -9,15 +9,15 @@ import java.util.stream.Stream;
 /// What the last evaluation of a group has left.
 ///
 /// @param evaluatedMillis its time since 1970; 0 if there was none
-record GroupState(long evaluatedMillis, List<RuleState> rules) {
-    static final GroupState NONE = new GroupState(0, List.of());
+public record GroupState(long evaluatedMillis, List<RuleState> rules) {
+    public static final GroupState NONE = new GroupState(0, List.of());
 
     /// @param identity see [RuleGroup.Rule#identity]
     /// @param error empty if the evaluation has succeeded
-    record RuleState(String identity, String error, double seconds, List<Alert> alerts) {}
+    public record RuleState(String identity, String error, double seconds, List<Alert> alerts) {}
 
     /// The states of these rules, which may differ from those that were evaluated.
-    List<Optional<RuleState>> of(List<RuleGroup.Rule> wanted) {
+    public List<Optional<RuleState>> of(List<RuleGroup.Rule> wanted) {
         var left = new ArrayList<>(rules);
         var found = new ArrayList<Optional<RuleState>>();
         for (var rule : wanted) {

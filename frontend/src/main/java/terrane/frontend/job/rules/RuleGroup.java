@@ -1,7 +1,7 @@
 package terrane.frontend.job.rules;
 
 import terrane.core.TerraneException;
-import terrane.frontend.pipeline.YamlValue;
+import terrane.frontend.catalog.YamlValue;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromExpr;
 import terrane.query.promql.PromValues;
@@ -18,14 +18,15 @@ import java.util.TreeMap;
 /// @param intervalMillis between two evaluations
 /// @param offsetMillis by which queries look back, because samples arrive late
 /// @param limit of the series or alerts of one rule; 0 for none
-record RuleGroup(String name, long intervalMillis, long offsetMillis, int limit, List<Rule> rules) {
+public record RuleGroup(
+        String name, long intervalMillis, long offsetMillis, int limit, List<Rule> rules) {
     private static final long INTERVAL_DEFAULT_MILLIS = 60_000;
     private static final long INTERVAL_MIN_MILLIS = 1_000;
 
     /// @param name of the metric or of the alert
     /// @param forMillis how long an alert is pending before it fires
     /// @param keepMillis how long it fires on after its condition has ended
-    record Rule(
+    public record Rule(
             boolean isAlert,
             String name,
             String query,
@@ -40,7 +41,7 @@ record RuleGroup(String name, long intervalMillis, long offsetMillis, int limit,
     }
 
     /// @throws TerraneException.Rejected with the line of the mistake
-    static List<RuleGroup> parse(String yaml) {
+    public static List<RuleGroup> parse(String yaml) {
         var groups = new LinkedHashMap<String, RuleGroup>();
         for (var item : YamlValue.parse(yaml).withOnly("groups").list("groups")) {
             var group = group(item.withOnly("name interval query_offset limit labels rules"));

@@ -7,9 +7,11 @@ import terrane.core.catalog.ObjectKey;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.job.rules.RuleStore.StoredGroup;
-import terrane.frontend.protocol.prometheus.MetricWriter;
-import terrane.frontend.statement.StatementExecutor;
+import terrane.frontend.read.QueryService;
+import terrane.frontend.write.WriteService;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -39,9 +41,11 @@ public final class RuleScheduler {
     /// The groups of the last renewal, and until when it holds.
     private record Held(Map<TableName, StoredGroup> groups, long untilNanos) {}
 
-    private final StatementExecutor executor;
+    private final CatalogCache cache;
+    private final DdlClient ddl;
+    private final QueryService queries;
     private final RuleStore store;
-    private final MetricWriter writer;
+    private final WriteService writes;
     private final AlertmanagerClient alertmanagers;
     private final Clock clock;
     private final UUID self;
@@ -53,15 +57,19 @@ public final class RuleScheduler {
 
     /// @param self differs for every run of a frontend
     public RuleScheduler(
-            StatementExecutor executor,
+            CatalogCache cache,
+            DdlClient ddl,
+            QueryService queries,
             RuleStore store,
-            MetricWriter writer,
+            WriteService writes,
             AlertmanagerClient alertmanagers,
             Clock clock,
             UUID self) {
-        this.executor = executor;
+        this.cache = cache;
+        this.ddl = ddl;
+        this.queries = queries;
         this.store = store;
-        this.writer = writer;
+        this.writes = writes;
         this.alertmanagers = alertmanagers;
         this.clock = clock;
         this.self = self;
@@ -86,9 +94,7 @@ public final class RuleScheduler {
     }
 
     private List<GroupLease> allLeases() {
-        return executor.catalog().cache().objects(ObjectKey.Kind.LEASE).stream()
-                .map(GroupLease.class::cast)
-                .toList();
+        return cache.objects(ObjectKey.Kind.LEASE).stream().map(GroupLease.class::cast).toList();
     }
 
     private void renew() throws InterruptedException {
@@ -102,7 +108,7 @@ public final class RuleScheduler {
                 own = Set.of();
             } else if (leases.isUrgent(changes) || clock.passed(renewalNanos)) {
                 long asked = clock.nanosAfter(GroupLeases.VALID_TIMEOUT);
-                if (executor.catalog().changer().replace(changes)) {
+                if (ddl.replace(changes)) {
                     until = asked;
                     own =
                             changes.stream()
@@ -143,7 +149,7 @@ public final class RuleScheduler {
     private void follow(TableName name) {
         try {
             try {
-                var evaluator = new GroupEvaluator(executor, writer, clock);
+                var evaluator = new GroupEvaluator(queries, writes, clock);
                 var state =
                         store.load(name.schema(), Optional.of(name.table()))
                                 .getOrDefault(name, GroupState.NONE);
@@ -219,7 +225,7 @@ public final class RuleScheduler {
                         .map(Replacement::drop)
                         .toList();
         try {
-            var _ = own.isEmpty() || executor.catalog().changer().replace(own);
+            var _ = own.isEmpty() || ddl.replace(own);
         } catch (TerraneException e) {
             LOG.log(
                     Level.INFO,

@@ -6,9 +6,11 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.frontend.catalog.CatalogCache;
-import terrane.frontend.pipeline.LogRow;
-import terrane.frontend.pipeline.LogWriter;
+import terrane.frontend.catalog.DdlClient;
+import terrane.frontend.read.QueryService;
 import terrane.frontend.session.Session;
+import terrane.frontend.write.log.LogRow;
+import terrane.frontend.write.log.LogWriter;
 import terrane.query.value.SqlValue;
 
 import tools.jackson.core.JacksonException;
@@ -34,25 +36,34 @@ public final class RuleStore {
             Map.of("merge_mode", "last_row", TableSchema.TTL, TableSchema.FOREVER);
 
     /// A group with the file that has it.
-    record StoredGroup(CatalogObject.Document file, RuleGroup group) {
+    public record StoredGroup(CatalogObject.Document file, RuleGroup group) {
         /// Names its lease and its row.
-        TableName name() {
+        public TableName name() {
             return TableName.of(
                     file.key().name().schema(), file.key().shortName() + "/" + group.name());
         }
     }
 
     private final LogWriter writer;
+    private final QueryService queries;
     private final CatalogCache cache;
+    private final DdlClient ddl;
     private Map<CatalogObject.Document, List<StoredGroup>> parsed = Map.of(); // guarded by this
 
-    public RuleStore(LogWriter writer) {
+    public RuleStore(CatalogCache cache, DdlClient ddl, QueryService queries, LogWriter writer) {
         this.writer = writer;
-        this.cache = writer.executor().catalog().cache();
+        this.queries = queries;
+        this.cache = cache;
+        this.ddl = ddl;
+    }
+
+    /// @throws terrane.core.TerraneException.Rejected if there is no such file
+    public CatalogObject.Document file(ObjectKey key) throws InterruptedException {
+        return (CatalogObject.Document) ddl.find(key).orElseThrow(key::notFound);
     }
 
     /// Of all databases, in the order of their files.
-    synchronized List<StoredGroup> groups() {
+    public synchronized List<StoredGroup> groups() {
         var next = new LinkedHashMap<CatalogObject.Document, List<StoredGroup>>();
         for (var object : cache.objects(ObjectKey.Kind.RULES)) {
             var file = (CatalogObject.Document) object;
@@ -90,7 +101,7 @@ public final class RuleStore {
 
     /// @param group empty for all of the database
     /// @return by the groups' names
-    Map<TableName, GroupState> load(String database, Optional<String> group)
+    public Map<TableName, GroupState> load(String database, Optional<String> group)
             throws InterruptedException {
         var states = new HashMap<TableName, GroupState>();
         if (cache.table(TableName.of(database, TABLE)).isEmpty()) {
@@ -102,9 +113,7 @@ public final class RuleStore {
                         + (group.isPresent() ? " WHERE rule_group = ?" : "");
         var parameters = group.<SqlValue>map(SqlValue.Text::new).stream().toList();
         for (var row :
-                writer.executor()
-                        .select(sql, parameters, session(database, Optional.empty()))
-                        .rows()) {
+                queries.select(sql, parameters, session(database, Optional.empty())).rows()) {
             states.put(
                     TableName.of(database, String.valueOf(row.get(0))),
                     read(String.valueOf(row.get(1))));

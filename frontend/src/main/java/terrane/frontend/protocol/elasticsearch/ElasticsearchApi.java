@@ -3,15 +3,15 @@ package terrane.frontend.protocol.elasticsearch;
 import terrane.core.TerraneException;
 import terrane.core.table.ColumnType;
 import terrane.frontend.pipeline.LogPipeline;
-import terrane.frontend.pipeline.LogRow;
-import terrane.frontend.pipeline.LogValues;
-import terrane.frontend.pipeline.LogWriter;
 import terrane.frontend.pipeline.PipelineStore;
 import terrane.frontend.pipeline.Processors;
 import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.protocol.http.HttpError;
 import terrane.frontend.protocol.logs.LogBodies;
+import terrane.frontend.write.log.LogRow;
+import terrane.frontend.write.log.LogValues;
+import terrane.frontend.write.log.LogWriter;
 import terrane.query.value.IsoTimeParser;
 
 import tools.jackson.databind.json.JsonMapper;

@@ -35,8 +35,6 @@ import org.apache.arrow.vector.util.ValueVectorUtility;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.access.AccessScope;
-import terrane.core.access.Privilege;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Column;
 import terrane.core.table.TableName;
@@ -286,10 +284,10 @@ final class FlightSqlService extends BasicFlightSqlProducer {
                 0,
                 context.clock().nanos()); // clients wait for this before they send rows
         while (next(stream)) {
-            session.client().check(Privilege.WRITE, new AccessScope.OneTable(name));
+
             long began = context.clock().nanos();
             long id = requestId(stream);
-            var table = context.tables().existing(name);
+            var table = context.writes().existing(session.client(), name);
             var names = stream.getSchema().getFields().stream().map(Field::getName).toList();
             var batches =
                     ArrowValues.bind(
@@ -300,7 +298,11 @@ final class FlightSqlService extends BasicFlightSqlProducer {
             acknowledge(
                     reply,
                     id,
-                    context.executor().write(List.of(new TableRows(table, batches))),
+                    context.writes()
+                            .write(
+                                    session.client(),
+                                    List.of(new TableRows(table, batches)),
+                                    context.writes().deadline()),
                     began);
         }
         return true;
@@ -361,7 +363,7 @@ final class FlightSqlService extends BasicFlightSqlProducer {
         list(
                 client,
                 Schemas.GET_SCHEMAS_SCHEMA,
-                context.executor()
+                context.queries()
                         .readable(session())
                         .objects(CatalogObject.Database.class)
                         .map(CatalogObject.Database::name)
@@ -388,7 +390,7 @@ final class FlightSqlService extends BasicFlightSqlProducer {
     @Override
     public void getStreamTables(
             CommandGetTables command, CallContext call, ServerStreamListener client) {
-        var readable = context.executor().readable(session());
+        var readable = context.queries().readable(session());
         var tables =
                 readable.withLogical()
                         .map(table -> new Listed(table.name(), "TABLE", table.schema().columns()));

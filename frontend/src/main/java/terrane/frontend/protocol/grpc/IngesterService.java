@@ -12,9 +12,7 @@ import terrane.core.ErrorCode;
 import terrane.core.MemoryLimiter;
 import terrane.core.Secret;
 import terrane.core.TerraneException;
-import terrane.core.access.AccessScope;
 import terrane.core.access.Credentials;
-import terrane.core.access.Privilege;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.partition.PartitionRule;
 import terrane.core.table.Table;
@@ -100,27 +98,20 @@ final class IngesterService {
                     ErrorCode.UNSUPPORTED,
                     "this service inserts and deletes rows; send statements by Flight SQL or HTTP");
         }
-        var writes = context.executor().writes();
-        var deadline = writes.writer().deadline();
+        var writes = context.writes();
+        var deadline = writes.deadline();
         var bound = new ArrayList<TableRows>();
         try (var _ = reserve(context, request.length())) {
             var tables = new ArrayList<IngesterRows>();
             for (var part : request.message(isDelete ? ROW_DELETES : ROW_INSERTS).all(1)) {
                 tables.add(new IngesterRows(part));
-                session.client()
-                        .check(
-                                Privilege.WRITE,
-                                new AccessScope.OneTable(
-                                        TableName.of(session.schema(), tables.getLast().table())));
             }
             var provided = provide(tables, session, isDelete, deadline).iterator();
             for (var rows : tables) {
                 bound.add(rows.bind(provided.next(), isDelete, context.clock().now()));
             }
         }
-        return writes.writer()
-                .writeBatches(writes.writer().split(bound), writes.keys().fresh(), deadline)
-                .rows();
+        return writes.write(session.client(), bound, deadline);
     }
 
     private Session session(ProtoMessage header) throws IOException, InterruptedException {
@@ -140,7 +131,6 @@ final class IngesterService {
         return GrpcCall.current().session(context, credentials, database);
     }
 
-    /// As with line protocol, a client that may write to a table may have it created or extended.
     private List<Table> provide(
             List<IngesterRows> parts, Session session, boolean isDelete, WriteDeadline deadline)
             throws InterruptedException {
@@ -149,7 +139,10 @@ final class IngesterService {
             var existing = new ArrayList<Table>();
             for (var rows : parts) {
                 existing.add(
-                        context.tables().existing(TableName.of(session.schema(), rows.table())));
+                        context.writes()
+                                .existing(
+                                        session.client(),
+                                        TableName.of(session.schema(), rows.table())));
             }
             return existing;
         }
@@ -161,7 +154,7 @@ final class IngesterService {
                     new FrontendRequest.CreateTable(
                             name, schema, PartitionRule.SINGLE, schema.options(), true));
         }
-        return context.tables().provide(wanted, deadline);
+        return context.writes().provide(session.client(), wanted, deadline);
     }
 
     /// A `GreptimeResponse`: a header with an empty status, which means success, and the rows.

@@ -8,21 +8,15 @@ import io.helidon.webserver.http.ServerResponse;
 import terrane.core.HeapLimit;
 import terrane.core.MemoryLimiter;
 import terrane.core.TerraneException;
-import terrane.core.access.AccessScope;
-import terrane.core.access.Privilege;
 import terrane.core.rows.RegionBatch;
-import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.frontend.protocol.influx.LineParser;
 import terrane.frontend.protocol.influx.LineParserPool;
-import terrane.frontend.protocol.influx.Points;
+import terrane.frontend.protocol.influx.MeasurementRows;
 import terrane.frontend.protocol.influx.Precision;
 import terrane.frontend.session.Session;
-import terrane.frontend.write.AutoSchema;
-import terrane.frontend.write.IdempotencyKeyFactory;
-import terrane.frontend.write.Inserter;
-import terrane.frontend.write.TableRows;
 import terrane.frontend.write.WriteDeadline;
+import terrane.frontend.write.WriteService;
 
 import tools.jackson.databind.ObjectMapper;
 
@@ -39,9 +33,7 @@ public final class LineEndpoint {
     private static final String JSON = "application/json; charset=utf-8";
 
     private final LineParserPool parsers;
-    private final AutoSchema tables;
-    private final Inserter writer;
-    private final IdempotencyKeyFactory keys;
+    private final WriteService writes;
     private final MemoryLimiter budget;
     private final BodyBuffers buffers = new BodyBuffers();
 
@@ -53,31 +45,23 @@ public final class LineEndpoint {
     private final ObjectMapper json = new ObjectMapper();
 
     public LineEndpoint(
-            LineParserPool parsers,
-            AutoSchema tables,
-            Inserter writer,
-            IdempotencyKeyFactory keys,
-            MemoryLimiter budget,
-            Clock clock) {
+            LineParserPool parsers, WriteService writes, MemoryLimiter budget, Clock clock) {
         this.parsers = parsers;
-        this.tables = tables;
-        this.writer = writer;
-        this.keys = keys;
+        this.writes = writes;
         this.budget = budget;
         this.clock = clock;
     }
 
-    /// Whoever may write to a table may have it created or extended in this way, too.
     void write(Session.Client client, ServerRequest request, ServerResponse response)
             throws InterruptedException {
         try {
-            var schema = tables.database(Parameters.database(request));
+            var schema = writes.database(Parameters.database(request));
             var precision = Precision.parse(Parameters.query(request, "precision").orElse(""));
             var clientKey = Parameters.idempotencyKey(request);
-            List<List<RegionBatch>> batches;
+            WriteService.CheckedBatches batches;
             WriteDeadline deadline;
             try (var body = Body.read(request, response, budget, clock, buffers)) {
-                deadline = writer.deadline();
+                deadline = writes.deadline();
                 batches =
                         read(
                                 client,
@@ -89,12 +73,8 @@ public final class LineEndpoint {
                                 deadline);
             }
             if (!batches.isEmpty()) {
-                var requestKeys =
-                        clientKey
-                                .map(key -> IdempotencyKeyFactory.ofClient(key, 0))
-                                .orElseGet(keys::fresh);
-                response.header(
-                        EPOCHS, writer.writeBatches(batches, requestKeys, deadline).epochs());
+                var keys = writes.keys(clientKey, 0);
+                response.header(EPOCHS, writes.write(batches, keys, deadline).epochs());
             }
             response.status(204).send();
         } catch (TerraneException e) {
@@ -102,12 +82,12 @@ public final class LineEndpoint {
         }
     }
 
-    /// Returns for each region its batches in the order in which they must be written.
+    /// Parses the lines, and has the tables that they need created.
     ///
     /// @param isRepeatable whether the client may send the request again under its own key. Then
     ///   the batches must be the same, whatever this frontend remembers, so only one parser reads
     ///   it
-    private List<List<RegionBatch>> read(
+    private WriteService.CheckedBatches read(
             Session.Client client,
             String schema,
             Body body,
@@ -124,46 +104,19 @@ public final class LineEndpoint {
                         ? Optional.<List<List<RegionBatch>>>empty()
                         : parsers.parse(clientPort, schema, bytes, body.length(), precision, nanos);
         if (batches.isPresent()) {
-            return checked(client, schema, batches.get());
+            return writes.accept(client, schema, batches.get());
         }
         try (var _ = parsing.reserve(2L * body.length(), clock, deadline.remaining())) {
             if (!isRepeatable) {
                 // Another request may have created the table while this one waited.
                 batches = parsers.parse(clientPort, schema, bytes, body.length(), precision, nanos);
             }
-            return batches.isPresent()
-                    ? checked(client, schema, batches.get())
-                    : writer.split(
-                            bind(
-                                    client,
-                                    schema,
-                                    LineParser.parse(bytes, body.length(), precision, nanos),
-                                    deadline));
+            if (batches.isPresent()) {
+                return writes.accept(client, schema, batches.get());
+            }
+            var points = LineParser.parse(bytes, body.length(), precision, nanos);
+            return writes.prepare(client, MeasurementRows.of(schema, points), deadline);
         }
-    }
-
-    /// Checks that the client may write to each table.
-    private static List<List<RegionBatch>> checked(
-            Session.Client client, String schema, List<List<RegionBatch>> batches) {
-        if (!client.allows(Privilege.WRITE, new AccessScope.Everything())) {
-            batches.forEach(ofRegion -> checkWrite(client, schema, ofRegion.getFirst().table()));
-        }
-        return batches;
-    }
-
-    private static void checkWrite(Session.Client client, String schema, String table) {
-        client.check(Privilege.WRITE, new AccessScope.OneTable(TableName.of(schema, table)));
-    }
-
-    /// Creates missing tables and checks every row before the first row is written.
-    private List<TableRows> bind(
-            Session.Client client, String schema, List<Points> points, WriteDeadline deadline)
-            throws InterruptedException {
-        for (var measurement : points) {
-            checkWrite(client, schema, measurement.measurement());
-            tables.check(schema, measurement);
-        }
-        return tables.bind(schema, points, deadline);
     }
 
     /// Replies for clients of both versions: one reads `error`, the other `message`.

@@ -7,12 +7,13 @@ import terrane.core.access.Privilege;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.time.Durations;
+import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.protocol.http.HttpError;
 import terrane.frontend.protocol.otlp.OtlpSpans;
+import terrane.frontend.read.QueryService;
 import terrane.frontend.session.Session;
-import terrane.frontend.statement.StatementExecutor;
 import terrane.query.promql.PromValues;
 import terrane.query.result.QueryResult;
 import terrane.query.value.SqlValue;
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
 
 /// The HTTP API of Jaeger's query service, which Grafana and Jaeger's own pages use. It runs SQL
 /// over the tables of [OtlpSpans].
-public record JaegerApi(StatementExecutor executor) {
+public record JaegerApi(QueryService queries, CatalogCache cache) {
     private static final String PREFIX = "/v1/jaeger/api";
     private static final int TRACES_DEFAULT = 100;
     private static final int TRACES_MAX = 2_000;
@@ -142,7 +143,7 @@ public record JaegerApi(StatementExecutor executor) {
                                             ? "(span_status_code = 'STATUS_CODE_ERROR')::VARCHAR ="
                                                     + " ?"
                                             : "? IS NULL"));
-            var schema = executor.catalog().cache().table(name).map(Table::schema);
+            var schema = cache.table(name).map(Table::schema);
             for (var prefix : List.of(OtlpSpans.SPAN, OtlpSpans.RESOURCE, OtlpSpans.SCOPE)) {
                 schema.flatMap(known -> known.column(prefix + key))
                         .ifPresent(column -> choices.add(quoted(column.name()) + "::VARCHAR = ?"));
@@ -155,7 +156,7 @@ public record JaegerApi(StatementExecutor executor) {
         /// @param template in which `%s` stands for the table and the conditions
         QueryResult run(String template) throws InterruptedException {
             try {
-                return executor.select(
+                return queries.select(
                         template.replace("%s", quoted(name.table()) + " WHERE " + conditions),
                         parameters,
                         session);

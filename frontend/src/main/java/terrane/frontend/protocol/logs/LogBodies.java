@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.frontend.pipeline.LogValues;
+import terrane.frontend.write.log.LogValues;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;

@@ -8,15 +8,15 @@ import terrane.core.access.Privilege;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
-import terrane.frontend.pipeline.LogBatch;
 import terrane.frontend.pipeline.LogPipeline;
-import terrane.frontend.pipeline.LogRow;
-import terrane.frontend.pipeline.LogValues;
-import terrane.frontend.pipeline.LogWriter;
 import terrane.frontend.pipeline.PipelineStore;
 import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.statement.StatementExecutor;
+import terrane.frontend.write.log.LogBatch;
+import terrane.frontend.write.log.LogRow;
+import terrane.frontend.write.log.LogValues;
+import terrane.frontend.write.log.LogWriter;
 import terrane.query.value.IsoTimeParser;
 import terrane.query.value.TypedValue;
 
@@ -64,16 +64,7 @@ public record PipelineApi(StatementExecutor executor, PipelineStore pipelines, L
     private void list(ApiCall call) {
         var session = call.session();
         session.client().check(Privilege.READ, new AccessScope.OneDatabase(session.schema()));
-        var all =
-                executor.catalog()
-                        .cache()
-                        .objects(CatalogObject.Document.class)
-                        .filter(each ->
-                                each.key()
-                                        .equals(
-                                                PipelineStore.key(
-                                                        each.key().shortName(), session)));
-        describe(call, all.toList(), false);
+        describe(call, pipelines.documents(session), false);
     }
 
     private void pipeline(ApiCall call) throws InterruptedException {

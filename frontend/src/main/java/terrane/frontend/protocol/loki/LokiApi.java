@@ -2,14 +2,14 @@ package terrane.frontend.protocol.loki;
 
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
-import terrane.frontend.pipeline.LogRow;
-import terrane.frontend.pipeline.LogValues;
-import terrane.frontend.pipeline.LogWriter;
 import terrane.frontend.pipeline.PipelineStore;
 import terrane.frontend.pipeline.Processors;
 import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.log.LogRow;
+import terrane.frontend.write.log.LogValues;
+import terrane.frontend.write.log.LogWriter;
 import terrane.query.promql.Labels;
 import terrane.query.promql.parse.PromParser;
 

@@ -2,7 +2,7 @@ package terrane.frontend.protocol.otlp;
 
 import static terrane.core.table.ColumnType.JSON;
 import static terrane.core.table.ColumnType.STRING;
-import static terrane.frontend.pipeline.LogRow.field;
+import static terrane.frontend.write.log.LogRow.field;
 
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
 import io.opentelemetry.proto.logs.v1.LogRecord;
@@ -11,7 +11,7 @@ import io.opentelemetry.proto.logs.v1.ScopeLogs;
 
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
-import terrane.frontend.pipeline.LogRow;
+import terrane.frontend.write.log.LogRow;
 
 import java.time.Instant;
 import java.util.ArrayList;

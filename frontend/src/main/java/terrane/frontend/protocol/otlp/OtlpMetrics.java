@@ -11,7 +11,7 @@ import io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 import io.opentelemetry.proto.metrics.v1.SummaryDataPoint;
 
 import terrane.core.scan.SampleSink;
-import terrane.frontend.protocol.prometheus.MetricSamples;
+import terrane.frontend.write.MetricSamples;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
 

@@ -2,7 +2,7 @@ package terrane.frontend.protocol.otlp;
 
 import static terrane.core.table.ColumnType.JSON;
 import static terrane.core.table.ColumnType.STRING;
-import static terrane.frontend.pipeline.LogRow.field;
+import static terrane.frontend.write.log.LogRow.field;
 
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
 import io.opentelemetry.proto.common.v1.InstrumentationScope;
@@ -10,7 +10,7 @@ import io.opentelemetry.proto.trace.v1.Span;
 
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
-import terrane.frontend.pipeline.LogRow;
+import terrane.frontend.write.log.LogRow;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -18,15 +18,15 @@ import terrane.core.bytes.ByteWriter;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
 import terrane.frontend.pipeline.LogPipeline;
-import terrane.frontend.pipeline.LogRow;
-import terrane.frontend.pipeline.LogWriter;
 import terrane.frontend.pipeline.PipelineStore;
 import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.protocol.http.HttpError;
-import terrane.frontend.protocol.prometheus.MetricWriter;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.WriteService;
+import terrane.frontend.write.log.LogRow;
+import terrane.frontend.write.log.LogWriter;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -45,7 +45,7 @@ import java.util.function.Function;
 
 /// Writes what OpenTelemetry's exporters send, over HTTP or gRPC. It leaves out what does not fit,
 /// and the response says how much that was and why.
-public record OtlpWriter(MetricWriter metrics, LogWriter logs, PipelineStore pipelines) {
+public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipelines) {
     public enum Signal {
         METRICS("metrics.v1.MetricsService"),
         LOGS("logs.v1.LogsService"),
@@ -128,7 +128,7 @@ public record OtlpWriter(MetricWriter metrics, LogWriter logs, PipelineStore pip
             Function<String, Optional<String>> headers)
             throws InterruptedException {
         var samples = OtlpMetrics.convert(request, headers);
-        metrics.write(samples, session, MetricTables.DEFAULT_NAME);
+        writes.write(samples, session, MetricTables.DEFAULT_NAME);
         var response = ExportMetricsServiceResponse.newBuilder();
         if (samples.refusedCount() > 0) {
             response.setPartialSuccess(

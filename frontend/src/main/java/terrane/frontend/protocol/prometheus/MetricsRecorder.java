@@ -6,8 +6,12 @@ import terrane.core.catalog.ObjectKey;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
+import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.DdlClient;
+import terrane.frontend.catalog.MetasrvClient;
 import terrane.frontend.session.Session;
-import terrane.frontend.statement.StatementExecutor;
+import terrane.frontend.write.MetricSamples;
+import terrane.frontend.write.WriteService;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.Labels;
 import terrane.query.promql.parse.PromParser;
@@ -47,20 +51,26 @@ public final class MetricsRecorder {
 
     private static final int NODES_AT_ONCE_MAX = 8;
 
-    private final StatementExecutor.Catalog catalog;
-    private final MetricWriter writer;
+    private final CatalogCache cache;
+    private final DdlClient ddl;
+    private final MetasrvClient metasrv;
+    private final WriteService writes;
     private final Optional<SSLContext> tls;
     private final Clock clock;
     private final Semaphore permits = new Semaphore(NODES_AT_ONCE_MAX);
 
     /// @param tls with which frontends and metasrvs speak HTTPS
     public MetricsRecorder(
-            StatementExecutor.Catalog catalog,
-            MetricWriter writer,
+            CatalogCache cache,
+            DdlClient ddl,
+            MetasrvClient metasrv,
+            WriteService writes,
             Optional<SSLContext> tls,
             Clock clock) {
-        this.catalog = catalog;
-        this.writer = writer;
+        this.cache = cache;
+        this.ddl = ddl;
+        this.metasrv = metasrv;
+        this.writes = writes;
         this.tls = tls;
         this.clock = clock;
     }
@@ -89,13 +99,13 @@ public final class MetricsRecorder {
 
     private void recordAll(HttpClient client, long millis) throws InterruptedException {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            if (catalog.cache().object(ObjectKey.database(DATABASE)).isEmpty()) {
+            if (cache.object(ObjectKey.database(DATABASE)).isEmpty()) {
                 var options = new TreeMap<>(Map.of(TableSchema.TTL, "7days"));
                 var database = new CatalogObject.Database(DATABASE, options);
-                catalog.changer().replace(CatalogObject.Replacement.create(database));
+                ddl.replace(CatalogObject.Replacement.create(database));
             }
             var tasks = new ArrayList<Callable<Long>>();
-            for (var node : catalog.metasrv().call(new ListNodes(), TIMEOUT).nodes()) {
+            for (var node : metasrv.call(new ListNodes(), TIMEOUT).nodes()) {
                 tasks.add(() -> record(client, node, millis));
             }
             threads.invokeAll(tasks).stream()
@@ -123,8 +133,8 @@ public final class MetricsRecorder {
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
                     .forEach(line -> add(line, target, millis, samples));
-            var self = Session.Client.ofTask(DATABASE, Optional.empty(), catalog.cache()::access);
-            return writer.write(
+            var self = Session.Client.ofTask(DATABASE, Optional.empty(), cache::access);
+            return writes.write(
                     samples, new Session(self, DATABASE, TIMEOUT), MetricTables.DEFAULT_NAME);
         } finally {
             permits.release();

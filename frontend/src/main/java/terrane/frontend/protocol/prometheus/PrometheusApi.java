@@ -8,12 +8,14 @@ import terrane.core.scan.SampleSink;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
+import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.protocol.http.HttpError;
 import terrane.frontend.read.MetricCatalog;
+import terrane.frontend.read.QueryService;
 import terrane.frontend.session.Session;
-import terrane.frontend.statement.StatementExecutor;
+import terrane.frontend.write.MetricSamples;
 import terrane.query.promql.Evaluator;
 import terrane.query.promql.Fragment;
 import terrane.query.promql.LabelMatcher;
@@ -40,7 +42,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Prometheus' HTTP API for queries and for what metrics there are.
-public record PrometheusApi(StatementExecutor executor, String version) {
+public record PrometheusApi(QueryService queries, CatalogCache cache, String version) {
     static final String PREFIX = "/v1/prometheus/api/v1";
 
     /// Grafana chooses its requests by this.
@@ -132,7 +134,7 @@ public record PrometheusApi(StatementExecutor executor, String version) {
         var database = ObjectKey.database(call.session().schema());
         return found > limit(call)
                 ? List.of("results truncated due to limit")
-                : executor.catalog().cache().object(database).isEmpty()
+                : cache.object(database).isEmpty()
                         ? List.of(database + " does not exist")
                         : List.of();
     }
@@ -168,7 +170,7 @@ public record PrometheusApi(StatementExecutor executor, String version) {
                         .orElse(Evaluator.LOOKBACK_MILLIS);
         var text = call.required("query");
         var expression = PromParser.parse(text, new TimeRange(start, end), steps.interval());
-        executor.queryMetrics(
+        queries.queryMetrics(
                 text,
                 session(call),
                 (store, memory) ->
@@ -318,7 +320,7 @@ public record PrometheusApi(StatementExecutor executor, String version) {
 
     private MetricCatalog catalog(ApiCall call) {
         var session = call.session();
-        return new MetricCatalog(executor.readable(session), session.schema());
+        return new MetricCatalog(queries.readable(session), session.schema());
     }
 
     /// Asks the regions for the series in their files and memtables of the time in question.
@@ -351,7 +353,7 @@ public record PrometheusApi(StatementExecutor executor, String version) {
         var task =
                 new Fragment.Listing(
                         times, only, hasValues, hasValues ? limit(call) + 1 : Integer.MAX_VALUE);
-        executor.queryMetrics(
+        queries.queryMetrics(
                 "labels of " + selectors,
                 session(call),
                 (store, memory) -> {
@@ -374,17 +376,17 @@ public record PrometheusApi(StatementExecutor executor, String version) {
 
     private void metadata(ApiCall call) throws InterruptedException {
         var matchers =
-                new ArrayList<>(List.of(LabelMatcher.equal(Labels.NAME, MetricWriter.METADATA)));
+                new ArrayList<>(List.of(LabelMatcher.equal(Labels.NAME, MetricSamples.METADATA)));
         call.parameter("metric")
                 .ifPresent(name -> matchers.add(LabelMatcher.equal("metric", name)));
         var times =
                 new TimeRange(
                         call.now()
-                                .minus(MetricWriter.METADATA_INTERVAL.multipliedBy(3))
+                                .minus(MetricSamples.METADATA_INTERVAL.multipliedBy(3))
                                 .toEpochMilli(),
                         PromValues.MILLIS_MAX);
         var metrics = new TreeMap<String, List<Description>>();
-        executor.queryMetrics(
+        queries.queryMetrics(
                 "metadata",
                 session(call),
                 (store, memory) -> {

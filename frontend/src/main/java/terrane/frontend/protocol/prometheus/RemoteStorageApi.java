@@ -7,8 +7,9 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.MetricTables;
 import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
-import terrane.frontend.statement.StatementExecutor;
+import terrane.frontend.read.QueryService;
 import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.WriteService;
 import terrane.query.promql.Fragment;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.PromValues;
@@ -24,7 +25,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// The endpoints of remote write and remote read.
-public record RemoteStorageApi(StatementExecutor executor, MetricWriter writer) {
+public record RemoteStorageApi(QueryService reads, WriteService writes) {
     private static final String WRITTEN = "X-Prometheus-Remote-Write-%s-Written";
 
     public List<ApiEndpoint> endpoints() {
@@ -58,7 +59,7 @@ public record RemoteStorageApi(StatementExecutor executor, MetricWriter writer) 
         byte[] body = call.body(true);
         var samples = isSecond ? RemoteWrite.decodeSecond(body) : RemoteWrite.decodeFirst(body);
         long written =
-                writer.write(
+                writes.write(
                         samples,
                         call.session(),
                         call.parameter("physical_table").orElse(MetricTables.DEFAULT_NAME));
@@ -85,7 +86,7 @@ public record RemoteStorageApi(StatementExecutor executor, MetricWriter writer) 
             }
             queries.add(new Query(matchers, new TimeRange(time(query, 1), time(query, 2))));
         }
-        executor.queryMetrics(
+        reads.queryMetrics(
                 "remote read " + queries,
                 call.session(),
                 (store, memory) -> {

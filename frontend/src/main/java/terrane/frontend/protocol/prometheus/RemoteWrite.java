@@ -5,6 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 
 import terrane.core.bytes.ByteWriter;
+import terrane.frontend.write.MetricSamples;
 import terrane.frontend.write.ProtoMessage;
 import terrane.query.promql.RawSeries;
 

@@ -2,9 +2,10 @@ package terrane.frontend.protocol.tcp;
 
 import terrane.core.MemoryLimiter;
 import terrane.core.time.Clock;
+import terrane.frontend.read.QueryService;
 import terrane.frontend.statement.StatementDescriber;
 import terrane.frontend.statement.StatementExecutor;
-import terrane.frontend.write.AutoSchema;
+import terrane.frontend.write.WriteService;
 import terrane.wire.tls.NodeTls;
 
 import java.time.Duration;
@@ -20,7 +21,8 @@ public record PortContext(
         PortLogin login,
         StatementExecutor executor,
         StatementDescriber describer,
-        AutoSchema tables,
+        QueryService queries,
+        WriteService writes,
         Optional<NodeTls> tls,
         MemoryLimiter budget,
         Duration timeout,

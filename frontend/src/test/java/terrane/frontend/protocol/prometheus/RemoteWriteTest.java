@@ -15,6 +15,7 @@ import terrane.core.scan.SampleSink;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
+import terrane.frontend.write.MetricSamples;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,7 @@ class RemoteWriteTest {
             new Table(
                     TableId.FIRST,
                     TableName.of("physical"),
-                    MetricWriter.SCHEMA,
+                    MetricSamples.SCHEMA,
                     PartitionRule.SINGLE);
 
     /// @param fields a number, its value, the next number, and so on; grouped by their numbers

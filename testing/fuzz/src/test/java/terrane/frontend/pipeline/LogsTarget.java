@@ -5,6 +5,8 @@ import terrane.core.TerraneException;
 import terrane.frontend.protocol.elasticsearch.ElasticsearchApi;
 import terrane.frontend.protocol.logs.LogBodies;
 import terrane.frontend.protocol.loki.LokiApi;
+import terrane.frontend.write.log.LogBatch;
+import terrane.frontend.write.log.LogRow;
 
 import tools.jackson.core.JacksonException;
 

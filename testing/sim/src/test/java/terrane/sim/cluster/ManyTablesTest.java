@@ -20,6 +20,7 @@ import terrane.datanode.DatanodeConfig.FlushLimits;
 import terrane.engine.manifest.IdleRangeCodec;
 import terrane.engine.manifest.IdleRangeStore;
 import terrane.frontend.protocol.influx.LineParser;
+import terrane.frontend.protocol.influx.MeasurementRows;
 import terrane.frontend.protocol.influx.Precision;
 import terrane.frontend.write.AutoSchema;
 import terrane.frontend.write.IdempotencyKeyFactory;
@@ -108,7 +109,8 @@ class ManyTablesTest {
             var deadline = WriteDeadline.after(timeout, parts.writer().deadline().clock());
             var points = LineParser.parse(lines, lines.length, Precision.parse(""), 1);
             var rows =
-                    new AutoSchema(parts.cache(), parts.changer()).bind("public", points, deadline);
+                    new AutoSchema(parts.cache(), parts.changer())
+                            .bind(MeasurementRows.of("public", points), deadline);
             return parts.writer()
                     .writeBatches(parts.writer().split(rows), keys.fresh(), deadline)
                     .rows();

@@ -1,18 +1,15 @@
-package terrane.frontend.pipeline;
+package terrane.frontend.write.log;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.access.AccessScope;
-import terrane.core.access.Privilege;
 import terrane.core.partition.PartitionRule;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.frontend.session.Session;
-import terrane.frontend.statement.StatementExecutor;
-import terrane.frontend.write.AutoSchema;
 import terrane.frontend.write.TableRows;
 import terrane.frontend.write.WriteDeadline;
+import terrane.frontend.write.WriteService;
 import terrane.query.sql.parse.TableOptions;
 import terrane.wire.message.FrontendRequest;
 
@@ -25,9 +22,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Writes [LogRow]s. As with line protocol, a client that may write to a table may have it created
-/// or extended. Thread-safe.
-public record LogWriter(StatementExecutor executor, AutoSchema tables, Clock clock) {
+/// Writes [LogRow]s. Thread-safe.
+public record LogWriter(WriteService writes, Clock clock) {
     /// Of one request; each new one takes a change of the catalog.
     private static final int TABLES_MAX = 256;
 
@@ -52,8 +48,8 @@ public record LogWriter(StatementExecutor executor, AutoSchema tables, Clock clo
             boolean isStrict,
             Session session)
             throws InterruptedException {
-        var writes = executor.writes();
-        var deadline = writes.writer().deadline();
+
+        var deadline = writes.deadline();
         var batches = convert(rows, session);
         var refused = new LinkedHashMap<LogRow, String>();
         batches.values().forEach(batch -> refused.putAll(batch.refused()));
@@ -66,19 +62,18 @@ public record LogWriter(StatementExecutor executor, AutoSchema tables, Clock clo
                     first.getValue());
         }
         batches.values().removeIf(batch -> batch.rows().isEmpty());
-        var provided = provide(batches, options, deadline).iterator();
+        var provided = provide(session.client(), batches, options, deadline).iterator();
         var bound = new ArrayList<TableRows>();
         batches.values().forEach(batch -> bound.add(batch.bind(provided.next(), clock.now())));
         if (!bound.isEmpty()) {
-            writes.writer()
-                    .writeBatches(writes.writer().split(bound), writes.keys().fresh(), deadline);
+            writes.write(session.client(), bound, deadline);
         }
         return refused;
     }
 
     private Map<TableName, LogBatch> convert(List<LogRow> rows, Session session)
             throws InterruptedException {
-        var schema = executor.database(session.schema());
+        var schema = writes.database(session.schema());
         var byTable =
                 rows.stream()
                         .collect(
@@ -91,15 +86,14 @@ public record LogWriter(StatementExecutor executor, AutoSchema tables, Clock clo
         var batches = new LinkedHashMap<TableName, LogBatch>();
         byTable.forEach((table, its) -> {
             var name = TableName.of(schema, table);
-            session.client().check(Privilege.WRITE, new AccessScope.OneTable(name));
-            batches.put(
-                    name,
-                    new LogBatch(executor.catalog().cache().table(name).map(Table::schema), its));
+
+            batches.put(name, new LogBatch(writes.schema(session.client(), name), its));
         });
         return batches;
     }
 
     private List<Table> provide(
+            Session.Client client,
             Map<TableName, LogBatch> batches,
             Function<String, Map<String, String>> options,
             WriteDeadline deadline)
@@ -112,7 +106,7 @@ public record LogWriter(StatementExecutor executor, AutoSchema tables, Clock clo
                             name, schema, PartitionRule.SINGLE, schema.options(), true));
         });
         try {
-            return tables.provide(wanted, deadline);
+            return writes.provide(client, wanted, deadline);
         } catch (TerraneException.Rejected e) {
             if (e.code() != ErrorCode.TYPE_MISMATCH) {
                 throw e;

@@ -1,4 +1,4 @@
-package terrane.frontend.pipeline;
+package terrane.frontend.write.log;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 
 /// Converts the values of logs, which are what Jackson makes of JSON, and [Instant]s.
 public final class LogValues {
-    static final Object NULL = new SqlValue.Null();
+    public static final Object NULL = new SqlValue.Null();
 
     private static final TypedValue TYPED_NULL = new TypedValue.Null();
 
@@ -29,7 +29,7 @@ public final class LogValues {
 
     private LogValues() {}
 
-    static ColumnType typeOf(Object value) {
+    public static ColumnType typeOf(Object value) {
         return switch (value) {
             case Boolean _ -> ColumnType.BOOLEAN;
             case Integer _, Long _ -> ColumnType.INT64;
@@ -50,7 +50,7 @@ public final class LogValues {
     /// Casts as SQL does, but cuts no fraction off a number.
     ///
     /// @throws TerraneException.Rejected if the value does not fit
-    static TypedValue convert(Object value, Column column) {
+    public static TypedValue convert(Object value, Column column) {
         var type = column.type();
         if (value instanceof SqlValue.Null) {
             return TYPED_NULL;
@@ -131,7 +131,7 @@ public final class LogValues {
     }
 
     /// The type of times in a unit such as `ms` or `millisecond`.
-    static ColumnType timeType(String unit) {
+    public static ColumnType timeType(String unit) {
         return switch (unit) {
             case "s", "sec", "second" -> ColumnType.TIMESTAMP_SECOND;
             case "ms", "milli", "millisecond" -> ColumnType.TIMESTAMP_MILLISECOND;

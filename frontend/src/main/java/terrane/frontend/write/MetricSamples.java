@@ -1,4 +1,4 @@
-package terrane.frontend.protocol.prometheus;
+package terrane.frontend.write;
 
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
@@ -8,16 +8,17 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.rows.Dictionary;
 import terrane.core.rows.RowBatch;
 import terrane.core.scan.SampleSink;
+import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.core.table.MergeMode;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableSchema;
-import terrane.frontend.write.ProtoMessage;
-import terrane.frontend.write.TableRows;
 import terrane.query.promql.Labels;
 import terrane.query.result.JsonBuffer;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -33,6 +34,25 @@ import java.util.stream.IntStream;
 /// The samples of one request. It leaves out bad series and counts them, so that they do not keep
 /// the others from being written.
 public final class MetricSamples {
+    /// The metric whose labels say what the others are.
+    public static final String METADATA = "__metadata";
+
+    /// Senders repeat metadata in every request; a frontend writes it so often.
+    public static final Duration METADATA_INTERVAL = Duration.ofHours(1);
+
+    /// Of a physical table that a sender creates.
+    public static final TableSchema SCHEMA =
+            MetricTables.physicalSchema(
+                    new Column(
+                            1,
+                            "greptime_timestamp",
+                            ColumnType.TIMESTAMP_MILLISECOND,
+                            Column.Semantic.TIMESTAMP,
+                            false),
+                    new Column(
+                            2, "greptime_value", ColumnType.FLOAT64, Column.Semantic.FIELD, true),
+                    MergeMode.LAST_ROW);
+
     private static final byte[] NAME = Labels.NAME.getBytes(StandardCharsets.UTF_8);
     private static final int NAME_CHARS_MAX = 255;
     private static final int LABELS_MAX = 256;
@@ -45,7 +65,7 @@ public final class MetricSamples {
     private static final long TIME_MAX = Long.MAX_VALUE / 1_000_000;
 
     /// A metric and the names of some labels, which many series have in common.
-    record Shape(String metric, List<String> labels) {}
+    public record Shape(String metric, List<String> labels) {}
 
     private final Dictionary shapeKeys = new Dictionary();
     private final List<Shape> shapes = new ArrayList<>();
@@ -84,7 +104,7 @@ public final class MetricSamples {
     /// all do.
     ///
     /// @param pairs a name, its value, the next name, and so on
-    void series(List<ProtoMessage> pairs) {
+    public void series(List<ProtoMessage> pairs) {
         long bytes = 0;
         for (var text : pairs) {
             bytes += text.length();
@@ -227,7 +247,7 @@ public final class MetricSamples {
                 Labels.of(
                         Map.of(
                                 Labels.NAME,
-                                MetricWriter.METADATA,
+                                METADATA,
                                 "metric",
                                 metric,
                                 "type",
@@ -252,15 +272,15 @@ public final class MetricSamples {
         return reason;
     }
 
-    String metric() {
+    public String metric() {
         return shape < 0 ? "" : shapes.get(shape).metric();
     }
 
-    Set<Labels> metadata() {
+    public Set<Labels> metadata() {
         return metadata;
     }
 
-    List<Shape> shapes() {
+    public List<Shape> shapes() {
         return shapes;
     }
 
@@ -271,7 +291,7 @@ public final class MetricSamples {
     /// The rows of one physical table.
     ///
     /// @param dataIds by the numbers of the shapes that belong there
-    TableRows rows(Table physical, Map<Integer, String> dataIds) {
+    public TableRows rows(Table physical, Map<Integer, String> dataIds) {
         var ids = new Dictionary();
         int[] idOf = new int[shapes.size()];
         Arrays.fill(idOf, -1);

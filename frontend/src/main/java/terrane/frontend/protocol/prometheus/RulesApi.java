@@ -1,15 +1,17 @@
-package terrane.frontend.job.rules;
+package terrane.frontend.protocol.prometheus;
 
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
-import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
 import terrane.core.table.TableName;
+import terrane.frontend.job.rules.Alert;
+import terrane.frontend.job.rules.GroupState;
 import terrane.frontend.job.rules.GroupState.RuleState;
+import terrane.frontend.job.rules.RuleGroup;
+import terrane.frontend.job.rules.RuleStore;
 import terrane.frontend.job.rules.RuleStore.StoredGroup;
 import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
-import terrane.frontend.protocol.prometheus.PrometheusApi;
 import terrane.frontend.session.Session;
 import terrane.frontend.statement.StatementExecutor;
 
@@ -50,9 +52,7 @@ public record RulesApi(StatementExecutor executor, RuleStore store) {
         switch (call.method()) {
             case "GET" -> {
                 var _ = readable(session);
-                var file =
-                        (CatalogObject.Document)
-                                executor.catalog().changer().find(key).orElseThrow(key::notFound);
+                var file = store.file(key);
                 call.send(200, "application/yaml", file.text().getBytes(StandardCharsets.UTF_8));
             }
             case "DELETE" -> {

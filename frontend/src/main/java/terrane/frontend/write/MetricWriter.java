@@ -1,4 +1,4 @@
-package terrane.frontend.protocol.prometheus;
+package terrane.frontend.write;
 
 import terrane.core.ErrorCode;
 import terrane.core.TableId;
@@ -6,26 +6,22 @@ import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
 import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.ObjectKey;
 import terrane.core.partition.PartitionRule;
-import terrane.core.table.Column;
-import terrane.core.table.ColumnType;
-import terrane.core.table.MergeMode;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
-import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.DatabaseName;
 import terrane.frontend.catalog.DdlClient;
+import terrane.frontend.session.AuditLog;
 import terrane.frontend.session.Session;
-import terrane.frontend.statement.StatementExecutor;
-import terrane.frontend.write.TableRows;
-import terrane.frontend.write.WriteDeadline;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
+import terrane.query.sql.system.InformationSchemaTable;
 import terrane.wire.message.FrontendRequest;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -40,35 +36,18 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// Writes samples. Creates the metrics and labels of a request that are new in one change of the
 /// catalog. Thread-safe.
-public final class MetricWriter {
-    /// The metric whose labels say what the others are.
-    static final String METADATA = "__metadata";
-
-    /// Senders repeat metadata in every request; a frontend writes it so often.
-    static final Duration METADATA_INTERVAL = Duration.ofHours(1);
+final class MetricWriter {
 
     private static final int METADATA_MAX = 50_000;
 
     /// A metric may have so many over all its series: as many as a table has columns.
     private static final int LABELS_MAX = 4_000;
 
-    /// Of a physical table that a sender creates.
-    static final TableSchema SCHEMA =
-            MetricTables.physicalSchema(
-                    new Column(
-                            1,
-                            "greptime_timestamp",
-                            ColumnType.TIMESTAMP_MILLISECOND,
-                            Column.Semantic.TIMESTAMP,
-                            false),
-                    new Column(
-                            2, "greptime_value", ColumnType.FLOAT64, Column.Semantic.FIELD, true),
-                    MergeMode.LAST_ROW);
-
-    private final StatementExecutor executor;
     private final CatalogCache cache;
     private final DdlClient ddl;
-    private final StatementExecutor.Writes writes;
+    private final Inserter inserter;
+    private final IdempotencyKeyFactory keys;
+    private final AuditLog audit;
     private final Clock clock;
 
     /// One change at a time: all shards of a sender bring the same new metrics.
@@ -77,11 +56,18 @@ public final class MetricWriter {
     /// Until when a description need not be written again, by its labels and database.
     private final Map<Labels, Long> described = new ConcurrentHashMap<>();
 
-    public MetricWriter(StatementExecutor executor, Clock clock) {
-        this.executor = executor;
-        this.cache = executor.catalog().cache();
-        this.ddl = executor.catalog().changer();
-        this.writes = executor.writes();
+    MetricWriter(
+            CatalogCache cache,
+            DdlClient ddl,
+            Inserter inserter,
+            IdempotencyKeyFactory keys,
+            AuditLog audit,
+            Clock clock) {
+        this.cache = cache;
+        this.ddl = ddl;
+        this.inserter = inserter;
+        this.keys = keys;
+        this.audit = audit;
         this.clock = clock;
     }
 
@@ -89,9 +75,9 @@ public final class MetricWriter {
     ///
     /// @param physical the table for new metrics
     /// @return how many samples were written
-    public long write(MetricSamples samples, Session session, String physical)
+    long write(MetricSamples samples, Session session, String physical)
             throws InterruptedException {
-        var deadline = writes.writer().deadline();
+        var deadline = inserter.deadline();
         long written = writeSamples(samples, session, physical, deadline);
         var due =
                 samples.metadata().stream()
@@ -102,7 +88,7 @@ public final class MetricWriter {
                         .allows(
                                 Privilege.WRITE,
                                 new AccessScope.OneTable(
-                                        TableName.of(session.schema(), METADATA)))) {
+                                        TableName.of(session.schema(), MetricSamples.METADATA)))) {
             var metadata = new MetricSamples();
             for (var labels : due) {
                 metadata.series(labels);
@@ -115,7 +101,7 @@ public final class MetricWriter {
             due.forEach(labels ->
                     described.put(
                             labels.with("db", session.schema()),
-                            clock.nanosAfter(METADATA_INTERVAL)));
+                            clock.nanosAfter(MetricSamples.METADATA_INTERVAL)));
         }
         return written;
     }
@@ -131,11 +117,7 @@ public final class MetricWriter {
         var shapes = samples.shapes();
         if (!session.client()
                 .allows(Privilege.WRITE, new AccessScope.OneDatabase(session.schema()))) {
-            shapes.forEach(shape ->
-                    session.client()
-                            .check(
-                                    Privilege.WRITE,
-                                    new AccessScope.OneTable(name(shape, session))));
+            shapes.forEach(shape -> WriteService.check(session.client(), name(shape, session)));
         }
         var tables = shapes.stream().map(shape -> find(shape, session)).toList();
         if (tables.contains(Optional.empty())) {
@@ -159,10 +141,7 @@ public final class MetricWriter {
                         samples.rows(
                                 cache.table(id).orElseThrow(MetricWriter::dropped), ofShapes)));
         long written =
-                writes.writer()
-                        .writeBatches(
-                                writes.writer().splitStored(rows), writes.keys().fresh(), deadline)
-                        .rows();
+                inserter.writeBatches(inserter.splitStored(rows), keys.fresh(), deadline).rows();
         samples.refuse(samples.count() - written, "");
         return written;
     }
@@ -216,17 +195,37 @@ public final class MetricWriter {
         }
     }
 
+    /// Creates the session's database if it is missing and the client may do so.
+    private void provideDatabase(Session session) throws InterruptedException {
+        var key = ObjectKey.database(session.schema());
+        if (ddl.find(key).isPresent()) {
+            return;
+        }
+        audit.run(
+                Optional.of("CREATE " + key.scope().sql()),
+                session.client(),
+                () -> {
+                    session.client().check(Privilege.DEFINE, key.scope());
+                    DatabaseName.check(session.schema());
+                    if (!InformationSchemaTable.isSystem(session.schema())) {
+                        var database =
+                                new CatalogObject.Database(session.schema(), new TreeMap<>());
+                        ddl.change(key, known -> known.or(() -> Optional.of(database)));
+                    }
+                });
+    }
+
     private Table physical(TableName name, Session session) throws InterruptedException {
         if (!name.table().equals(MetricTables.DEFAULT_NAME)) {
-            session.client().check(Privilege.WRITE, new AccessScope.OneTable(name));
+            WriteService.check(session.client(), name);
         }
         if (cache.table(name).isEmpty()) {
-            executor.provideDatabase(session);
+            provideDatabase(session);
             // Senders repeat requests, so the table must not inherit append mode.
             ddl.create(
                     new FrontendRequest.CreateTable(
                             name,
-                            SCHEMA,
+                            MetricSamples.SCHEMA,
                             PartitionRule.SINGLE,
                             new TreeMap<>(
                                     Map.of(MetricTables.PHYSICAL, "", "merge_mode", "last_row")),

@@ -1,4 +1,4 @@
-package terrane.frontend.pipeline;
+package terrane.frontend.write.log;
 
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;

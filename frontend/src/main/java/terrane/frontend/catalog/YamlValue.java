@@ -1,4 +1,4 @@
-package terrane.frontend.pipeline;
+package terrane.frontend.catalog;
 
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;

@@ -1,4 +1,4 @@
-package terrane.frontend.pipeline;
+package terrane.frontend.write.log;
 
 import org.jspecify.annotations.Nullable;
 

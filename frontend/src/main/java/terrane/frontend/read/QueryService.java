@@ -1,0 +1,171 @@
+package terrane.frontend.read;
+
+import terrane.core.RegionId;
+import terrane.core.WalOffset;
+import terrane.core.table.Table;
+import terrane.core.time.Clock;
+import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.RpcClient;
+import terrane.frontend.session.ClientTask;
+import terrane.frontend.session.ProcessManager;
+import terrane.frontend.session.ReadableTables;
+import terrane.frontend.session.Session;
+import terrane.query.execute.SelectDatabase;
+import terrane.query.execute.SelectDescription;
+import terrane.query.execute.SelectExecutor;
+import terrane.query.execute.SelectedKeys;
+import terrane.query.plan.TableLookup;
+import terrane.query.promql.QueryMemory;
+import terrane.query.result.CollectedRows;
+import terrane.query.result.QueryResult;
+import terrane.query.result.RowSink;
+import terrane.query.sql.SelectPlanner;
+import terrane.query.sql.dialect.SqlParameters;
+import terrane.query.sql.parse.Statement;
+import terrane.query.sql.system.InformationSchemaSource;
+import terrane.query.value.SqlValue;
+import terrane.wire.message.RegionRequest;
+
+import java.time.Duration;
+import java.util.List;
+
+/// Answers the queries of every protocol, statement and job, in SQL and PromQL. A client reads only
+/// the tables that its privileges allow. Thread-safe.
+public final class QueryService {
+    private static final Duration DESCRIBE_TIMEOUT = Duration.ofSeconds(10);
+
+    /// What a client does with the series that it may read.
+    public interface MetricQuery {
+        void run(RegionMetricStore store, QueryMemory memory) throws InterruptedException;
+    }
+
+    private final SelectDatabase database;
+    private final CatalogCache cache;
+    private final QueryPlanner planner;
+    private final SelectRunner selects;
+    private final ExplainExecutor explains;
+    private final ProcessManager processes;
+    private final Clock clock;
+
+    /// @param hasDirectScan whether datanodes answer simple queries without DuckDB, unless a
+    ///   session says otherwise
+    public QueryService(
+            SelectDatabase database,
+            CatalogCache cache,
+            RpcClient rpcClient,
+            InformationSchemaSource virtual,
+            boolean hasDirectScan,
+            ProcessManager processes,
+            Clock clock) {
+        this.database = database;
+        this.cache = cache;
+        this.planner = new QueryPlanner(new SelectPlanner(database), cache, clock, hasDirectScan);
+        this.selects =
+                new SelectRunner(
+                        planner,
+                        new SelectExecutor(database),
+                        new SelectRunner.Sources(cache, rpcClient, virtual),
+                        clock);
+        this.explains = selects.explainExecutor();
+        this.processes = processes;
+        this.clock = clock;
+    }
+
+    /// Runs a task as a query that is in the list of processes, has a time limit and can be killed.
+    public void asProcess(String sql, Session session, ClientTask query)
+            throws InterruptedException {
+        try (var process = processes.start(session, sql)) {
+            try {
+                query.run();
+            } catch (InterruptedException | RuntimeException e) {
+                process.checkEnded(e);
+                throw e;
+            }
+        }
+    }
+
+    /// Runs a query as a process.
+    public void select(Statement.Select select, Session session, RowSink sink)
+            throws InterruptedException {
+        asProcess(select.sql(), session, () -> selects.run(select, session, sink));
+    }
+
+    /// Runs one query, and keeps its whole result in memory.
+    ///
+    /// @param parameters the values of `?` in the text
+    public QueryResult select(String sql, List<SqlValue> parameters, Session session)
+            throws InterruptedException {
+        var select = new Statement.Select(SqlParameters.bind(sql, parameters), session.schema());
+        var rows = new CollectedRows();
+        select(select, session, rows);
+        return rows.result();
+    }
+
+    /// Runs a query that is a part of a statement or a job, and no process of its own.
+    public void run(Statement.Select select, Session session, RowSink sink)
+            throws InterruptedException {
+        selects.run(select, session, sink);
+    }
+
+    /// Runs PromQL as a query that has a time limit and can be killed.
+    ///
+    /// @param text for the list of processes
+    public void queryMetrics(String text, Session session, MetricQuery query)
+            throws InterruptedException {
+        try (var memory = selects.newPromqlMemory()) {
+            asProcess(text, session, () -> query.run(selects.metrics(session), memory));
+        }
+    }
+
+    public void explain(Statement.Explain explain, Session session, RowSink sink)
+            throws InterruptedException {
+        asProcess(
+                "EXPLAIN " + explain.select().sql(),
+                session,
+                () -> pass(explains.run(explain, session), sink));
+    }
+
+    public void explain(Statement.ExplainTql explain, Session session, RowSink sink)
+            throws InterruptedException {
+        queryMetrics(
+                explain.query().promql(),
+                session,
+                (_, memory) ->
+                        pass(
+                                new TqlExecutor(selects, session, memory).explain(explain, clock),
+                                sink));
+    }
+
+    /// Finds out what a query takes and returns, without running it.
+    public SelectDescription describe(Statement.Select select, Session session)
+            throws InterruptedException {
+        return SelectDescription.of(database, planner.select(select, session), DESCRIBE_TIMEOUT);
+    }
+
+    /// See [SelectRunner#keys].
+    public SelectedKeys keys(Table table, Statement.Delete delete, Session session)
+            throws InterruptedException {
+        return selects.keys(table, delete, session);
+    }
+
+    /// See [SelectRunner#changes].
+    public RegionRequest.ChangedTimes changes(RegionId region, WalOffset since, Session session)
+            throws InterruptedException {
+        return selects.changes(region, since, session);
+    }
+
+    /// Passes a result on that Terrane has computed itself.
+    public void pass(QueryResult result, RowSink sink) {
+        selects.pass(result, sink);
+    }
+
+    /// The tables, views and databases that the client may see.
+    public TableLookup readable(Session session) {
+        return ReadableTables.of(cache, session.client());
+    }
+
+    /// Analyzes the queries of views and flows.
+    public SelectPlanner selectPlanner() {
+        return planner.selectPlanner();
+    }
+}
