@@ -8,7 +8,7 @@ import terrane.core.TerraneException;
 import terrane.core.http.BrowserRequestCheck;
 import terrane.core.time.Clock;
 import terrane.core.time.PlatformThreads;
-import terrane.engine.region.Duck;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.region.ParquetRegionEngine;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.series.FileCaches;
@@ -27,7 +27,7 @@ public interface HostPlatform {
     BufferAllocator allocator();
 
     /// @param allocator for rows on their way into the engine and out of it
-    RegionEngine engine(Duck.Settings settings, BufferAllocator allocator);
+    RegionEngine engine(DuckDatabase.Settings settings, BufferAllocator allocator);
 
     /// The processor time that this process has used so far.
     DatanodeRequest.CpuUsage cpuUsage();
@@ -75,9 +75,9 @@ public interface HostPlatform {
             }
 
             @Override
-            public RegionEngine engine(Duck.Settings settings, BufferAllocator allocator) {
+            public RegionEngine engine(DuckDatabase.Settings settings, BufferAllocator allocator) {
                 return new ParquetRegionEngine(
-                        Duck.open(settings, clock), allocator, FileCaches.ofThisProcess());
+                        DuckDatabase.open(settings, clock), allocator, FileCaches.ofThisProcess());
             }
 
             @Override

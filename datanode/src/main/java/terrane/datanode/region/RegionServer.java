@@ -34,10 +34,10 @@ import terrane.datanode.warmup.FilePrefetcher;
 import terrane.datanode.write.ReplicaWriter;
 import terrane.datanode.write.StalledWrites;
 import terrane.datanode.write.WriteBufferManager;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.manifest.IdleRangeStore;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestStore;
-import terrane.engine.region.Duck;
 import terrane.engine.region.RegionData;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.storage.FileCache;
@@ -109,7 +109,7 @@ public final class RegionServer
             var flushFolder = createEmptyFolder(config.folder().resolve("flushing"));
             var spillFolder = createEmptyFolder(config.folder().resolve("spill"));
             var settings =
-                    new Duck.Settings(
+                    new DuckDatabase.Settings(
                             limits.duckBytesMax(),
                             limits.duckThreads(),
                             spillFolder,

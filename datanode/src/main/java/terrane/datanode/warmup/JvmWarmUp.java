@@ -35,11 +35,11 @@ import terrane.core.wal.IdempotencyWindow;
 import terrane.core.wal.WalRecord;
 import terrane.core.wal.WalRecordCodec;
 import terrane.datanode.HostPlatform;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestStore;
 import terrane.engine.manifest.RegionPaths;
 import terrane.engine.memtable.Memtable;
-import terrane.engine.region.Duck;
 import terrane.engine.region.RegionData;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.RegionEngine.RegionSources;
@@ -142,7 +142,8 @@ public final class JvmWarmUp {
     /// Asks what dashboards ask: rows in a file, unflushed rows, and DuckDB.
     private void queries(Path scratch, long deadline) throws InterruptedException {
         var settings =
-                new Duck.Settings(DUCKDB_BYTES, 1, scratch, List.of(scratch), DUCKDB_TIMEOUT);
+                new DuckDatabase.Settings(
+                        DUCKDB_BYTES, 1, scratch, List.of(scratch), DUCKDB_TIMEOUT);
         try (var allocator = platform.allocator();
                 var engine = platform.engine(settings, allocator);
                 var data = new RegionData(manifest())) {

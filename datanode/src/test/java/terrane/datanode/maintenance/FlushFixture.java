@@ -19,9 +19,9 @@ import terrane.datanode.region.RegionRequestHandler;
 import terrane.datanode.region.TwoNodes;
 import terrane.datanode.replica.RegionMap;
 import terrane.datanode.write.WriteBufferManager;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.manifest.RegionPaths;
 import terrane.engine.memtable.MemtableSnapshot;
-import terrane.engine.region.Duck;
 import terrane.engine.region.FlushedFile;
 import terrane.engine.region.ParquetRegionEngine;
 import terrane.engine.region.RegionEngine;
@@ -71,7 +71,7 @@ public final class FlushFixture implements AutoCloseable {
     public final List<Long> aggregated = new CopyOnWriteArrayList<>();
 
     public final RegionEngine engine;
-    private final Duck duck;
+    private final DuckDatabase duck;
     private boolean repliesAreLost;
 
     interface Meanwhile {
@@ -92,9 +92,9 @@ public final class FlushFixture implements AutoCloseable {
         spill = Files.createDirectory(folder.resolve("spill"));
         cached = Files.createDirectory(folder.resolve("cache"));
         var duckSettings =
-                new Duck.Settings(
+                new DuckDatabase.Settings(
                         64L << 20, 1, spill, List.of(spill, cached), Duration.ofSeconds(10));
-        duck = Duck.open(duckSettings, nodes.clock);
+        duck = DuckDatabase.open(duckSettings, nodes.clock);
         var store = new Lossy();
         engine =
                 new CountingEngine(

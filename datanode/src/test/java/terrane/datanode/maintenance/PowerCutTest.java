@@ -27,7 +27,7 @@ import terrane.datanode.region.RegionRequestHandler;
 import terrane.datanode.region.TwoNodes;
 import terrane.datanode.replica.RegionMap;
 import terrane.datanode.write.WriteBufferManager;
-import terrane.engine.region.Duck;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.region.ParquetRegionEngine;
 import terrane.engine.series.FileCaches;
 import terrane.engine.storage.FileCache;
@@ -64,7 +64,7 @@ class PowerCutTest {
     @TempDir private static Path folder;
     private static final List<Recorded> RECORDED = new ArrayList<>();
     private static Workload workload;
-    private static Duck duck;
+    private static DuckDatabase duck;
 
     /// What was wrong after each cut that was tried. Many leave the same.
     private static final Map<Cut, Optional<String>> PROBLEMS = new HashMap<>();
@@ -184,8 +184,9 @@ class PowerCutTest {
         folder = folder.toRealPath();
         var spill = Files.createDirectory(folder.resolve("spill"));
         var settings =
-                new Duck.Settings(64L << 20, 1, spill, List.of(folder), Duration.ofSeconds(10));
-        duck = Duck.open(settings, new SystemClock());
+                new DuckDatabase.Settings(
+                        64L << 20, 1, spill, List.of(folder), Duration.ofSeconds(10));
+        duck = DuckDatabase.open(settings, new SystemClock());
         var disk = Files.createDirectory(folder.resolve("disk"));
         var files = new RecordedFileSystem(PowerCutTest::onStep);
         workload = new Workload(files.of(disk));

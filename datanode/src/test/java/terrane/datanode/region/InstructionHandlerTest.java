@@ -47,10 +47,10 @@ import terrane.datanode.warmup.FilePrefetcher;
 import terrane.datanode.write.ReplicaWriter;
 import terrane.datanode.write.StalledWrites;
 import terrane.datanode.write.WriteBufferManager;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.manifest.IdleRangeStore;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestStore;
-import terrane.engine.region.Duck;
 import terrane.engine.region.ParquetRegionEngine;
 import terrane.engine.region.RegionData;
 import terrane.engine.series.FileCaches;
@@ -92,7 +92,7 @@ class InstructionHandlerTest {
                     ReplicaWriter.readBackLimiter(),
                     unreadableRecords,
                     (region, epoch, reason) -> {});
-    private Duck duck;
+    private DuckDatabase duck;
     private IdleRangeStore idleRanges;
     private RegionOpener regionOpener;
     private final WalClientPool walClients =
@@ -105,7 +105,10 @@ class InstructionHandlerTest {
     void makeNode() throws Exception {
         var spill = Files.createDirectory(folder.resolve("spill"));
         var cached = Files.createDirectory(folder.resolve("cache"));
-        duck = Duck.open(new Duck.Settings(64L << 20, 1, spill, List.of(spill), SOON), clock);
+        duck =
+                DuckDatabase.open(
+                        new DuckDatabase.Settings(64L << 20, 1, spill, List.of(spill), SOON),
+                        clock);
         var store = new LocalObjectStore(folder.resolve("store"), Randomness.system());
         var random = Randomness.system();
         var engine = new ParquetRegionEngine(duck, allocator, new FileCaches());

@@ -11,6 +11,7 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
+import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSetup;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.scan.AggregateScanner;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
 
 /// Writes Parquet files and reads them with DuckDB.
 public final class ParquetRegionEngine implements RegionEngine {
-    private final Duck duck;
+    private final DuckDatabase duck;
     private final ParquetFlushWriter writer;
     private final FileMerger merger;
     private final RegionScanner scans;
@@ -36,7 +37,7 @@ public final class ParquetRegionEngine implements RegionEngine {
 
     /// @param duck is closed with this
     /// @param files may be shared by the engines of one JVM, so that they share a part of its heap
-    public ParquetRegionEngine(Duck duck, BufferAllocator allocator, FileCaches files) {
+    public ParquetRegionEngine(DuckDatabase duck, BufferAllocator allocator, FileCaches files) {
         this.duck = duck;
         this.writer = new ParquetFlushWriter();
         this.merger = new FileMerger();
@@ -111,8 +112,8 @@ public final class ParquetRegionEngine implements RegionEngine {
     @Override
     public String parse(String sql) throws InterruptedException {
         try (var session = duck.session()) {
-            return session.run(connection -> {
-                try (var statement = connection.prepareStatement(DuckSetup.SYNTAX_TREE)) {
+            return session.run(() -> {
+                try (var statement = session.connection().prepareStatement(DuckSetup.SYNTAX_TREE)) {
                     statement.setString(1, sql);
                     try (var result = statement.executeQuery()) {
                         result.next();

@@ -14,9 +14,9 @@ import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Threads;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.aggregate.RegionAggregation;
 import terrane.engine.memtable.MemtableSnapshot;
-import terrane.engine.region.Duck;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
 import terrane.engine.series.FileCaches;
@@ -45,7 +45,7 @@ public final class AggregateScanner implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(AggregateScanner.class.getName());
 
     /// Queries that run or wait for a thread: as many as there may be scans.
-    private static final int QUERIES_MAX = Duck.SESSIONS_MAX;
+    private static final int QUERIES_MAX = DuckDatabase.SESSIONS_MAX;
 
     /// If the newest spans of time have too few groups, so many times more are read next.
     private static final int SPANS_FACTOR = 8;

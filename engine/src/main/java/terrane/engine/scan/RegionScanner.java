@@ -4,8 +4,8 @@ import org.apache.arrow.memory.BufferAllocator;
 
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.TableSchema;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.memtable.MemtableSnapshot;
-import terrane.engine.region.Duck;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
 import terrane.engine.series.FileCaches;
@@ -16,11 +16,11 @@ import java.util.List;
 /// Scans a region: reads its files and memtables and merges the versions of each row. The caller
 /// checks whether this replica may serve reads.
 public final class RegionScanner {
-    private final Duck duck;
+    private final DuckDatabase duck;
     private final BufferAllocator allocator;
     private final FileCaches caches;
 
-    public RegionScanner(Duck duck, BufferAllocator allocator, FileCaches caches) {
+    public RegionScanner(DuckDatabase duck, BufferAllocator allocator, FileCaches caches) {
         this.caches = caches;
         this.duck = duck;
         this.allocator = allocator;

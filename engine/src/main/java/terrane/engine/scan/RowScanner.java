@@ -13,8 +13,8 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Threads;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.memtable.MemtableSnapshot;
-import terrane.engine.region.Duck;
 import terrane.engine.region.ParquetColumns;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.series.FileCaches;
@@ -42,7 +42,7 @@ import java.util.function.Function;
 public final class RowScanner implements AutoCloseable {
     /// Scans that run or wait for their reader: as many as DuckDB may have. Each keeps a part of a
     /// megabyte and decoded pages.
-    private static final int SCANS_MAX = Duck.SESSIONS_MAX;
+    private static final int SCANS_MAX = DuckDatabase.SESSIONS_MAX;
 
     /// How many rows of memtables are sorted at a time: some ten megabytes with ten columns.
     static final int MEMTABLE_ROWS = 131_072;

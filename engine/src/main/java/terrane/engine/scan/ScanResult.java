@@ -8,8 +8,8 @@ import org.duckdb.DuckDBResultSet;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.TerraneException;
-import terrane.engine.region.DuckFailure;
-import terrane.engine.region.DuckSession;
+import terrane.duckdb.DuckErrors;
+import terrane.duckdb.DuckSession;
 import terrane.engine.region.RegionEngine;
 
 import java.io.IOException;
@@ -76,17 +76,18 @@ public final class ScanResult implements RegionEngine.Rows {
             return Optional.ofNullable(ready.poll());
         } catch (TerraneException.Corrupt e) {
             query.checkStreams();
-            throw format.isStatement() ? DuckFailure.ofStatement(e) : DuckFailure.ofScan(e);
+            throw format.isStatement() ? DuckErrors.ofStatement(e) : DuckErrors.ofScan(e);
         } finally {
             lock.unlock();
         }
     }
 
     /// @return whether there may be more
-    private boolean readOn(DuckDBConnection connection) throws SQLException, IOException {
+    private boolean readOn() throws SQLException, IOException {
+
         var batches = reader;
         if (batches == null) {
-            batches = open(connection);
+            batches = open(session.connection());
             reader = batches;
             if (format.isStatement()) {
                 ready.add(ScanParts.columns(batches.getVectorSchemaRoot()));
@@ -124,7 +125,8 @@ public final class ScanResult implements RegionEngine.Rows {
             if (!closed) {
                 closed = true;
                 ready.clear();
-                session.closeAfter(this::release);
+                var _ = session.keep(this::release);
+                session.close();
             }
         } finally {
             lock.unlock();

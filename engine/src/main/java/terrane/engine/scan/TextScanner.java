@@ -9,7 +9,7 @@ import terrane.core.rows.RowWriter;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
 import terrane.core.time.Threads;
-import terrane.engine.region.Duck;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.RunWriter;
@@ -40,7 +40,7 @@ import java.util.function.Function;
 /// are writers.
 public final class TextScanner implements AutoCloseable {
     /// Scans at once: as many as DuckDB may have. Each has one writer, and may have more.
-    private static final int SCANS_MAX = Duck.SESSIONS_MAX;
+    private static final int SCANS_MAX = DuckDatabase.SESSIONS_MAX;
 
     /// A writer stops when it has as much text, and goes on when that is taken. Its buffer is up to
     /// twice as large, so that the buffers of all scans take a quarter of the heap.

@@ -21,6 +21,7 @@ import terrane.core.table.Literal;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.core.time.SystemClock;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.compaction.Compactor;
 import terrane.engine.memtable.Memtable;
 import terrane.engine.scan.RegionScanner;
@@ -140,14 +141,14 @@ class ColumnTypeRoundTripTest {
                         List.of(),
                         ScanRequest.NO_LIMIT);
         var settings =
-                new Duck.Settings(
+                new DuckDatabase.Settings(
                         256 << 20,
                         2,
                         folder.resolve("spill"),
                         List.of(folder),
                         Duration.ofMinutes(1));
         try (var allocator = new RootAllocator();
-                var duck = Duck.open(settings, new SystemClock())) {
+                var duck = DuckDatabase.open(settings, new SystemClock())) {
             var scanner = new RegionScanner(duck, allocator, new FileCaches());
             var memtables = List.of(memtable.snapshot());
             var files = List.of(new SourceFile(path, file.named("f.parquet")));
@@ -199,14 +200,14 @@ class ColumnTypeRoundTripTest {
                         List.of(),
                         ScanRequest.NO_LIMIT);
         var settings =
-                new Duck.Settings(
+                new DuckDatabase.Settings(
                         256 << 20,
                         2,
                         folder.resolve("spill"),
                         List.of(folder),
                         Duration.ofMinutes(1));
         try (var allocator = new RootAllocator();
-                var duck = Duck.open(settings, new SystemClock())) {
+                var duck = DuckDatabase.open(settings, new SystemClock())) {
             var scanner = new RegionScanner(duck, allocator, new FileCaches());
             var scans = new ArrayList<ScanResult>();
             scans.add(scanner.scan(spec, schema, List.of(), List.of(memtable.snapshot())));

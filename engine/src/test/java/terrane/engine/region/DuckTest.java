@@ -12,6 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.time.SystemClock;
+import terrane.duckdb.DuckDatabase;
+import terrane.duckdb.DuckSession;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +32,25 @@ class DuckTest {
 
     @TempDir Path folder;
 
-    private Duck open(Duration stepTimeout) {
+    private DuckDatabase open(Duration stepTimeout) {
         var settings =
-                new Duck.Settings(
+                new DuckDatabase.Settings(
                         64L << 20, 2, folder.resolve("spill"), List.of(folder), stepTimeout);
-        return Duck.open(settings, new SystemClock());
+        return DuckDatabase.open(settings, new SystemClock());
+    }
+
+    private static String query(DuckDatabase duck, String sql) throws InterruptedException {
+        return query(duck, sql, new CountDownLatch(1));
+    }
+
+    private static String query(DuckDatabase duck, String sql, CountDownLatch began)
+            throws InterruptedException {
+        try (var session = duck.session()) {
+            return session.run(() -> {
+                began.countDown();
+                return execute(session.connection(), sql);
+            });
+        }
     }
 
     private static String execute(DuckDBConnection connection, String sql) throws SQLException {
@@ -73,15 +89,14 @@ class DuckTest {
     void staysInsideItsFolders(String sql) {
         try (var duck = open(Duration.ofMinutes(1))) {
             var attempt = sql.replace("FOLDER", folder.toString());
-            assertThatThrownBy(() -> duck.run(connection -> execute(connection, attempt)))
-                    .isInstanceOf(TerraneException.class);
+            assertThatThrownBy(() -> query(duck, attempt)).isInstanceOf(TerraneException.class);
         }
     }
 
     @Test
     void timeZoneIsUtc() throws Exception {
         try (var duck = open(Duration.ofMinutes(1))) {
-            String zone = duck.run(c -> execute(c, "SELECT current_setting('TimeZone')"));
+            String zone = query(duck, "SELECT current_setting('TimeZone')");
             assertThat(zone).isEqualTo("UTC");
         }
     }
@@ -89,7 +104,7 @@ class DuckTest {
     @Test
     void stepThatTakesTooLongIsStopped() {
         try (var duck = open(Duration.ofMillis(50))) {
-            assertThatThrownBy(() -> duck.run(connection -> execute(connection, ENDLESS)))
+            assertThatThrownBy(() -> query(duck, ENDLESS))
                     .isInstanceOfSatisfying(
                             TerraneException.Unavailable.class,
                             e -> assertThat(e.code()).isEqualTo(ErrorCode.TIMED_OUT));
@@ -105,10 +120,7 @@ class DuckTest {
                     Thread.ofVirtual()
                             .start(() -> {
                                 try {
-                                    duck.run(connection -> {
-                                        began.countDown();
-                                        return execute(connection, ENDLESS);
-                                    });
+                                    query(duck, ENDLESS, began);
                                 } catch (InterruptedException e) {
                                     ended.add(e);
                                 }
@@ -124,7 +136,7 @@ class DuckTest {
     void tooManySessionsAreRefused() {
         try (var duck = open(Duration.ofMinutes(1))) {
             var sessions = new ArrayList<DuckSession>();
-            for (int i = 0; i < Duck.SESSIONS_MAX; i++) {
+            for (int i = 0; i < DuckDatabase.SESSIONS_MAX; i++) {
                 sessions.add(duck.session());
             }
             assertThatThrownBy(duck::session)
@@ -141,11 +153,11 @@ class DuckTest {
             var hungry =
                     "CREATE TEMP TABLE hungry AS"
                             + " SELECT string_agg(range::VARCHAR, ' ') FROM range(100000000)";
-            assertThatThrownBy(() -> duck.run(connection -> execute(connection, hungry)))
+            assertThatThrownBy(() -> query(duck, hungry))
                     .isInstanceOfSatisfying(
                             TerraneException.Unavailable.class,
                             e -> assertThat(e.code()).isEqualTo(ErrorCode.OUT_OF_MEMORY));
-            String one = duck.run(connection -> execute(connection, "SELECT 1"));
+            String one = query(duck, "SELECT 1");
             assertThat(one).isEqualTo("1");
         }
     }
@@ -159,10 +171,7 @@ class DuckTest {
                 Thread.ofVirtual()
                         .start(() -> {
                             try {
-                                duck.run(connection -> {
-                                    began.countDown();
-                                    return execute(connection, ENDLESS);
-                                });
+                                query(duck, ENDLESS, began);
                             } catch (TerraneException | InterruptedException e) {
                                 ended.add(e);
                             }

@@ -15,6 +15,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.core.time.SystemClock;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.memtable.Memtable;
 
 import java.nio.charset.StandardCharsets;
@@ -67,13 +68,13 @@ class ParquetFlushWriterTest {
     void fileIsSortedAndWithoutDuplicates() throws Exception {
         var target = folder.resolve("f.parquet");
         var settings =
-                new Duck.Settings(
+                new DuckDatabase.Settings(
                         256L << 20,
                         2,
                         folder.resolve("spill"),
                         List.of(folder),
                         Duration.ofMinutes(1));
-        try (var duck = Duck.open(settings, new SystemClock())) {
+        try (var duck = DuckDatabase.open(settings, new SystemClock())) {
             var memtable = new Memtable(SCHEMA);
             var random = new SplittableRandom(7);
             for (int offset = 5; offset < 5 + RECORDS; offset++) {
@@ -110,13 +111,15 @@ class ParquetFlushWriterTest {
                 .formatted(file);
     }
 
-    private static long number(Duck duck, String sql) throws InterruptedException {
-        return duck.run(connection -> {
-            try (var statement = connection.createStatement();
-                    var result = statement.executeQuery(sql)) {
-                result.next();
-                return result.getLong(1);
-            }
-        });
+    private static long number(DuckDatabase duck, String sql) throws InterruptedException {
+        try (var session = duck.session()) {
+            return session.run(() -> {
+                try (var statement = session.statement();
+                        var result = statement.executeQuery(sql)) {
+                    result.next();
+                    return result.getLong(1);
+                }
+            });
+        }
     }
 }

@@ -20,6 +20,7 @@ import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
 import terrane.core.time.SystemClock;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.memtable.Memtable;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.scan.RegionScanner;
@@ -72,21 +73,22 @@ final class RegionBench {
         System.out.printf("%n%s, %d rows in batches of %d%n", schema.mergeMode(), rows, batchRows);
         var folder = Files.createTempDirectory("region-bench");
         var settings =
-                new Duck.Settings(
+                new DuckDatabase.Settings(
                         1L << 30,
                         2,
                         folder.resolve("spill"),
                         List.of(folder),
                         Duration.ofMinutes(1));
         try (var allocator = new RootAllocator();
-                var duck = Duck.open(settings, clock)) {
+                var duck = DuckDatabase.open(settings, clock)) {
             measure(rows, batchRows, allocator, duck, folder.resolve("f.parquet"));
         }
         Files.deleteIfExists(folder.resolve("spill"));
         Files.deleteIfExists(folder);
     }
 
-    private void measure(int rows, int batchRows, BufferAllocator allocator, Duck duck, Path target)
+    private void measure(
+            int rows, int batchRows, BufferAllocator allocator, DuckDatabase duck, Path target)
             throws IOException, InterruptedException {
         var batches = new ArrayList<PackedBatch>();
         for (int from = 0; from < rows; from += batchRows) {
@@ -140,7 +142,7 @@ final class RegionBench {
     }
 
     private void scans(
-            Duck duck,
+            DuckDatabase duck,
             BufferAllocator allocator,
             List<SourceFile> files,
             @Nullable Memtable memtable)

@@ -34,11 +34,11 @@ import terrane.core.table.Literal;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.core.time.SystemClock;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.compaction.CompactionPicker;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.memtable.Memtable;
 import terrane.engine.memtable.MemtableSnapshot;
-import terrane.engine.region.Duck;
 import terrane.engine.region.FileMerger;
 import terrane.engine.region.FlushedFile;
 import terrane.engine.region.ParquetFlushWriter;
@@ -87,7 +87,7 @@ class RegionScannerTest {
     @TempDir Path folder;
     private final FileCaches learned = new FileCaches();
     private RootAllocator allocator;
-    private Duck duck;
+    private DuckDatabase duck;
     private AggregateScanner scanner;
     private RowScanner rowScanner;
     private TextScanner textScanner;
@@ -98,13 +98,13 @@ class RegionScannerTest {
     void open() {
         allocator = new RootAllocator();
         var settings =
-                new Duck.Settings(
+                new DuckDatabase.Settings(
                         512L << 20,
                         2,
                         folder.resolve("spill"),
                         List.of(folder),
                         Duration.ofMinutes(1));
-        duck = Duck.open(settings, new SystemClock());
+        duck = DuckDatabase.open(settings, new SystemClock());
         scanner = new AggregateScanner(learned);
         rowScanner = new RowScanner(allocator, learned);
         textScanner = new TextScanner(learned, 40, 2_000);

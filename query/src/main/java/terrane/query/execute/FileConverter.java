@@ -13,6 +13,7 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
+import terrane.duckdb.DuckDatabase;
 import terrane.query.result.ArrowCells;
 import terrane.query.result.CollectedRows;
 import terrane.query.result.RowSink;
@@ -46,7 +47,8 @@ public final class FileConverter implements AutoCloseable {
         this.deadlineNanos = clock.nanosAfter(atMost);
         this.database =
                 new SelectDatabase(
-                        new SelectDatabase.Limits(this.folder, MEMORY_BYTES, 1), true, clock);
+                        DuckDatabase.openWithFiles(
+                                new DuckDatabase.Limits(this.folder, MEMORY_BYTES, 1), clock));
     }
 
     /// Passes rows on, as a query does.

@@ -12,7 +12,7 @@ import terrane.datanode.Datanode;
 import terrane.datanode.DatanodeConfig;
 import terrane.datanode.DatanodeDependencies;
 import terrane.datanode.HostPlatform;
-import terrane.engine.region.Duck;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.region.RegionEngine;
 import terrane.sim.engine.PlainEngine;
 import terrane.sim.log.SimWal;
@@ -129,7 +129,7 @@ public final class DatanodeHost extends SimHost {
         }
 
         @Override
-        public RegionEngine engine(Duck.Settings settings, BufferAllocator allocator) {
+        public RegionEngine engine(DuckDatabase.Settings settings, BufferAllocator allocator) {
             return new PlainEngine(process);
         }
 

@@ -1,4 +1,4 @@
-package terrane.engine.region;
+package terrane.duckdb;
 
 import org.duckdb.DuckDBConnection;
 
