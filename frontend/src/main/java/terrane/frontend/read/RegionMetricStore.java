@@ -2,15 +2,19 @@ package terrane.frontend.read;
 
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
+import terrane.core.partition.PartitionExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
+import terrane.core.table.Literal;
+import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.frontend.catalog.RegionPruner;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.promql.Fragment;
 import terrane.query.promql.FragmentCodec;
+import terrane.query.promql.FragmentRun;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.MetricStore;
 import terrane.query.promql.QueryMemory;
@@ -113,6 +117,32 @@ public final class RegionMetricStore implements MetricStore {
         if (reads.size() == 1) {
             return read(reads.getFirst(), memory);
         }
+        if (task.needsSamples()
+                && catalog.named(matchers).filter(RegionMetricStore::splitsSeries).isPresent()) {
+            var samples = read(plan(matchers, new Fragment.Samples(task.times())), memory);
+            return FragmentRun.over(samples, task, memory);
+        }
+        return read(reads, memory);
+    }
+
+    /// Whether a null tag and an empty one, which are the same label, can lie in two regions. Null
+    /// is less than every text, so only a comparison with the empty text tells them apart.
+    private static boolean splitsSeries(Table table) {
+        return !table.isLogical()
+                && table.partitions().regions().stream().anyMatch(RegionMetricStore::hasEmptyText);
+    }
+
+    private static boolean hasEmptyText(PartitionExpr condition) {
+        return switch (condition) {
+            case PartitionExpr.And(var lhs, var rhs) -> hasEmptyText(lhs) || hasEmptyText(rhs);
+            case PartitionExpr.Or(var lhs, var rhs) -> hasEmptyText(lhs) || hasEmptyText(rhs);
+            case PartitionExpr.Comparison comparison ->
+                    comparison.value().equals(new Literal.Text(""));
+        };
+    }
+
+    private List<RawSeries> read(List<RegionRead> reads, QueryMemory memory)
+            throws InterruptedException {
         var all = new ArrayList<RawSeries>();
         var permits = new Semaphore(REQUESTS_MAX);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -16,6 +16,7 @@ import terrane.query.execute.TableSource;
 import terrane.query.plan.SelectPlan;
 import terrane.query.promql.Evaluator;
 import terrane.query.promql.MetricStore;
+import terrane.query.promql.PromExpr;
 import terrane.query.promql.PromValues;
 import terrane.query.promql.QueryMemory;
 import terrane.query.promql.RawSeries;
@@ -33,20 +34,27 @@ import terrane.query.value.IsoTimeParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /// Evaluates the PromQL in a statement of SQL.
 public record TqlExecutor(SelectRunner selects, Session session, QueryMemory memory) {
     private static final int CHUNK_ROWS = 32_768;
 
-    private record Result(Steps steps, List<StepSeries> series) {}
+    /// An interval without months, as a result has it.
+    private static final Pattern INTERVAL = Pattern.compile("P(-?[0-9]+)D (PT.+)");
+
+    /// @param text the value at every step, if the expression is a string
+    private record Result(Steps steps, List<StepSeries> series, Optional<String> text) {}
 
     /// Evaluates the [TqlTables] of a plan, before the plan takes one of DuckDB's sessions.
     ///
@@ -96,21 +104,29 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
                         steps,
                         count == 4 ? millis(bounds, 3) : Evaluator.LOOKBACK_MILLIS,
                         memory);
-        return new Result(
-                steps,
-                evaluator.evaluate(PromParser.parse(query.promql(), times, steps.interval())));
+        var expression = PromParser.parse(query.promql(), times, steps.interval());
+        return expression instanceof PromExpr.Text(var text)
+                ? new Result(steps, evaluator.evaluate(new PromExpr.Constant(0)), Optional.of(text))
+                : new Result(steps, evaluator.evaluate(expression), Optional.empty());
     }
 
-    /// A number counts seconds.
+    /// A number counts seconds. As a start or an end, an interval counts from 1970.
     private long millis(QueryResult bounds, int column) {
         var cell = bounds.rows().getFirst().get(column);
-        var type =
-                ColumnType.ofLabel(bounds.columns().get(column).type())
-                        .filter(ColumnType::isTimestamp);
-        if (type.isPresent() && cell instanceof Long time) {
+        var type = ColumnType.ofLabel(bounds.columns().get(column).type());
+        if (type.filter(ColumnType::isTimestamp).isPresent() && cell instanceof Long time) {
             return type.get().instant(time).toEpochMilli();
         }
-        var text = String.valueOf(cell);
+        var text =
+                type.equals(Optional.of(ColumnType.DATE)) && cell instanceof Number days
+                        ? LocalDate.ofEpochDay(days.longValue()).toString()
+                        : String.valueOf(cell);
+        var interval = INTERVAL.matcher(text);
+        if (interval.matches()) {
+            return Duration.parse(interval.group(2))
+                    .plusDays(Long.parseLong(interval.group(1)))
+                    .toMillis();
+        }
         return column >= 2
                 ? PromValues.duration(text)
                 : IsoTimeParser.parseInstant(text, session.timeZone())
@@ -170,12 +186,14 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
     /// One row for each sample.
     private static final class ResultChunks implements ChunkStream {
         private final Steps steps;
+        private final Optional<String> text;
         private final Iterator<StepSeries> series;
         private final List<Column> columns;
         private final BufferAllocator allocator;
 
         ResultChunks(Result result, List<Column> columns, BufferAllocator allocator) {
             this.steps = result.steps();
+            this.text = result.text();
             this.series = result.series().iterator();
             this.columns = columns;
             this.allocator = allocator;
@@ -213,8 +231,9 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
             var cells = new ArrayList<@Nullable Object>(columns.size());
             for (var column : columns) {
                 switch (column.id()) {
-                    case TqlTables.TIME_COLUMN -> cells.add(steps.time(step));
-                    case TqlTables.VALUE_COLUMN -> cells.add(of.values()[step]);
+                    case TqlColumns.TIME_COLUMN -> cells.add(steps.time(step));
+                    case TqlColumns.VALUE_COLUMN ->
+                            cells.add(text.isPresent() ? text.get() : of.values()[step]);
                     default -> {
                         var label = of.labels().value(column.name());
                         cells.add(label.isEmpty() ? null : label);

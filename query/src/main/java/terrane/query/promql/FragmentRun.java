@@ -7,12 +7,14 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.scan.SampleSink;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.DoubleStream;
@@ -20,6 +22,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /// Computes a [Fragment] from the samples of a region. For one thread at a time.
+///
+/// Two series of an ordinary table are *twins* if a tag is null in one and empty in the other. They
+/// have the same labels, so they are one series here.
 public final class FragmentRun implements SampleSink {
     /// About what a series takes here and in the scan, without samples and labels.
     private static final int SERIES_BYTES = 256;
@@ -34,8 +39,22 @@ public final class FragmentRun implements SampleSink {
     private final @Nullable SampleWindow window;
     private final boolean keepsStaleMarkers;
 
-    private record Collected(
-            Labels labels, LongStream.Builder times, DoubleStream.Builder values) {}
+    /// The numbers of the series that may have a twin.
+    private final Map<Labels, Integer> withEmptyTag = new HashMap<>();
+
+    /// By their number, the samples of twins since the second one appeared. The scan passes them
+    /// one twin after the other, so they wait here until they can be put in order.
+    private final Map<Integer, Collected> twins = new TreeMap<>();
+
+    private record Collected(Labels labels, LongStream.Builder times, DoubleStream.Builder values) {
+        Collected(Labels labels) {
+            this(labels, LongStream.builder(), DoubleStream.builder());
+        }
+
+        RawSeries build() {
+            return new RawSeries(labels, times.build().toArray(), values.build().toArray());
+        }
+    }
 
     public FragmentRun(Fragment fragment, QueryMemory memory) {
         this.fragment = fragment;
@@ -51,6 +70,21 @@ public final class FragmentRun implements SampleSink {
         this.keepsStaleMarkers =
                 fragment.source() instanceof Fragment.Source.Physical
                         && (rollup == null || rollup.needsStaleMarkers());
+    }
+
+    /// Carries a task out over the samples of an ordinary table whose twins may lie in different
+    /// regions.
+    public static List<RawSeries> over(
+            List<RawSeries> all, Fragment.Task task, QueryMemory memory) {
+        var source = new Fragment.Source.Ordinary(List.of(), Labels.EMPTY);
+        var run = new FragmentRun(new Fragment(source, List.of(), task), memory);
+        int[] numbers = all.stream().mapToInt(each -> run.openOnce(each.labels())).toArray();
+        for (int i = 0; i < numbers.length; i++) {
+            var series = all.get(i);
+            run.add(numbers[i], series.times(), series.values(), 0, series.times().length);
+        }
+        run.end();
+        return run.result();
     }
 
     private Optional<Labels> labels(List<String> tags) {
@@ -78,6 +112,26 @@ public final class FragmentRun implements SampleSink {
         if (labels == null) {
             return UNWANTED;
         }
+        boolean mayHaveTwin =
+                fragment.source() instanceof Fragment.Source.Ordinary
+                        && fragment.task().needsSamples()
+                        && tags.contains("");
+        return mayHaveTwin ? openOnce(labels) : open(labels);
+    }
+
+    private int openOnce(Labels labels) {
+        var known = withEmptyTag.get(labels);
+        if (known != null) {
+            twins.computeIfAbsent(known, _ -> new Collected(labels));
+            return known;
+        }
+        memory.add(labels.sizeBytes());
+        int number = open(labels);
+        withEmptyTag.put(labels, number);
+        return number;
+    }
+
+    private int open(Labels labels) {
         return switch (fragment.task()) {
             case Fragment.Listing listing -> {
                 list(listing, labels);
@@ -85,7 +139,7 @@ public final class FragmentRun implements SampleSink {
             }
             case Fragment.Samples _ -> {
                 memory.add(2 * SERIES_BYTES + labels.sizeBytes());
-                collected.add(new Collected(labels, LongStream.builder(), DoubleStream.builder()));
+                collected.add(new Collected(labels));
                 yield collected.size() - 1;
             }
             case Fragment.Values(var rollup) -> {
@@ -120,8 +174,6 @@ public final class FragmentRun implements SampleSink {
         return value.isEmpty() || listed.contains(value);
     }
 
-    /// Two series of an ordinary table have the same labels if a tag is null in one and empty in
-    /// the other.
     private static void copyPresent(double[] source, double[] target, int from, int to) {
         for (int step = from; step < to; step++) {
             if (!isAbsent(source[step])) {
@@ -161,13 +213,25 @@ public final class FragmentRun implements SampleSink {
 
     @Override
     public void add(int series, long[] times, double[] values, int from, int to) {
+        var waiting = twins.isEmpty() ? null : twins.get(series);
+        if (waiting != null) {
+            collect(waiting, times, values, from, to);
+        } else {
+            pass(series, times, values, from, to);
+        }
+    }
+
+    private void pass(int series, long[] times, double[] values, int from, int to) {
         if (window != null) {
             window.add(rollups.get(series), times, values, from, to, keepsStaleMarkers);
-            return;
+        } else {
+            collect(collected.get(series), times, values, from, to);
         }
+    }
+
+    private void collect(Collected samples, long[] times, double[] values, int from, int to) {
         QueryMemory.checkInterrupt();
         memory.add(32L * (to - from));
-        var samples = collected.get(series);
         for (int i = from; i < to; i++) {
             if (keepsStaleMarkers || !isAbsent(values[i])) {
                 samples.times().add(times[i]);
@@ -178,6 +242,10 @@ public final class FragmentRun implements SampleSink {
 
     @Override
     public void end() {
+        twins.forEach((series, waiting) -> {
+            var samples = waiting.build().sorted();
+            pass(series, samples.times(), samples.values(), 0, samples.times().length);
+        });
         if (window != null) {
             rollups.forEach(window::end);
         }
@@ -186,13 +254,7 @@ public final class FragmentRun implements SampleSink {
     /// Call this once, after the scan.
     public List<RawSeries> result() {
         var samples =
-                collected.stream()
-                        .map(each ->
-                                new RawSeries(
-                                        each.labels(),
-                                        each.times().build().toArray(),
-                                        each.values().build().toArray()))
-                        .filter(each -> each.times().length > 0);
+                collected.stream().map(Collected::build).filter(each -> each.times().length > 0);
         return Stream.concat(results.values().stream(), samples).toList();
     }
 }
