@@ -52,12 +52,16 @@
     <elasticsearch.version>9.5.6</elasticsearch.version>
     <errorprone.version>2.52.0</errorprone.version>
     <flight-jdbc.version>18.3.0</flight-jdbc.version>
+    <geohash.version>1.4.0</geohash.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <greptime-ingester.version>0.11.0</greptime-ingester.version>
     <grpc.version>1.85.1</grpc.version>
     <gson.version>2.14.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
+    <h3.version>4.5.1</h3.version>
     <hadoop.version>3.4.2</hadoop.version>
+    <!-- Kafka's broker uses it too. -->
+    <hash4j.version>0.22.0</hash4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <helm-java.version>0.0.21</helm-java.version>
     <httpclient5.version>5.6.4</httpclient5.version>
@@ -68,6 +72,7 @@
     <jazzer.version>0.30.0</jazzer.version>
     <jline.version>3.30.6</jline.version>
     <jspecify.version>1.0.0</jspecify.version>
+    <jts.version>1.20.0</jts.version>
     <junit.version>6.1.3</junit.version>
     <kafka.version>4.4.0</kafka.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
@@ -85,6 +90,7 @@
     <playwright.version>1.64.0</playwright.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
+    <s2.version>2.0.0</s2.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <slf4j.version>2.0.18</slf4j.version>
     <!-- The ones that Kafka brings. -->
@@ -428,6 +434,31 @@
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
         <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>ch.hsr</groupId>
+        <artifactId>geohash</artifactId>
+        <version>${geohash.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.dynatrace.hash4j</groupId>
+        <artifactId>hash4j</artifactId>
+        <version>${hash4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.geometry</groupId>
+        <artifactId>s2-geometry</artifactId>
+        <version>${s2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.uber</groupId>
+        <artifactId>h3</artifactId>
+        <version>${h3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.locationtech.jts</groupId>
+        <artifactId>jts-core</artifactId>
+        <version>${jts.version}</version>
       </dependency>
       <!-- Reads our data files in tests. It does not load without Hadoop's classes. -->
       <dependency>

@@ -23,7 +23,8 @@ public final class DuckSetup {
                     "SET max_expression_depth = 250");
 
     /// A macro can call only those before it.
-    private static final List<String> MACRO_FILES = List.of("times.sql", "functions.sql");
+    private static final List<String> MACRO_FILES =
+            List.of("times.sql", "functions.sql", "aggregates.sql");
 
     /// The settings and the macros.
     public static final List<String> STATEMENTS =

@@ -29,11 +29,19 @@ CREATE MACRO btrim(text) AS trim(text), (text, characters) AS trim(text, charact
 CREATE MACRO regexp_like(text, pattern) AS regexp_matches(text, pattern),
   (text, pattern, flags) AS regexp_matches(text, pattern, flags);
 CREATE MACRO format_number(x, digits) AS format('{:,.' || digits || 'f}', x::DOUBLE);
-CREATE MACRO matches_term(text, term) AS term <> '' AND contains(text, term)
-  AND regexp_matches(text,
-  CASE WHEN regexp_matches(term, '^[\pL\pN]') THEN '(^|[^\pL\pN])' ELSE '' END
-  || regexp_escape(term)
-  || CASE WHEN regexp_matches(term, '[\pL\pN]$') THEN '($|[^\pL\pN])' ELSE '' END);
+-- The rules and the ranges are those of terrane.core.scan.Words.
+CREATE MACRO __term_boundary(term) AS CASE
+  WHEN regexp_matches(term, '[\x{E01}-\x{E3A}\x{E40}-\x{EFF}\x{1000}-\x{109F}\x{1100}-\x{11FF}'
+    || '\x{1780}-\x{17FF}\x{3005}-\x{3007}\x{3041}-\x{30FF}\x{3131}-\x{318F}\x{31F0}-\x{31FF}'
+    || '\x{3400}-\x{4DBF}\x{4E00}-\x{9FFF}\x{AC00}-\x{D7AF}\x{F900}-\x{FAFF}\x{FF66}-\x{FF9F}'
+    || '\x{20000}-\x{3FFFF}]') THEN ''
+  WHEN regexp_matches(term, '[^\x00-\x7F\PL]|[^\x00-\x7F\PN]') THEN '[^\pL\pN]'
+  ELSE '[^0-9A-Za-z\x{C0}-\x{D6}\x{D8}-\x{F6}\x{F8}-\x{24F}\x{1E00}-\x{1EFF}]' END;
+CREATE MACRO matches_term(text, term) AS contains(text, term) AND regexp_matches(text,
+  CASE WHEN regexp_matches(term, '^[\pL\pN]') THEN '(^|' || __term_boundary(term) || ')' ELSE '' END
+  || CASE WHEN term = '' THEN '^$' ELSE regexp_escape(term) END
+  || CASE WHEN regexp_matches(term, '[\pL\pN]$') THEN '($|' || __term_boundary(term) || ')'
+  ELSE '' END);
 
 -- Numbers and nulls
 CREATE MACRO "isnull"(x) AS x IS NULL;
@@ -50,18 +58,27 @@ CREATE MACRO clamp_min(x, least_value) AS greatest(x, least_value);
 CREATE MACRO clamp_max(x, greatest_value) AS least(x, greatest_value);
 
 -- Network addresses
-CREATE MACRO ipv4_num_to_string(n) AS
-  concat_ws('.', (n >> 24) & 255, (n >> 16) & 255, (n >> 8) & 255, n & 255);
-CREATE MACRO ipv4_string_to_num(text) AS list_reduce(
-  string_split(text, '.')::UTINYINT[]::BIGINT[], lambda high, low: high * 256 + low)::UINTEGER;
+CREATE MACRO ipv4_num_to_string(n) AS ((n >> 24) & 255) || '.' || ((n >> 16) & 255) || '.'
+  || ((n >> 8) & 255) || '.' || (n & 255);
 CREATE MACRO inet_ntoa(n) AS ipv4_num_to_string(n);
 CREATE MACRO inet_aton(text) AS ipv4_string_to_num(text);
-CREATE MACRO ipv4_to_cidr(text, bits) AS ipv4_num_to_string(
-  (ipv4_string_to_num(text)::BIGINT >> (32 - bits)) << (32 - bits)) || '/' || bits;
-CREATE MACRO ipv4_in_range(text, range) AS
-  ipv4_string_to_num(text)::BIGINT >> (32 - split_part(range, '/', 2)::INTEGER)
-  = ipv4_string_to_num(split_part(range, '/', 1))::BIGINT
-  >> (32 - split_part(range, '/', 2)::INTEGER);
+CREATE MACRO ipv4_to_cidr(text) AS __ipv4_usual_network(text),
+  (text, bits) AS __ipv4_network(text::VARCHAR, bits);
+CREATE MACRO ipv6_string_to_num(text) AS unhex(__ipv6_hex(text));
+CREATE MACRO ipv6_num_to_string(n) AS
+  __ipv6_text(CASE WHEN typeof(n) = 'BLOB' THEN hex(n) ELSE n::VARCHAR END);
+CREATE MACRO ipv6_to_cidr(text) AS __ipv6_usual_network(text),
+  (text, bits) AS __ipv6_network(text, bits);
+
+-- Places. Functions in Java return their lists as text.
+CREATE MACRO geohash_neighbours(lat, lng, length) AS
+  __geohash_neighbours(lat, lng, length)::VARCHAR[];
+CREATE MACRO h3_cell_center_latlng(cell) AS __h3_center(cell)::DOUBLE[];
+CREATE MACRO h3_cell_to_children(cell, resolution) AS __h3_children(cell, resolution)::UBIGINT[];
+CREATE MACRO h3_grid_disk(cell, k) AS __h3_disk(cell, k)::UBIGINT[];
+CREATE MACRO h3_grid_disk_distances(cell, k) AS h3_grid_disk(cell, k);
+CREATE MACRO h3_grid_path_cells(first, last) AS __h3_path(first, last)::UBIGINT[];
+CREATE MACRO h3_cells_contains(cells, cell) AS __h3_contains(cells::VARCHAR, cell::VARCHAR);
 
 -- JSON. GreptimeDB writes a path as a.b, a:b, a["b"] or [0].
 CREATE MACRO __json_keys(path) AS

@@ -10,5 +10,11 @@ public final class JavaFunctions {
     /// Makes them known to all connections of a database.
     public static void register(Connection connection) throws SQLException {
         TimeFunctions.register(connection);
+        SketchFunctions.register(connection);
+        H3Functions.register(connection);
+        CellFunctions.register(connection);
+        GeometryFunctions.register(connection);
+        AddressFunctions.register(connection);
+        PatternFunctions.register(connection);
     }
 }

@@ -25,6 +25,9 @@ final class FooterEncoder {
     /// With a field id, the key of the positions of its [WordFilters].
     static final String WORDS = "terrane_words_c";
 
+    /// Says that the filters also have the parts of words. It stands before their positions.
+    static final String WORD_PARTS = "terrane_word_parts";
+
     static final int ZSTD = 6;
     private static final int UNCOMPRESSED = 0;
     private static final int REQUIRED = 0;
@@ -289,7 +292,10 @@ final class FooterEncoder {
     }
 
     private void encodeMetadata() {
-        thrift.list(5, ThriftWriter.STRUCT, 3 + filters.size());
+        thrift.list(5, ThriftWriter.STRUCT, filters.isEmpty() ? 3 : 4 + filters.size());
+        if (!filters.isEmpty()) {
+            encodeEntry(WORD_PARTS, "1");
+        }
         filters.forEach((fieldId, words) -> encodeEntry(WORDS + fieldId, words.encode()));
         encodeEntry("terrane_schema_version", Integer.toString(schema.version()));
         encodeEntry(

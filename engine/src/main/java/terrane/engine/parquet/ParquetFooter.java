@@ -32,6 +32,7 @@ public final class ParquetFooter {
     private long pagesEnd;
 
     private final Map<Integer, WordFilters> filters = new HashMap<>();
+    private boolean hasWordParts;
 
     private ParquetFooter() {}
 
@@ -191,10 +192,12 @@ public final class ParquetFooter {
             in.field(2);
             if (key.equals(FooterEncoder.TYPES)) {
                 decodeTypes(value.split("\n", -1));
+            } else if (key.equals(FooterEncoder.WORD_PARTS)) {
+                hasWordParts = true;
             } else if (key.startsWith(FooterEncoder.WORDS)) {
                 filters.put(
                         Integer.valueOf(key.substring(FooterEncoder.WORDS.length())),
-                        WordFilters.decode(value));
+                        WordFilters.decode(value, hasWordParts));
             }
         }
     }

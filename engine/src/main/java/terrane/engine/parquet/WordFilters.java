@@ -26,7 +26,9 @@ import java.util.zip.CRC32;
 ///
 /// A filter consists of blocks of 64 bytes, each with a checksum of its own, and all bits of a word
 /// lie in one block. So a search reads one block for each filter, and keeps none in memory.
-public record WordFilters(List<ParquetFooter.Extent> extents) {
+///
+/// @param hasParts whether the filters also have the parts of words; see [Words]
+public record WordFilters(List<ParquetFooter.Extent> extents, boolean hasParts) {
     /// Few enough that a match makes a search decode only a page or two.
     public static final int ROWS = 8_192;
 
@@ -45,8 +47,8 @@ public record WordFilters(List<ParquetFooter.Extent> extents) {
                         || column.attributes().containsKey(Column.SKIPPING));
     }
 
-    /// The texts of which a row must have all words of at least one, to meet a condition. Empty if
-    /// the condition does not say so.
+    /// The values or terms of which a row must have at least one, to meet a condition. Empty if the
+    /// condition does not say so.
     public static List<String> neededTexts(Predicate condition) {
         List<Literal> values =
                 switch (condition) {
@@ -68,6 +70,13 @@ public record WordFilters(List<ParquetFooter.Extent> extents) {
         var hashes = LongStream.builder();
         Words.hashes(text.getBytes(StandardCharsets.UTF_8), hashes);
         return hashes.build().toArray();
+    }
+
+    /// What a filter has if one of its texts has the term.
+    public static long[] termHashes(String term, boolean hasParts) {
+        var hashes = LongStream.builder();
+        Words.termHashes(term.getBytes(StandardCharsets.UTF_8), hasParts, hashes);
+        return hashes.build().distinct().toArray();
     }
 
     private static int blockOf(long hash, long blocks) {
@@ -108,7 +117,7 @@ public record WordFilters(List<ParquetFooter.Extent> extents) {
     public static byte[] inMemory(byte[][] texts) {
         var builder = new Builder(0);
         for (byte[] text : texts) {
-            Words.hashes(text, builder);
+            Words.filterHashes(text, builder);
         }
         builder.endFilter();
         return builder.unwritten.getFirst();
@@ -159,7 +168,7 @@ public record WordFilters(List<ParquetFooter.Extent> extents) {
                 .collect(Collectors.joining(","));
     }
 
-    static WordFilters decode(String text) {
+    static WordFilters decode(String text, boolean hasParts) {
         return new WordFilters(
                 Stream.of(text.split(",", -1))
                         .map(each ->
@@ -167,7 +176,8 @@ public record WordFilters(List<ParquetFooter.Extent> extents) {
                                         .mapToLong(Long::parseLong)
                                         .toArray())
                         .map(each -> new ParquetFooter.Extent(each[0], each[0] + each[1]))
-                        .toList());
+                        .toList(),
+                hasParts);
     }
 
     /// Makes the filters of a column while it is written.
@@ -195,7 +205,7 @@ public record WordFilters(List<ParquetFooter.Extent> extents) {
                 if ((validity == null || (validity[i >> 6] & (1L << i)) != 0)
                         && codes[i] != previous) {
                     previous = codes[i];
-                    Words.hashes(dictionary[previous], this);
+                    Words.filterHashes(dictionary[previous], this);
                 }
                 if (++row % ROWS == 0 || row == rowCount) {
                     endFilter();
@@ -263,7 +273,7 @@ public record WordFilters(List<ParquetFooter.Extent> extents) {
         }
 
         WordFilters build() {
-            return new WordFilters(List.copyOf(extents));
+            return new WordFilters(List.copyOf(extents), true);
         }
     }
 }

@@ -12,8 +12,9 @@ import java.util.Optional;
 
 /// A condition for which the [WordFilters] of a column tell which rows need not be read.
 ///
-/// @param choices a row needs all words of one of them
-public record WordSearch(int columnId, List<long[]> choices) {
+/// @param choices a row needs all hashes of one of them
+/// @param wholeChoices the same for filters that have only whole words
+public record WordSearch(int columnId, List<long[]> choices, List<long[]> wholeChoices) {
     /// Each choice takes a read for each filter.
     private static final int CHOICES_MAX = 128;
 
@@ -28,7 +29,14 @@ public record WordSearch(int columnId, List<long[]> choices) {
                 : Optional.of(
                         new WordSearch(
                                 condition.columnId(),
-                                texts.stream().map(WordFilters::hashes).toList()));
+                                hashes(condition, texts, true),
+                                hashes(condition, texts, false)));
+    }
+
+    private static List<long[]> hashes(Predicate condition, List<String> texts, boolean hasParts) {
+        return condition instanceof Predicate.HasTerm
+                ? texts.stream().map(term -> WordFilters.termHashes(term, hasParts)).toList()
+                : texts.stream().map(WordFilters::hashes).toList();
     }
 
     /// @param filter from [WordFilters#inMemory]
@@ -38,8 +46,11 @@ public record WordSearch(int columnId, List<long[]> choices) {
 
     boolean mayMatch(RangeReader file, ParquetFooter footer, int filter) throws IOException {
         var words = footer.words(columnId);
-        for (long[] hashes : choices) {
-            if (words.isEmpty() || words.get().mayHave(file, filter, hashes)) {
+        if (words.isEmpty()) {
+            return true;
+        }
+        for (long[] hashes : words.get().hasParts() ? choices : wholeChoices) {
+            if (words.get().mayHave(file, filter, hashes)) {
                 return true;
             }
         }

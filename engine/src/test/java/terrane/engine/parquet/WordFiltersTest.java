@@ -30,7 +30,7 @@ class WordFiltersTest {
         try (var output = new PageOutput(folder.resolve("file"), new PageCompressor())) {
             builder.write(output);
         }
-        return WordFilters.decode(builder.build().encode());
+        return WordFilters.decode(builder.build().encode(), true);
     }
 
     @Test
