@@ -57,14 +57,19 @@ public sealed interface CatalogObject {
     /// The query of a view or flow.
     ///
     /// @param schema of tables without a schema in their name
-    /// @param stored the whole CREATE, perhaps behind a comment that names the creator's zone. What
-    ///   a client has written begins with the word CREATE, so it cannot pass for that comment
+    /// @param stored the whole CREATE, perhaps behind comments that say how it was created. What a
+    ///   client has written begins with the word CREATE, so it cannot pass for these comments
     record Query(String sql, String schema, String stored) {
         private static final String ZONE_BEGIN = "/* time_zone=";
         private static final String ZONE_END = " */ ";
+        private static final String OWNER = "/* owns_sink */ ";
 
         /// The whole CREATE, as it was written.
         public String statement() {
+            return behindZone().substring(isSinkOwner() ? OWNER.length() : 0);
+        }
+
+        private String behindZone() {
             return stored.startsWith(ZONE_BEGIN)
                     ? stored.substring(stored.indexOf(ZONE_END) + ZONE_END.length())
                     : stored;
@@ -83,7 +88,23 @@ public sealed interface CatalogObject {
 
         /// The same query, created in a zone.
         public Query in(ZoneId zone) {
-            return new Query(sql, schema, ZONE_BEGIN + zone.getId() + ZONE_END + statement());
+            return new Query(sql, schema, ZONE_BEGIN + zone.getId() + ZONE_END + behindZone());
+        }
+
+        /// Whether a flow may delete any row of its sink that the query does not return.
+        public boolean isSinkOwner() {
+            return behindZone().startsWith(OWNER);
+        }
+
+        public Query asSinkOwner() {
+            var owner = new Query(sql, schema, OWNER + statement());
+            return zone().map(owner::in).orElse(owner);
+        }
+
+        /// The same query under another CREATE.
+        public Query withStatement(String statement) {
+            var notes = stored.substring(0, stored.length() - statement().length());
+            return new Query(sql, schema, notes + statement);
         }
     }
 
@@ -116,6 +137,22 @@ public sealed interface CatalogObject {
 
         public Flow with(FlowProgress next) {
             return new Flow(name, query, options, sources, owner, created, updated, next);
+        }
+
+        /// @param statement the CREATE with the new comment
+        public Flow commented(String comment, String statement) {
+            var next =
+                    new FlowOptions(
+                            options.sink(), options.interval(), options.expireAfter(), comment);
+            return new Flow(
+                    name,
+                    query.withStatement(statement),
+                    next,
+                    sources,
+                    owner,
+                    created,
+                    updated,
+                    progress);
         }
     }
 

@@ -23,6 +23,18 @@ class StoredQueryTest {
     }
 
     @Test
+    void anotherStatementKeepsZoneAndOwnership() {
+        var zone = ZoneId.of("Asia/Tokyo");
+
+        var changed = QUERY.in(zone).asSinkOwner().withStatement("CREATE FLOW");
+
+        assertThat(QUERY.in(zone).isSinkOwner()).isFalse();
+        assertThat(changed.isSinkOwner()).isTrue();
+        assertThat(changed.zone()).contains(zone);
+        assertThat(changed.statement()).isEqualTo("CREATE FLOW");
+    }
+
+    @Test
     void zoneIsStoredAndNotShown() {
         for (var name : List.of("Z", "+05:45", "America/Argentina/Buenos_Aires")) {
             var zone = ZoneId.of(name);

@@ -91,6 +91,7 @@ final class AuditedStatement {
         return switch (statement) {
             case Statement.CreateDatabase _, Statement.CreateView _, Statement.CreateFlow _ ->
                     Optional.of("CREATE " + object);
+            case Statement.CommentOnFlow _ -> Optional.of("COMMENT ON " + object);
             case Statement.AlterDatabase _ -> Optional.of("ALTER " + object);
             case Statement.DropObject _ -> Optional.of("DROP " + object);
             case Statement.FlushFlow _, Statement.ShowCreateObject _ -> Optional.empty();

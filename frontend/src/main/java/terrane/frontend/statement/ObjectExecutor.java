@@ -17,6 +17,7 @@ import terrane.frontend.session.Session;
 import terrane.query.result.QueryResult;
 import terrane.query.sql.SelectPlanner;
 import terrane.query.sql.parse.CreateTablePrinter;
+import terrane.query.sql.parse.ObjectStatementParser;
 import terrane.query.sql.parse.Statement;
 import terrane.query.sql.parse.Statement.IfExists;
 import terrane.query.sql.system.InformationSchemaTable;
@@ -63,6 +64,7 @@ public final class ObjectExecutor {
             case Statement.AlterDatabase alter -> alter(alter);
             case Statement.CreateView create -> create(create, session);
             case Statement.CreateFlow create -> flows.create(create, session);
+            case Statement.CommentOnFlow comment -> comment(comment);
             case Statement.DropObject drop -> drop(drop, session);
             case Statement.FlushFlow _ -> {
                 var column =
@@ -174,6 +176,18 @@ public final class ObjectExecutor {
                     options.putAll(alter.set());
                     alter.unset().forEach(options::remove);
                     return Optional.of(new Database(database.name(), options));
+                });
+    }
+
+    private void comment(Statement.CommentOnFlow change) throws InterruptedException {
+        ddl.change(
+                change.key(),
+                known -> {
+                    var flow = (CatalogObject.Flow) known.orElseThrow(change.key()::notFound);
+                    var create =
+                            ObjectStatementParser.withComment(
+                                    flow.query().statement(), change.comment());
+                    return Optional.of(flow.commented(change.comment(), create));
                 });
     }
 

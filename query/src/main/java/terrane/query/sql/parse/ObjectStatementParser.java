@@ -2,9 +2,11 @@ package terrane.query.sql.parse;
 
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
+import terrane.core.table.TableName;
 import terrane.core.time.Durations;
 import terrane.query.sql.dialect.SelectExtractor;
 import terrane.query.sql.lex.Cursor;
+import terrane.query.sql.lex.Lexer;
 import terrane.query.sql.lex.Token;
 import terrane.query.sql.parse.Statement.IfExists;
 
@@ -15,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Parses the statements about databases, views and flows.
-final class ObjectStatementParser {
+public final class ObjectStatementParser {
     private ObjectStatementParser() {}
 
     static boolean isAt(Cursor cursor) {
@@ -123,6 +125,50 @@ final class ObjectStatementParser {
             text += cursor.name("a unit");
         }
         return Durations.parse(clause, text);
+    }
+
+    /// Parses `COMMENT ON FLOW f IS '…'`. NULL removes the comment.
+    ///
+    /// @return empty, with the cursor where it was, for a comment on something else
+    static Optional<Statement> commentOnFlow(Cursor cursor) {
+        var ahead = new Lexer(cursor.sql(), cursor.following().end());
+        if (!cursor.at("COMMENT", "ON") || !ahead.next().is("FLOW")) {
+            return Optional.empty();
+        }
+        cursor.accept("COMMENT", "ON");
+        var key = key(cursor, cursor.advance());
+        cursor.expect("IS");
+        var comment = cursor.accept("NULL") ? "" : cursor.string("a comment in '…', or NULL");
+        return Optional.of(new Statement.CommentOnFlow(key, comment));
+    }
+
+    /// Writes another comment into the text of a CREATE FLOW.
+    ///
+    /// @param comment empty for none
+    public static String withComment(String create, String comment) {
+        var cursor = new Cursor(create, TableName.SCHEMA);
+        cursor.expect("CREATE");
+        cursor.accept("OR", "REPLACE");
+        cursor.expect("FLOW");
+        cursor.acceptIfNotExists();
+        cursor.names();
+        cursor.accept("SINK", "TO");
+        cursor.names();
+        var text = new StringBuilder();
+        int copied = 0;
+        while (!cursor.at("AS") && cursor.token().kind() != Token.Kind.END) {
+            var token = cursor.advance();
+            if (token.is("COMMENT")) {
+                cursor.advance();
+                text.append(create, copied, token.begin());
+                copied = cursor.token().begin();
+            }
+        }
+        text.append(create, copied, cursor.token().begin());
+        if (!comment.isEmpty()) {
+            text.append("COMMENT ").append(CreateTablePrinter.string(comment)).append(' ');
+        }
+        return text.append(create, cursor.token().begin(), create.length()).toString();
     }
 
     static Statement alterDatabase(Cursor cursor) {

@@ -206,6 +206,9 @@ public sealed interface Statement {
             CatalogObject.Query query)
             implements OfObject {}
 
+    /// @param comment empty to remove it
+    record CommentOnFlow(ObjectKey key, String comment) implements OfObject {}
+
     /// Runs a flow at once.
     record FlushFlow(ObjectKey key) implements OfObject {}
 

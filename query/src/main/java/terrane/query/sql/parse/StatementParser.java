@@ -126,7 +126,9 @@ public final class StatementParser {
             case "DROP" -> drop();
             case "UNDROP" -> undrop();
             case "ALTER" -> alter();
-            case "COMMENT" -> AlterTableParser.comment(cursor);
+            case "COMMENT" ->
+                    ObjectStatementParser.commentOnFlow(cursor)
+                            .orElseGet(() -> AlterTableParser.comment(cursor));
             case "ADMIN" -> admin();
             case "SHOW" -> show();
             case "DESC", "DESCRIBE" -> describe();
