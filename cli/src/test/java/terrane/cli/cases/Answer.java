@@ -83,6 +83,18 @@ record Answer(
                 <= Math.abs(expected) * RELATIVE_ERROR_MAX;
     }
 
+    /// The first rows that are missing, and the first that are too many.
+    String difference(List<String> expected) {
+        return error.orElseGet(() ->
+                "missing: %s\nunexpected: %s"
+                        .formatted(without(expected, rows), without(rows, expected)))
+                + "\n";
+    }
+
+    private static List<String> without(List<String> some, List<String> others) {
+        return some.stream().filter(row -> !others.contains(row)).limit(3).toList();
+    }
+
     /// The lines by which a case would expect this answer.
     @Override
     public String toString() {
