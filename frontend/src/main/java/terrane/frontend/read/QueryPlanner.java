@@ -11,13 +11,14 @@ import terrane.frontend.catalog.RegionPruner;
 import terrane.frontend.read.QueryPlan.Method;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
+import terrane.query.plan.AggregateQuery;
 import terrane.query.plan.ParsedQuery;
+import terrane.query.plan.RowQuery;
 import terrane.query.plan.SelectPlan;
 import terrane.query.sql.SelectPlanner;
 import terrane.query.sql.parse.Statement.Select;
-import terrane.query.sql.simple.AggregateQueryParser;
 import terrane.query.sql.simple.QueryScope;
-import terrane.query.sql.simple.RowQueryParser;
+import terrane.query.sql.simple.SimpleSelectParser;
 import terrane.wire.message.RegionRequest.LedRegion;
 import terrane.wire.message.RegionRequest.Relation;
 
@@ -32,8 +33,8 @@ import java.util.stream.Collectors;
 ///
 /// | method | when |
 /// | --- | --- |
-/// | `AGGREGATES` | aggregates by time and tags, as [AggregateQueryParser] knows them |
-/// | `ROWS` | rows of one table as they are, as [RowQueryParser] knows them |
+/// | `AGGREGATES` | aggregates by time and tags, as [SimpleSelectParser] knows them |
+/// | `ROWS` | rows of one table as they are, as [SimpleSelectParser] knows them |
 /// | `DATANODE` | one datanode leads all regions that the statement reads |
 /// | `DISTRIBUTED` | one table; [SelectPlanner#distribute] can divide the statement |
 /// | `FRONTEND` | everything else |
@@ -69,15 +70,7 @@ public final class QueryPlanner {
         if (!session.directScan().orElse(hasDirectScan)) {
             excludeDirectScan("direct_scan is off", excluded);
         }
-        var tables = ReadableTables.of(cache, session.client());
-        var scope =
-                new QueryScope(
-                        select.schema(),
-                        session.timeZone(),
-                        clock.now(),
-                        tables::stored,
-                        cache.dialect());
-        var direct = aggregates(select, scope, excluded).or(() -> rows(select, scope, excluded));
+        var direct = direct(select, session, excluded);
         if (direct.isPresent()) {
             return direct.get();
         }
@@ -139,20 +132,58 @@ public final class QueryPlanner {
         };
     }
 
-    private Optional<QueryPlan> aggregates(
-            Select select, QueryScope scope, Map<Method, String> excluded) {
-        if (excluded.containsKey(Method.AGGREGATES)) {
+    private Optional<QueryPlan> direct(
+            Select select, Session session, Map<Method, String> excluded) {
+        if (excluded.containsKey(Method.AGGREGATES) && excluded.containsKey(Method.ROWS)) {
             return Optional.empty();
         }
-        var parsed = AggregateQueryParser.parse(select.sql(), scope);
-        return found(parsed, Method.AGGREGATES, excluded)
-                .flatMap(query -> {
-                    var leaders = leaders(query.table(), query.request().conditions());
-                    if (leaders.isEmpty()) {
-                        excluded.put(Method.AGGREGATES, NO_LEADER);
-                    }
-                    return leaders.map(known -> new QueryPlan.Aggregates(query, known));
-                });
+        var tables = ReadableTables.of(cache, session.client());
+        var scope =
+                new QueryScope(
+                        select.schema(),
+                        session.timeZone(),
+                        clock.now(),
+                        tables::stored,
+                        cache.dialect());
+        var parsed = SimpleSelectParser.parse(select.sql(), scope);
+        if (parsed.query().isEmpty()) {
+            excludeDirectScan(parsed.reason(), excluded);
+            return Optional.empty();
+        }
+        return switch (parsed.query().get()) {
+            case AggregateQuery query -> aggregates(query, excluded);
+            case RowQuery query -> rows(query, excluded);
+        };
+    }
+
+    private Optional<QueryPlan> aggregates(AggregateQuery query, Map<Method, String> excluded) {
+        var leaders = leaders(query.table(), query.predicates());
+        if (leaders.isPresent() && !excluded.containsKey(Method.AGGREGATES)) {
+            return Optional.of(new QueryPlan.Aggregates(query, leaders.get()));
+        }
+        excluded.putIfAbsent(Method.AGGREGATES, NO_LEADER);
+        excluded.putIfAbsent(Method.ROWS, "it has aggregates");
+        return Optional.empty();
+    }
+
+    private Optional<QueryPlan> rows(RowQuery query, Map<Method, String> excluded) {
+        excluded.putIfAbsent(Method.AGGREGATES, "it has no aggregates");
+        if (excluded.containsKey(Method.ROWS)) {
+            return Optional.empty();
+        }
+        var leaders = leaders(query.table(), query.predicates());
+        int count = leaders.map(List::size).orElse(0);
+        boolean isMerged = count > 1 && !(query.request().selection() instanceof Selection.All);
+        if (count == 0) {
+            excluded.put(Method.ROWS, NO_LEADER);
+        } else if (count > ROW_REGIONS_MAX) {
+            excluded.put(Method.ROWS, "it reads more than 16 regions");
+        } else if (isMerged && !RowMerge.canMerge(query)) {
+            excluded.put(Method.ROWS, "a tag by which it is sorted is not of type STRING");
+        } else {
+            return Optional.of(new QueryPlan.Rows(query, isMerged, leaders.orElseThrow()));
+        }
+        return Optional.empty();
     }
 
     private static <Q> Optional<Q> found(
@@ -161,33 +192,6 @@ public final class QueryPlanner {
             excluded.put(method, parsed.reason());
         }
         return parsed.query();
-    }
-
-    private Optional<QueryPlan> rows(
-            Select select, QueryScope scope, Map<Method, String> excluded) {
-        if (excluded.containsKey(Method.ROWS)) {
-            return Optional.empty();
-        }
-        var parsed = RowQueryParser.parse(select.sql(), scope);
-        return found(parsed, Method.ROWS, excluded)
-                .flatMap(query -> {
-                    var leaders = leaders(query.table(), query.request().rows().predicates());
-                    int count = leaders.map(List::size).orElse(0);
-                    boolean isMerged =
-                            count > 1 && !(query.request().selection() instanceof Selection.All);
-                    if (count == 0) {
-                        excluded.put(Method.ROWS, NO_LEADER);
-                    } else if (count > ROW_REGIONS_MAX) {
-                        excluded.put(Method.ROWS, "it reads more than 16 regions");
-                    } else if (isMerged && !RowMerge.canMerge(query)) {
-                        excluded.put(
-                                Method.ROWS, "a tag by which it is sorted is not of type STRING");
-                    } else {
-                        return Optional.of(
-                                new QueryPlan.Rows(query, isMerged, leaders.orElseThrow()));
-                    }
-                    return Optional.empty();
-                });
     }
 
     /// The leaders of the regions that may hold such rows; empty if one has none.

@@ -21,6 +21,7 @@ import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
 import terrane.query.execute.SelectDatabase;
 import terrane.query.execute.SelectExecutor;
+import terrane.query.plan.AggregateQuery;
 import terrane.query.plan.TableLookup;
 import terrane.query.result.ArrowCompression;
 import terrane.query.result.JsonBuffer;
@@ -31,9 +32,8 @@ import terrane.query.result.ResultVectors;
 import terrane.query.result.ResultWriter;
 import terrane.query.result.RowSink;
 import terrane.query.sql.SelectPlanner;
-import terrane.query.sql.simple.AggregateQueryParser;
 import terrane.query.sql.simple.QueryScope;
-import terrane.query.sql.simple.RowQueryParser;
+import terrane.query.sql.simple.SimpleSelectParser;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -108,7 +108,7 @@ public final class QueryWarmUp {
             passGroups(BY_MINUTE, oneHost, executor);
             passGroups(BY_HOST, allHosts, executor);
             for (var sql : ROWS) {
-                var _ = RowQueryParser.parse(sql, QueryScope.of(TABLES::table));
+                var _ = SimpleSelectParser.parse(sql, QueryScope.of(TABLES::table));
                 var json = new Json();
                 executor.read(rows, root -> json.begin(root.getSchema()), json::add);
                 json.end();
@@ -122,7 +122,10 @@ public final class QueryWarmUp {
 
     private static void passGroups(String sql, byte[] groups, SelectExecutor executor) {
         var query =
-                AggregateQueryParser.parse(sql, QueryScope.of(TABLES::table)).query().orElseThrow();
+                (AggregateQuery)
+                        SimpleSelectParser.parse(sql, QueryScope.of(TABLES::table))
+                                .query()
+                                .orElseThrow();
         var json = new Json();
         new AggregateRows(query, List.of(List.of(AggregateGroups.of(groups))))
                 .pass(executor.allocator(), json);

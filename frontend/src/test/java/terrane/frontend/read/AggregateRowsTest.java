@@ -23,8 +23,8 @@ import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.query.plan.AggregateQuery;
 import terrane.query.result.CollectedRows;
-import terrane.query.sql.simple.AggregateQueryParser;
 import terrane.query.sql.simple.QueryScope;
+import terrane.query.sql.simple.SimpleSelectParser;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -61,9 +61,10 @@ class AggregateRowsTest {
     }
 
     private static AggregateQuery query(String sql, Table table) {
-        return AggregateQueryParser.parse(sql, QueryScope.of(_ -> Optional.of(table)))
-                .query()
-                .orElseThrow();
+        return (AggregateQuery)
+                SimpleSelectParser.parse(sql, QueryScope.of(_ -> Optional.of(table)))
+                        .query()
+                        .orElseThrow();
     }
 
     private record Found(long minute, @Nullable String host, long count, double sum) {}

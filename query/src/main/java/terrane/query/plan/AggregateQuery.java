@@ -1,6 +1,7 @@
 package terrane.query.plan;
 
 import terrane.core.scan.AggregateRequest;
+import terrane.core.scan.Predicate;
 import terrane.core.table.Table;
 
 import java.util.List;
@@ -17,7 +18,13 @@ public record AggregateQuery(
         List<Output> outputs,
         boolean isGrouped,
         List<Order> orders,
-        long limit) {
+        long limit)
+        implements TableQuery {
+    @Override
+    public List<Predicate> predicates() {
+        return request.conditions();
+    }
+
     /// How a result shows the begin of a span of time.
     public enum BucketForm {
         TIMESTAMP("TimestampMicrosecond"),

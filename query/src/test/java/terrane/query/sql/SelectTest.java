@@ -54,15 +54,16 @@ public class SelectTest {
             select host from cpu order by n limit 3|cpu[1,5]
             select max(n) from cpu limit 3|cpu[5]
             select n from cpu where host = 'a' and load > 1.5 limit 2|cpu[1,4,5]2
-            select n from cpu where load > 1.1|cpu[4,5]
+            select n from cpu where load > 1.1|cpu[4,5]1
+            select n from cpu where load > 1.100000000000001|cpu[4,5]
             select n from cpu where n = 1 or host = 'a'|cpu[1,5]
             select n from cpu where n between 1 and 5 and 3 < n|cpu[5]3
             select n from cpu where n in (1, 2) and host is not null|cpu[1,5]2
             select n from cpu where ts >= '1970-01-01 00:00:01'|cpu[3,5]1000..
             select n from cpu where ts >= '1970-01-01 08:00:01+08:00'|cpu[3,5]1000..
             select n from cpu where ts between 5 and 7|cpu[3,5]5..7
-            select n from cpu where ts < timestamp '1970-01-02'|cpu[3,5]..86400000
-            select n from cpu where ts = '1970-01-01 00:00:00.0005'|cpu[3,5]-1..1
+            select n from cpu where ts < timestamp '1970-01-02'|cpu[3,5]..86399999
+            select n from cpu where ts = '1970-01-01 00:00:00.0005'|cpu[3,5]0..1
             select n from cpu where ts in ('1970-01-01', '1970-01-02')|cpu[3,5]0..86400000
             select n as host from cpu where host > 3|cpu[1,5]
             select c.n from public.cpu c where c.host = 'a'|cpu[1,5]1

@@ -2,19 +2,20 @@ package terrane.query.sql.analyze;
 
 import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.scan.Predicate;
-import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
-import terrane.core.table.Literal;
+import terrane.query.plan.ScanConditions;
+import terrane.query.plan.ScanConditions.Constant;
 import terrane.query.sql.tree.FromClause;
 import terrane.query.sql.tree.SelectNames;
 import terrane.query.sql.tree.SqlNodes;
-import terrane.query.value.TypeCoercion;
 
 import tools.jackson.databind.JsonNode;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -148,44 +149,32 @@ public final class PredicatePushdown {
                 });
     }
 
-    private void compare(Place place, Operator operator, JsonNode constant) {
-        if (place.timeIndex()) {
-            ConstantEvaluator.time(constant, place.column().type())
-                    .flatMap(bounds -> range(operator, bounds))
-                    .or(() -> recent(operator, constant, place.column().type()))
-                    .ifPresent(place.mention()::narrow);
+    private void compare(Place place, Operator operator, JsonNode node) {
+        if (place.column().type() == ColumnType.UINT64 && operator != Operator.EQ) {
             return;
         }
-        ConstantEvaluator.literal(constant, place.column().type())
-                .filter(_ -> place.column().type() != ColumnType.UINT64 || operator == Operator.EQ)
-                .ifPresent(value -> add(place, compared(place, operator, value)));
+        var constant = ConstantEvaluator.evaluate(node, place.column());
+        if (constant.isEmpty() && (operator == Operator.GT || operator == Operator.GT_EQ)) {
+            RecentTimes.notBefore(node, now)
+                    .map(from -> Constant.Time.exactly(from.truncatedTo(ChronoUnit.MILLIS)))
+                    .ifPresent(from -> add(place, Operator.GT_EQ, from));
+        }
+        constant.ifPresent(value -> add(place, operator, value));
     }
 
-    private static Predicate compared(Place place, Operator operator, Literal value) {
-        return new Predicate.Compare(place.column().id(), operator, value);
+    private static void add(Place place, Operator operator, Constant constant) {
+        var conditions = new ScanConditions();
+        conditions.compare(place.column(), operator, constant);
+        add(place, conditions);
+    }
+
+    private static void add(Place place, ScanConditions conditions) {
+        place.mention().narrow(conditions.times());
+        place.mention().predicates.addAll(conditions.predicates());
     }
 
     private static void add(Place place, Predicate predicate) {
         place.mention().predicates.add(predicate);
-    }
-
-    /// The times that may satisfy a comparison with a constant that lies somewhere in `bounds`.
-    private static Optional<TimeRange> range(Operator operator, TimeRange bounds) {
-        return switch (operator) {
-            case EQ -> Optional.of(bounds);
-            case NOT_EQ -> Optional.empty();
-            case LT, LT_EQ -> Optional.of(new TimeRange(Long.MIN_VALUE, bounds.to()));
-            case GT, GT_EQ -> Optional.of(new TimeRange(bounds.from(), Long.MAX_VALUE));
-        };
-    }
-
-    private Optional<TimeRange> recent(Operator operator, JsonNode node, ColumnType type) {
-        if (operator != Operator.GT && operator != Operator.GT_EQ) {
-            return Optional.empty();
-        }
-        return RecentTimes.notBefore(node, now)
-                .flatMap(from -> TypeCoercion.inUnit(from, type))
-                .map(from -> new TimeRange(from, Long.MAX_VALUE));
     }
 
     private void in(JsonNode node) {
@@ -194,26 +183,23 @@ public final class PredicatePushdown {
                 .ifPresent(place -> in(place, children.subList(1, children.size())));
     }
 
-    private static void in(Place place, List<JsonNode> constants) {
-        if (place.timeIndex()) {
-            var times =
-                    constants.stream()
-                            .map(c -> ConstantEvaluator.time(c, place.column().type()))
-                            .toList();
-            if (times.stream().allMatch(Optional::isPresent)) {
-                long least = times.stream().mapToLong(t -> t.orElseThrow().from()).min().orElse(1);
-                long greatest = times.stream().mapToLong(t -> t.orElseThrow().to()).max().orElse(0);
-                place.mention().narrow(new TimeRange(least, greatest));
-            }
+    private static void in(Place place, List<JsonNode> nodes) {
+        var constants =
+                nodes.stream()
+                        .flatMap(node -> ConstantEvaluator.evaluate(node, place.column()).stream())
+                        .toList();
+        if (constants.size() < nodes.size() || nodes.isEmpty()) {
             return;
         }
-        var values =
-                constants.stream()
-                        .map(c -> ConstantEvaluator.literal(c, place.column().type()))
-                        .toList();
-        if (values.stream().allMatch(Optional::isPresent)) {
-            var literals = values.stream().map(Optional::orElseThrow).toList();
-            add(place, new Predicate.In(place.column().id(), literals));
+        if (place.timeIndex()) {
+            var times = constants.stream().map(Constant.Time.class::cast).toList();
+            var earliest = Collections.min(times.stream().map(Constant.Time::earliest).toList());
+            var latest = Collections.max(times.stream().map(Constant.Time::latest).toList());
+            add(place, Operator.EQ, new Constant.Time(earliest, latest));
+        } else {
+            var conditions = new ScanConditions();
+            conditions.in(place.column(), constants);
+            add(place, conditions);
         }
     }
 

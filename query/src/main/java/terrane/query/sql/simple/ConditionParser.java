@@ -4,12 +4,12 @@ import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.scan.Predicate;
-import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
-import terrane.core.table.Literal;
 import terrane.core.table.TableSchema;
 import terrane.query.plan.OtherQueryException;
+import terrane.query.plan.ScanConditions;
+import terrane.query.plan.ScanConditions.Constant;
 import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Token;
 import terrane.query.sql.lex.Token.Kind;
@@ -17,7 +17,6 @@ import terrane.query.value.IsoTimeParser;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Reads a WHERE clause that compares columns of one table with constants: any condition on tags
@@ -32,9 +31,6 @@ final class ConditionParser {
     /// Instants whose nanoseconds fit into a `long`, with a margin.
     private static final long SECONDS_MAX = 9_000_000_000L;
 
-    /// More digits could be rounded in another way than DuckDB does.
-    private static final int REAL_CHARS_MAX = 15;
-
     private static final String OTHER =
             "it has a condition that does more than compare a column with constants of its type";
 
@@ -42,11 +38,7 @@ final class ConditionParser {
     private final TableSchema schema;
     private final QueryScope scope;
     private final Column time;
-    private final List<Predicate> conditions = new ArrayList<>();
-    private TimeRange times = TimeRange.ALL;
-
-    /// @param times empty if no row can meet the conditions
-    record Conditions(TimeRange times, List<Predicate> predicates) {}
+    private final ScanConditions conditions = new ScanConditions();
 
     private ConditionParser(Cursor cursor, TableSchema schema, QueryScope scope) {
         this.cursor = cursor;
@@ -55,12 +47,12 @@ final class ConditionParser {
         this.time = schema.timeIndex();
     }
 
-    static Conditions parse(Cursor cursor, TableSchema schema, QueryScope scope) {
+    static ScanConditions parse(Cursor cursor, TableSchema schema, QueryScope scope) {
         var parser = new ConditionParser(cursor, schema, scope);
         if (cursor.accept("WHERE")) {
             parser.conjunction();
         }
-        return new Conditions(parser.times, List.copyOf(parser.conditions));
+        return parser.conditions;
     }
 
     /// Only AND joins the conditions, so brackets change nothing.
@@ -113,26 +105,23 @@ final class ConditionParser {
             cursor.advance();
             cursor.advance();
             term(column);
-        } else if (column.equals(time)) {
-            timeCondition();
         } else if (cursor.accept("IN")) {
-            conditions.add(new Predicate.In(id, cursor.list(() -> constant(column))));
+            unless(conditions.in(column, cursor.list(() -> constant(column))), OTHER);
         } else if (cursor.accept("NOT", "IN")) {
             for (var value : cursor.list(() -> constant(column))) {
-                conditions.add(new Predicate.Compare(id, Operator.NOT_EQ, value));
+                compare(column, Operator.NOT_EQ, value);
             }
         } else if (cursor.accept("BETWEEN")) {
-            conditions.add(new Predicate.Compare(id, Operator.GT_EQ, constant(column)));
+            compare(column, Operator.GT_EQ, constant(column));
             unless(cursor.accept("AND"), OTHER);
-            conditions.add(new Predicate.Compare(id, Operator.LT_EQ, constant(column)));
+            compare(column, Operator.LT_EQ, constant(column));
         } else {
-            var operator = operator(cursor.advance());
-            var value = constant(column);
-            conditions.add(
-                    operator == Operator.EQ
-                            ? new Predicate.In(id, List.of(value))
-                            : new Predicate.Compare(id, operator, value));
+            compare(column, operator(cursor.advance()), constant(column));
         }
+    }
+
+    private void compare(Column column, Operator operator, Constant constant) {
+        unless(conditions.compare(column, operator, constant), OTHER);
     }
 
     private static Operator operator(Token token) {
@@ -147,71 +136,36 @@ final class ConditionParser {
         };
     }
 
-    /// A constant that DuckDB compares with the column's values as they are, without rounding any.
-    private Literal constant(Column column) {
-        boolean isNegative = cursor.acceptSymbol("-");
-        var token = cursor.advance();
-        var text = (isNegative ? "-" : "") + token.text();
-        return switch (column.type().kind()) {
-            case STRING -> {
-                unless(token.kind() == Kind.STRING && !isNegative, OTHER);
-                yield new Literal.Text(text);
-            }
-            case INT8, INT16, INT32, INT64, UINT8, UINT16, UINT32, UINT64 -> {
-                unless(token.kind() == Kind.NUMBER && text.matches("-?\\d{1,18}"), OTHER);
-                yield new Literal.Whole(Long.parseLong(text));
-            }
-            case FLOAT64 -> {
-                unless(
-                        token.kind() == Kind.NUMBER
-                                && token.text().length() <= REAL_CHARS_MAX
-                                && text.matches("-?\\d+(\\.\\d+)?"),
-                        OTHER);
-                yield new Literal.Real(Double.parseDouble(text));
-            }
-            default ->
-                    throw new OtherQueryException(
-                            "it compares a column of type " + column.type().label());
-        };
+    private Constant constant(Column column) {
+        if (column.equals(time)) {
+            var instant = instant();
+            unless(Math.abs(instant.getEpochSecond()) < SECONDS_MAX, OTHER);
+            return Constant.Time.exactly(instant);
+        }
+        return cursor.token().kind() == Kind.STRING
+                ? new Constant.Text(cursor.advance().text())
+                : new Constant.Numeral(number());
     }
 
-    private void timeCondition() {
-        if (cursor.accept("BETWEEN")) {
-            narrow(ceiling(instant()), Long.MAX_VALUE);
-            unless(cursor.accept("AND"), OTHER);
-            narrow(Long.MIN_VALUE, floor(instant()));
-            return;
-        }
-        var operator = operator(cursor.advance());
-        long nanos = instant();
-        switch (operator) {
-            case GT_EQ -> narrow(ceiling(nanos), Long.MAX_VALUE);
-            case GT -> narrow(floor(nanos) + 1, Long.MAX_VALUE);
-            case LT_EQ -> narrow(Long.MIN_VALUE, floor(nanos));
-            case LT -> narrow(Long.MIN_VALUE, ceiling(nanos) - 1);
-            case EQ -> narrow(ceiling(nanos), floor(nanos));
-            case NOT_EQ -> throw new OtherQueryException(OTHER);
-        }
+    private String number() {
+        var sign = cursor.acceptSymbol("-") ? "-" : "";
+        unless(cursor.token().kind() == Kind.NUMBER, OTHER);
+        return sign + cursor.advance().text();
     }
 
-    private void narrow(long from, long to) {
-        times = new TimeRange(Math.max(times.from(), from), Math.min(times.to(), to));
-    }
-
-    /// In nanoseconds since 1970. An integer is a time in the unit of the column.
-    private long instant() {
-        boolean isNegative = cursor.acceptSymbol("-");
-        if (isNegative || cursor.token().kind() == Kind.NUMBER) {
-            var token = cursor.advance();
-            unless(token.kind() == Kind.NUMBER && token.text().matches("\\d{1,18}"), OTHER);
-            long value = Long.parseLong(token.text());
-            long unitsPerSecond = time.type().unitsPerSecond();
-            unless(value / unitsPerSecond < SECONDS_MAX, OTHER);
-            return (isNegative ? -value : value) * (NANOS_PER_SECOND / unitsPerSecond);
+    /// An integer is a time in the unit of the column.
+    private Instant instant() {
+        if (!cursor.token().isSymbol("-") && cursor.token().kind() != Kind.NUMBER) {
+            return cursor.following().isSymbol("(") ? call() : literal();
         }
-        var instant = cursor.following().isSymbol("(") ? call() : literal();
-        unless(Math.abs(instant.getEpochSecond()) < SECONDS_MAX, OTHER);
-        return nanos(instant);
+        var text = number();
+        unless(text.matches("-?\\d{1,18}"), OTHER);
+        long value = Long.parseLong(text);
+        long unitsPerSecond = time.type().unitsPerSecond();
+        unless(Math.abs(value) / unitsPerSecond < SECONDS_MAX, OTHER);
+        return Instant.ofEpochSecond(
+                value / unitsPerSecond,
+                value % unitsPerSecond * (NANOS_PER_SECOND / unitsPerSecond));
     }
 
     /// Reads `now() - INTERVAL '1 hour'`, or `from_unixtime(…)` as Grafana writes it for MySQL.
@@ -225,10 +179,10 @@ final class ConditionParser {
         unless(cursor.accept("NOW") && cursor.acceptSymbol("(") && cursor.acceptSymbol(")"), OTHER);
         var now = scope.now().truncatedTo(ChronoUnit.MICROS);
         if (cursor.acceptSymbol("-")) {
-            return now.minusSeconds(IntervalParser.seconds(cursor, false));
+            return IntervalParser.parse(cursor, false).addTo(now, -1, scope.zone());
         }
         return cursor.acceptSymbol("+")
-                ? now.plusSeconds(IntervalParser.seconds(cursor, false))
+                ? IntervalParser.parse(cursor, false).addTo(now, 1, scope.zone())
                 : now;
     }
 
@@ -239,17 +193,5 @@ final class ConditionParser {
         unless(!cursor.acceptSymbol("::") || cursor.accept("TIMESTAMP"), OTHER);
         return IsoTimeParser.parseInstant(text.text(), scope.zone())
                 .orElseThrow(() -> new OtherQueryException(OTHER));
-    }
-
-    private static long nanos(Instant instant) {
-        return instant.getEpochSecond() * NANOS_PER_SECOND + instant.getNano();
-    }
-
-    private long floor(long nanos) {
-        return Math.floorDiv(nanos, NANOS_PER_SECOND / time.type().unitsPerSecond());
-    }
-
-    private long ceiling(long nanos) {
-        return Math.ceilDiv(nanos, NANOS_PER_SECOND / time.type().unitsPerSecond());
     }
 }

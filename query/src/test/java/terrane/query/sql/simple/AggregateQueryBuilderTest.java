@@ -24,12 +24,15 @@ import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.query.plan.AggregateQuery;
 
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /// What datanodes answer without DuckDB, and what they leave to it.
-class AggregateQueryParserTest {
+class AggregateQueryBuilderTest {
     private static final Table TABLE =
             new Table(
                     new TableId(1),
@@ -54,9 +57,9 @@ class AggregateQueryParserTest {
     }
 
     private static Optional<AggregateRequest> request(String sql) {
-        return AggregateQueryParser.parse(sql, QueryScope.of(_ -> Optional.of(TABLE)))
+        return SimpleSelectParser.parse(sql, QueryScope.of(_ -> Optional.of(TABLE)))
                 .query()
-                .map(AggregateQuery::request);
+                .map(query -> ((AggregateQuery) query).request());
     }
 
     @Test
@@ -118,6 +121,23 @@ class AggregateQueryParserTest {
                                 new Aggregate(Function.MIN, 3),
                                 new Aggregate(Function.FIRST, 3),
                                 new Aggregate(Function.FIRST_TIME, 3)));
+    }
+
+    @Test
+    void daysBeforeNowGoByTheZoneAndHoursDoNot() {
+        var now = Instant.parse("2025-03-30T10:00:00Z"); // the clocks went forward this morning
+        var scope =
+                new QueryScope("public", ZoneId.of("Europe/Berlin"), now, _ -> Optional.of(TABLE));
+        Map.of("1 day", 23, "1 week", 167, "24 hours", 24)
+                .forEach((interval, hours) -> {
+                    var sql =
+                            "SELECT count(*) FROM cpu WHERE ts >= now() - INTERVAL '%s'"
+                                    .formatted(interval);
+                    var query = SimpleSelectParser.parse(sql, scope).query().orElseThrow();
+                    assertThat(((AggregateQuery) query).request().times().from())
+                            .as(interval)
+                            .isEqualTo(now.minusSeconds(3_600L * hours).toEpochMilli());
+                });
     }
 
     @Test

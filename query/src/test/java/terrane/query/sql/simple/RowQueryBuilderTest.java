@@ -21,7 +21,7 @@ import terrane.query.sql.parse.StatementParser;
 import java.util.List;
 import java.util.Optional;
 
-class RowQueryParserTest {
+class RowQueryBuilderTest {
     private static final String CPU =
             """
             CREATE TABLE cpu (
@@ -46,11 +46,13 @@ class RowQueryParserTest {
                         made.schema(),
                         made.partitions(),
                         made.options());
-        return RowQueryParser.parse(
+        return SimpleSelectParser.parse(
                         sql,
                         QueryScope.of(
                                 name -> Optional.of(table).filter(_ -> name.equals(made.name()))))
-                .query();
+                .query()
+                .filter(RowQuery.class::isInstance)
+                .map(RowQuery.class::cast);
     }
 
     private static ScanRequest rows(String sql) {
