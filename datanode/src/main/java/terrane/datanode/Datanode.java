@@ -5,12 +5,12 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.Address;
 import terrane.core.ClusterId;
 import terrane.core.ErrorCode;
-import terrane.core.FormatLevel;
 import terrane.core.Incarnation;
 import terrane.core.Node;
 import terrane.core.Readiness;
 import terrane.core.TerraneException;
 import terrane.core.lease.LeaseTerms;
+import terrane.core.table.AppendSwitch;
 import terrane.datanode.heartbeat.DatanodeHeartbeat;
 import terrane.datanode.heartbeat.LeaseTable;
 import terrane.datanode.heartbeat.MetasrvSession;
@@ -104,7 +104,7 @@ public final class Datanode implements AutoCloseable {
                         dependencies.transport(),
                         config.metasrvs(),
                         new MetasrvSession.Identity(
-                                node, address(), httpAddress(), FormatLevel.PROGRAM_VERSION),
+                                node, address(), httpAddress(), AppendSwitch.DATANODE_VERSION),
                         instructions,
                         new Proof(),
                         clock);

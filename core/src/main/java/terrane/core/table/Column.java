@@ -35,6 +35,14 @@ public record Column(
     /// The same of a SKIPPING INDEX.
     public static final String SKIPPING = "skipping_index";
 
+    /// The attribute with the zone in which a DATE column takes the day of its default `now()`; UTC
+    /// without it.
+    public static final String DEFAULT_ZONE = "default_zone";
+
+    /// The attribute of the time index with the time at which the table was created, in seconds
+    /// since 1970. Tables of older releases have none.
+    public static final String TABLE_CREATED = "table_created";
+
     public Column {
         attributes = Collections.unmodifiableSortedMap(new TreeMap<>(attributes));
     }
@@ -53,6 +61,12 @@ public record Column(
 
     public Column renamed(String to) {
         return new Column(id, to, type, semantic, nullable, defaultValue, initialValue, attributes);
+    }
+
+    public Column withAttribute(String attribute, String value) {
+        var all = new TreeMap<>(attributes);
+        all.put(attribute, value);
+        return new Column(id, name, type, semantic, nullable, defaultValue, initialValue, all);
     }
 
     /// What rows have that were written before there was the column. It never changes.

@@ -35,6 +35,10 @@ public record TableSchema(
     /// The value of [#TTL] with which rows never expire.
     public static final String FOREVER = "forever";
 
+    /// How `ttl = 'instant'` is stored, with which a table keeps no rows. Older releases read it as
+    /// a nanosecond.
+    public static final String INSTANT = "0s1ns";
+
     private static final int FORM = 1;
 
     public TableSchema {
@@ -91,11 +95,27 @@ public record TableSchema(
                 .map(text -> Durations.parse(TTL, text));
     }
 
+    /// Whether the table has `ttl = 'instant'`.
+    public boolean keepsNoRows() {
+        return INSTANT.equals(options.get(TTL));
+    }
+
+    /// The options as a statement would give them.
+    public SortedMap<String, String> writtenOptions() {
+        var written = new TreeMap<>(options);
+        written.remove(AppendSwitch.PREPARING);
+        written.replace(TTL, INSTANT, "instant");
+        return written;
+    }
+
     /// The time, in the unit of the time index, below which rows have expired; the smallest number
     /// if none do.
     public long expiry(Instant now) {
         if (ttl().isEmpty()) {
             return Long.MIN_VALUE;
+        }
+        if (keepsNoRows()) {
+            return Long.MAX_VALUE;
         }
         var oldest = now.minus(ttl().get());
         long units = timeIndex().type().unitsPerSecond();

@@ -5,6 +5,7 @@ import terrane.core.ErrorCode;
 import terrane.core.Node;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.core.table.AppendSwitch;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.datanode.replica.RegionMap;
@@ -236,12 +237,12 @@ public final class CompactionScheduler implements AutoCloseable {
         var manifest = replica.data().manifest();
         var picker = new CompactionPicker(manifest.schema().timeIndex().type());
         if (request.isPresent()) {
-            var upTo = request.get().upTo;
-            var files =
-                    replica.data().files().stream()
-                            .filter(file -> file.lastOffset().isBelow(upTo))
-                            .toList();
-            var picked = picker.pickAny(files);
+            var files = filesBelow(replica, request.get().upTo);
+            var expired = CompactionPicker.expired(files, replica.expiry(replica.data().schema()));
+            if (!expired.isEmpty()) {
+                return replace(replica, epoch, expired, Optional.empty());
+            }
+            var picked = picker.pickAny(files).or(() -> unmerged(replica, files));
             if (picked.isEmpty()) {
                 finish(replica, request.get());
             }
@@ -265,7 +266,21 @@ public final class CompactionScheduler implements AutoCloseable {
         return picked.isPresent() && merge(replica, epoch, picked.get());
     }
 
-    /// Merges the files that the region has now, as far as possible. Blocks until it is done.
+    private static List<DataFile> filesBelow(RegionReplica replica, WalOffset offset) {
+        return replica.data().files().stream()
+                .filter(file -> file.lastOffset().isBelow(offset))
+                .toList();
+    }
+
+    /// What must be merged before the table can change to append mode, if it is about to.
+    private static Optional<List<DataFile>> unmerged(RegionReplica replica, List<DataFile> files) {
+        return AppendSwitch.isPreparing(replica.data().schema())
+                ? CompactionPicker.pickUnmerged(files)
+                : Optional.empty();
+    }
+
+    /// Drops the expired files that the region has now, and merges the others as far as possible.
+    /// Blocks until it is done.
     ///
     /// @throws TerraneException.NotLeader unless this replica leads under `epoch`
     /// @throws TerraneException.Unavailable if it is not done in time. It continues all the same,
@@ -290,6 +305,13 @@ public final class CompactionScheduler implements AutoCloseable {
                     : new IllegalStateException("compaction failed", e.getCause());
         }
         replica.position(epoch); // throws unless it still leads
+        if (unmerged(replica, filesBelow(replica, flushed)).isPresent()) {
+            // This request has joined an earlier one that was just ending.
+            throw TerraneException.unavailable(
+                    ErrorCode.NOT_READY,
+                    "the region has unmerged files: region=%s",
+                    replica.region());
+        }
     }
 
     /// The names of files that are or will be in storage before a manifest has them.

@@ -10,8 +10,8 @@ import terrane.datanode.heartbeat.LeaseTable;
 import terrane.datanode.replica.RegionMap;
 import terrane.datanode.replica.RegionReplica;
 import terrane.datanode.replica.RegionRole;
+import terrane.engine.compaction.CompactionPicker;
 import terrane.engine.manifest.Manifest;
-import terrane.engine.manifest.Manifest.DataFile;
 import terrane.engine.manifest.ManifestWriteResult;
 import terrane.engine.manifest.OrphanFileCleaner;
 import terrane.engine.manifest.RegionPaths;
@@ -20,7 +20,6 @@ import terrane.engine.storage.ObjectStore;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -317,20 +316,11 @@ public final class Housekeeping implements AutoCloseable {
 
     /// Takes files off the manifest in which all rows have expired. [#deleteOrphans] deletes them
     /// later.
-    ///
-    /// A file stays while it overlaps an older one that stays: it may have deleted or replaced rows
-    /// of that one, which would come back if the table's `ttl` was raised.
     private void dropExpired(RegionReplica replica, Epoch epoch) throws InterruptedException {
         var now = replica.data().manifest();
         long expiry = replica.expiry(replica.data().schema());
-        var kept = new ArrayList<DataFile>();
-        now.files().stream()
-                .sorted(Comparator.comparing(DataFile::lastOffset))
-                .filter(file ->
-                        file.maxTime() >= expiry
-                                || kept.stream()
-                                        .anyMatch(old -> old.times().overlaps(file.times())))
-                .forEach(kept::add);
+        var kept = new ArrayList<>(now.files());
+        kept.removeAll(Set.copyOf(CompactionPicker.expired(now.files(), expiry)));
         if (kept.size() == now.files().size()) {
             return;
         }

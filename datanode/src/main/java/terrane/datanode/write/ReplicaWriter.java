@@ -11,6 +11,7 @@ import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.recovery.LostLog;
 import terrane.core.rows.PackedBatch;
+import terrane.core.table.AppendSwitch;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
 import terrane.core.wal.IdempotencyKey;
@@ -194,6 +195,15 @@ public final class ReplicaWriter {
                     request.schemaVersion());
         }
         Memtable.check(write.batch(), schema);
+        if (write.batch().isDelete()
+                && !write.batch().isTruncate()
+                && AppendSwitch.isPreparing(schema)) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED,
+                    "the table is changing to append mode, and takes no deletes; to cancel that,"
+                            + " run ALTER TABLE … SET append_mode = 'false': region=%s",
+                    region);
+        }
         // This check only saves work. The one that counts comes after the append.
         state.checkLease(request.epoch());
         return new Admission.Sent(appendRows(write));

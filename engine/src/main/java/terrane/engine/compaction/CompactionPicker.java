@@ -1,6 +1,8 @@
 package terrane.engine.compaction;
 
+import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
+import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.table.ColumnType;
 import terrane.engine.manifest.Manifest.DataFile;
@@ -66,6 +68,59 @@ public final class CompactionPicker {
     /// As [#pick] for a client that wants as few files as possible now.
     public Optional<List<DataFile>> pickAny(Collection<DataFile> files) {
         return choose(files, (_, run) -> run.size() > 1 ? Optional.of(run) : Optional.empty());
+    }
+
+    /// Finds files that a reader must merge: those whose times overlap, or one with deletes. Their
+    /// merged file has no deletes, because no other file has rows of its time.
+    ///
+    /// @return from the oldest to the newest; empty if each row has one version
+    /// @throws TerraneException.Rejected if they are too many for one merge
+    public static Optional<List<DataFile>> pickUnmerged(Collection<DataFile> files) {
+        var group = new ArrayList<DataFile>();
+        long end = Long.MIN_VALUE;
+        for (var file :
+                files.stream().sorted(Comparator.comparingLong(DataFile::minTime)).toList()) {
+            if (!group.isEmpty() && file.minTime() > end) {
+                if (isUnmerged(group)) {
+                    break;
+                }
+                group.clear();
+            }
+            group.add(file);
+            end = Math.max(end, file.maxTime());
+        }
+        if (group.size() > FILES_MAX || (group.size() > 1 && rows(group) > ROWS_MAX)) {
+            throw TerraneException.rejected(
+                    ErrorCode.TOO_LARGE,
+                    "files of one time are too large to be merged for append mode; create another"
+                            + " table and copy the rows: files=%d rows=%d",
+                    group.size(),
+                    rows(group));
+        }
+        group.sort(Comparator.comparing(DataFile::lastOffset));
+        return isUnmerged(group) ? Optional.of(List.copyOf(group)) : Optional.empty();
+    }
+
+    private static boolean isUnmerged(List<DataFile> group) {
+        return group.size() > 1 || group.stream().anyMatch(DataFile::hasState);
+    }
+
+    /// Finds the files in which all rows have expired. A file stays while it overlaps an older one
+    /// that stays: it may have deleted or replaced rows of that one, which would come back if the
+    /// table's `ttl` was raised.
+    ///
+    /// @param expiry the time below which rows have expired
+    public static List<DataFile> expired(Collection<DataFile> files, long expiry) {
+        var kept = new ArrayList<DataFile>();
+        var expired = new ArrayList<DataFile>();
+        for (var file :
+                files.stream().sorted(Comparator.comparing(DataFile::lastOffset)).toList()) {
+            boolean stays =
+                    file.maxTime() >= expiry
+                            || kept.stream().anyMatch(old -> old.times().overlaps(file.times()));
+            (stays ? kept : expired).add(file);
+        }
+        return expired;
     }
 
     private interface Rule {

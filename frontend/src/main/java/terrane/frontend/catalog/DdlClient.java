@@ -6,9 +6,14 @@ import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
+import terrane.core.table.AppendSwitch;
+import terrane.core.table.Column;
+import terrane.core.table.KeptOption;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
+import terrane.core.table.TableAlteration;
 import terrane.core.table.TableName;
+import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
 import terrane.query.sql.system.InformationSchemaTable;
 import terrane.wire.message.FrontendRequest;
@@ -27,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -134,7 +140,40 @@ public final class DdlClient {
                 .map(known -> CatalogObject.Replacement.of(known, known.with(labels)));
     }
 
-    private void createStored(CreateTable request) throws InterruptedException {
+    /// Adds the time of now, and the options that a table takes from its database.
+    private CreateTable completed(CreateTable request) {
+        var options = new TreeMap<>(request.options());
+        options.remove(AppendSwitch.PREPARING); // of the table behind LIKE
+        if (cache.object(ObjectKey.database(request.name().schema())).orElse(null)
+                instanceof CatalogObject.Database database) {
+            database.options().entrySet().stream()
+                    .filter(option -> KeptOption.isInherited(option.getKey()))
+                    .forEach(option -> options.putIfAbsent(option.getKey(), option.getValue()));
+        }
+        var schema = request.schema();
+        String now = Long.toString(clock.now().getEpochSecond());
+        var columns =
+                schema.columns().stream()
+                        .map(column ->
+                                column.semantic() == Column.Semantic.TIMESTAMP
+                                        ? column.withAttribute(Column.TABLE_CREATED, now)
+                                        : column)
+                        .toList();
+        return new CreateTable(
+                request.name(),
+                new TableSchema(
+                        schema.version(),
+                        columns,
+                        schema.mergeMode(),
+                        schema.nextColumnId(),
+                        schema.options()),
+                request.partitions(),
+                options,
+                request.ifNotExists());
+    }
+
+    private void createStored(CreateTable wanted) throws InterruptedException {
+        var request = completed(wanted);
         long deadline = clock.nanosAfter(atMost);
         // If the outcome of an earlier attempt is unknown, an existing table is taken for the one
         // that it created.
@@ -224,12 +263,41 @@ public final class DdlClient {
             return;
         }
         request.alterations().forEach(alteration -> MetricDdl.check(table, alteration));
+        checkFlows(table, request.alterations());
         long deadline = clock.nanosAfter(atMost);
-        var made = metasrv.call(request, request.repeat(), atMost);
+        TableDescription made;
+        if (AppendModeDdl.isWanted(table, request.alterations())) {
+            made = new AppendModeDdl(metasrv, randomness, atMost).alter(request);
+            deadline = clock.nanosAfter(atMost); // merging has its own time
+        } else {
+            made = metasrv.call(request, request.repeat(), atMost);
+        }
         int version = made.table().schema().version();
         cache.await(
                 tables -> schemaVersion(tables.table(request.name()), made.table().id(), version),
                 clock.until(deadline));
+    }
+
+    /// A flow reads stored rows, and replaces those of its sink.
+    private void checkFlows(Table table, List<TableAlteration> alterations) {
+        boolean isAppend = AppendModeDdl.isWanted(table, alterations);
+        boolean isInstant =
+                alterations.contains(
+                        new TableAlteration.SetOption(
+                                TableSchema.TTL, Optional.of(TableSchema.INSTANT)));
+        if (!isAppend && !isInstant) {
+            return;
+        }
+        for (var flow : cache.objects(CatalogObject.Flow.class).toList()) {
+            if (flow.options().sink().equals(table.name())
+                    || (isInstant && flow.sources().contains(table.name()))) {
+                throw TerraneException.rejected(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "a flow cannot work with %s on this table; drop it first: flow=%s",
+                        isInstant ? "ttl = 'instant'" : "append_mode",
+                        flow.name());
+            }
+        }
     }
 
     private static boolean schemaVersion(Optional<Table> known, TableId id, int version) {

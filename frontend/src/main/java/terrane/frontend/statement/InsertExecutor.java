@@ -19,9 +19,9 @@ import terrane.query.sql.parse.Statement.Insert;
 import terrane.query.sql.parse.Statement.InsertComputed;
 import terrane.query.sql.parse.Statement.InsertQuery;
 import terrane.query.value.ArrowValues;
+import terrane.query.value.Assignment;
 import terrane.query.value.InsertRows;
 import terrane.query.value.SqlValue;
-import terrane.query.value.TypeCoercion;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -181,7 +181,7 @@ public final class InsertExecutor {
 
     private static SqlValue cast(SqlValue value, List<Optional<Column>> columns, int index) {
         return index < columns.size() && columns.get(index).isPresent()
-                ? TypeCoercion.cast(value, columns.get(index).get().type())
+                ? Assignment.ofComputed(value, columns.get(index).get().type())
                 : value;
     }
 }

@@ -15,6 +15,7 @@ import terrane.query.sql.parse.CreateTablePrinter;
 import terrane.query.sql.parse.Statement.ShowDatabases;
 import terrane.query.sql.parse.Statement.ShowTables;
 import terrane.query.sql.system.InformationSchemaTable;
+import terrane.query.sql.system.RequiredColumns;
 import terrane.wire.message.FrontendRequest.SnapshotReport;
 
 import java.time.Instant;
@@ -90,12 +91,17 @@ public final class ShowStatements {
     }
 
     /// Describes a table or view that is not stored.
-    static StatementResult describe(List<ResultColumn> columns) {
+    static StatementResult describe(TableName table, List<ResultColumn> columns) {
         return description(
                 columns.stream()
                         .map(column ->
                                 List.<@Nullable Object>of(
-                                        column.name(), column.type(), "", "YES", "", "FIELD"))
+                                        column.name(),
+                                        column.type(),
+                                        "",
+                                        RequiredColumns.has(table, column.name()) ? "NO" : "YES",
+                                        "",
+                                        "FIELD"))
                         .toList());
     }
 

@@ -96,7 +96,7 @@ final class TableExecutor {
         var rows = new CollectedRows();
         var query = "SELECT * FROM \"%s\" LIMIT 0".formatted(table.table().replace("\"", "\"\""));
         queries.run(new Statement.Select(query, table.schema()), session, rows);
-        return ShowStatements.describe(rows.result().columns());
+        return ShowStatements.describe(table, rows.result().columns());
     }
 
     private void checkHasRegions(TableName name) {

@@ -101,7 +101,9 @@ public final class Inserter {
                         .sum();
         // The text of these rows took more memory, and was let in.
         try (var _ = budget.take(bytes)) {
-            var reports = sendAll(regions, keys, deadline.nanos());
+            var stored =
+                    regions.stream().filter(each -> keepsRows(each.getFirst().region())).toList();
+            var reports = sendAll(stored, keys, deadline.nanos());
             PartialWriteReport.check(reports);
             return new WriteResult(
                     reports.stream().mapToLong(RegionReport::writtenRows).sum(),
@@ -131,6 +133,11 @@ public final class Inserter {
     }
 
     /// Returns the pruner of this version of the table.
+    private boolean keepsRows(RegionId region) {
+        var table = dependencies.cache().table(region.table());
+        return table.isEmpty() || !table.get().schema().keepsNoRows();
+    }
+
     private RegionPruner prunerOf(Table table) {
         if (pruners.size() > PRUNERS_MAX) {
             pruners.clear();

@@ -2,6 +2,7 @@ package terrane.metasrv.frontend;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.table.AppendSwitch;
 import terrane.core.table.Column;
 import terrane.core.table.Column.Semantic;
 import terrane.core.table.ColumnDefault;
@@ -30,12 +31,14 @@ final class SchemaAlterer {
     private final List<Column> columns;
     private final SortedMap<String, String> options;
     private int nextColumnId;
+    private MergeMode mergeMode;
 
     private SchemaAlterer(Table table) {
         this.table = table;
         this.columns = new ArrayList<>(table.schema().columns());
         this.options = new TreeMap<>(table.options());
         this.nextColumnId = table.schema().nextColumnId();
+        this.mergeMode = table.schema().mergeMode();
     }
 
     /// @return empty if the table is as wanted already
@@ -57,8 +60,7 @@ final class SchemaAlterer {
                     SchemaRules.COLUMNS_MAX, columns.size());
         }
         return Optional.of(
-                new TableSchema(
-                        before.version() + 1, columns, before.mergeMode(), nextColumnId, options));
+                new TableSchema(before.version() + 1, columns, mergeMode, nextColumnId, options));
     }
 
     private void apply(TableAlteration alteration) {
@@ -89,13 +91,41 @@ final class SchemaAlterer {
         }
     }
 
-    private void setOption(String name, Optional<String> value) {
-        boolean isMode = name.equals("merge_mode") || name.equals("append_mode");
-        if (isMode && !value.equals(Optional.ofNullable(options.get(name)))) {
+    /// The frontend has had all versions of the rows merged in this attempt.
+    private void switchToAppend(Optional<String> attempt) {
+        if (mergeMode == MergeMode.APPEND) {
+            return;
+        }
+        if (attempt.filter(id -> id.equals(options.get(AppendSwitch.PREPARING))).isEmpty()) {
+            throw rejected("another statement has set append_mode meanwhile; try again");
+        }
+        mergeMode = MergeMode.APPEND;
+        options.remove("merge_mode");
+    }
+
+    private void checkMode(String name, Optional<String> value) {
+        boolean isSame =
+                name.equals("append_mode")
+                        ? value.orElse("").equalsIgnoreCase("true")
+                                == (mergeMode == MergeMode.APPEND)
+                        : value.orElse("").equals("last_non_null")
+                                == (mergeMode == MergeMode.LAST_NON_NULL);
+        if (!isSame) {
             throw rejected(
                     "%s cannot change, because files were merged as it says; create another table"
                             + " and copy the rows",
                     name);
+        }
+    }
+
+    private void setOption(String name, Optional<String> value) {
+        if (name.equals(AppendSwitch.PREPARED)) {
+            switchToAppend(value);
+            return;
+        }
+        if (name.equals("merge_mode") || name.equals("append_mode")) {
+            checkMode(name, value);
+            options.remove(AppendSwitch.PREPARING);
         }
         if (value.isPresent()) {
             options.put(name, value.get());

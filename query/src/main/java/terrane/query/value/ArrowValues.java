@@ -61,7 +61,8 @@ public final class ArrowValues {
                     IntFunction<TypedValue> cast =
                             row ->
                                     InsertRows.convert(
-                                            TypeCoercion.cast(value(vector, row), column.type()),
+                                            Assignment.ofComputed(
+                                                    value(vector, row), column.type()),
                                             column,
                                             now);
                     return Optional.of(vector)

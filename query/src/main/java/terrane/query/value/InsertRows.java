@@ -14,8 +14,6 @@ import terrane.query.sql.parse.ColumnDefaults;
 import terrane.query.sql.parse.Statement;
 
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -57,10 +55,14 @@ public final class InsertRows {
     }
 
     static TypedValue convert(SqlValue value, Column column, ZonedDateTime now) {
-        return value instanceof SqlValue.Default
-                ? ColumnDefaults.value(column, now.toInstant())
-                : TypeCoercion.toValueOf(
-                        inUtc(value, column.type(), now.getZone()), column, now.toInstant());
+        if (value instanceof SqlValue.Default) {
+            return ColumnDefaults.value(column, now.toInstant());
+        }
+        var assigned =
+                value instanceof SqlValue.Now && column.type() == ColumnType.DATE
+                        ? Assignment.day(now.toInstant(), now.getZone())
+                        : Assignment.ofConstant(value, column.type(), now.getZone());
+        return TypeCoercion.toValueOf(assigned, column, now.toInstant());
     }
 
     /// The values of some rows, in the types of their columns.
@@ -161,17 +163,6 @@ public final class InsertRows {
             }
         }
         return builder.build();
-    }
-
-    public static SqlValue inUtc(SqlValue value, ColumnType type, ZoneId zone) {
-        if (zone.equals(ZoneOffset.UTC)
-                || !type.isTimestamp()
-                || !(value instanceof SqlValue.Text(String text))) {
-            return value;
-        }
-        return IsoTimeParser.parseInstant(text, zone)
-                .<SqlValue>map(time -> new SqlValue.Text(time.toString()))
-                .orElse(value);
     }
 
     private static ColumnValues defaults(Column column, int rows, Instant now) {

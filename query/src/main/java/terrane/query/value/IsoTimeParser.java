@@ -63,6 +63,26 @@ public final class IsoTimeParser {
         }
     }
 
+    /// The day that a text names, or that its time has in a zone. A date without a time is that day
+    /// even with an offset, which PostgreSQL's drivers add.
+    ///
+    /// @return empty as for [#parseInstant(String, ZoneId)]
+    public static Optional<LocalDate> parseDay(String text, ZoneId zone) {
+        var match = FORM.matcher(text.strip());
+        if (hasShortYear(text) || !match.matches()) {
+            return Optional.empty();
+        }
+        try {
+            var time = local(match).atZone(zone(match, zone));
+            return Optional.of(
+                    match.group("hour") == null
+                            ? date(match)
+                            : time.withZoneSameInstant(zone).toLocalDate());
+        } catch (DateTimeException e) {
+            return Optional.empty();
+        }
+    }
+
     private static boolean hasShortYear(String text) {
         return SHORT_YEAR.matcher(text).lookingAt();
     }

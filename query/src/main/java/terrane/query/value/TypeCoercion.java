@@ -159,8 +159,11 @@ public final class TypeCoercion {
         }
         var number = new BigDecimal(text);
         // Compared before it is written out, which would take a gigabyte for 1e999999999.
-        boolean isHuge = (long) number.precision() - number.scale() > ColumnType.PRECISION_MAX;
-        return isHuge ? value : new SqlValue.Whole(number.toBigInteger());
+        long digits = (long) number.precision() - number.scale();
+        if (digits > ColumnType.PRECISION_MAX) {
+            return value;
+        }
+        return new SqlValue.Whole(digits <= 0 ? BigInteger.ZERO : number.toBigInteger());
     }
 
     private static SqlValue castToReal(SqlValue value) {
@@ -356,11 +359,16 @@ public final class TypeCoercion {
 
     private static TypedValue date(SqlValue value, ColumnType type, Instant now) {
         return switch (value) {
-            case SqlValue.Text text ->
-                    new TypedValue.Whole(
-                            IsoTimeParser.parseDate(text.value())
-                                    .orElseThrow(() -> mismatch(value, type, "write '2026-11-22'"))
-                                    .toEpochDay());
+            case SqlValue.Text text -> {
+                long day =
+                        IsoTimeParser.parseDate(text.value())
+                                .orElseThrow(() -> mismatch(value, type, "write '2026-11-22'"))
+                                .toEpochDay();
+                if (day != (int) day) {
+                    throw mismatch(value, type, "it is out of range");
+                }
+                yield new TypedValue.Whole(day);
+            }
             case SqlValue.Now _ ->
                     new TypedValue.Whole(Math.floorDiv(now.getEpochSecond(), 86_400L));
             case SqlValue.Null _,

@@ -10,6 +10,7 @@ import terrane.query.value.SqlValue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -94,19 +95,31 @@ final class AlterTableParser {
             cursor.accept("COLUMN");
             modify(cursor.identifier("a column name"));
         } else if (cursor.accept("SET")) {
-            TableOptions.parseList(cursor)
-                    .forEach((name, value) ->
-                            alterations.add(
-                                    new TableAlteration.SetOption(name, Optional.of(value))));
+            var changes = TableOptions.parseChanges(cursor);
+            if (changes.entrySet().stream().anyMatch(AlterTableParser::tunesTwcs)) {
+                changes.putIfAbsent("compaction.type", Optional.of("twcs"));
+            }
+            changes.forEach(
+                    (name, value) -> alterations.add(new TableAlteration.SetOption(name, value)));
         } else if (cursor.accept("UNSET")) {
             TableOptions.names(cursor)
                     .forEach(name ->
                             alterations.add(new TableAlteration.SetOption(name, Optional.empty())));
         } else if (cursor.at("RENAME")) {
             throw cursor.rejected(cursor.token(), "RENAME needs an ALTER TABLE of its own");
+        } else if (cursor.at("REPARTITION") || cursor.following().is("PARTITION")) {
+            throw cursor.unsupported(
+                    cursor.token(),
+                    "the partitions of a table cannot change; create another table and copy the"
+                            + " rows");
         } else {
             throw cursor.expected("ADD, DROP, MODIFY, RENAME, SET or UNSET");
         }
+    }
+
+    /// GreptimeDB then shows the type of compaction, too.
+    private static boolean tunesTwcs(Map.Entry<String, Optional<String>> change) {
+        return change.getKey().startsWith("compaction.twcs.") && change.getValue().isPresent();
     }
 
     private void add() {
@@ -134,7 +147,13 @@ final class AlterTableParser {
             alterations.add(new TableAlteration.ModifyType(column, TypeParser.parse(cursor)));
         } else if (cursor.accept("DEFAULT")) {
             // Only the table knows the type that the value must have.
-            defaults.put(column, isSet ? SqlValueParser.value(cursor) : new SqlValue.Null());
+            var value = isSet ? ColumnDefaults.value(cursor) : new SqlValue.Null();
+            defaults.put(column, value);
+            if (value instanceof SqlValue.Now) {
+                alterations.add(
+                        new TableAlteration.SetAttribute(
+                                column, Column.DEFAULT_ZONE, ColumnDefaults.zone(cursor)));
+            }
         } else {
             attribute(column, isSet);
         }

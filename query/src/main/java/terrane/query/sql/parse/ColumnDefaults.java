@@ -9,8 +9,10 @@ import terrane.core.table.Literal;
 import terrane.core.table.TableAlteration;
 import terrane.core.table.TableSchema;
 import terrane.query.sql.lex.Cursor;
-import terrane.query.value.InsertRows;
+import terrane.query.sql.lex.Token.Kind;
+import terrane.query.value.Assignment;
 import terrane.query.value.SqlValue;
+import terrane.query.value.TimeZones;
 import terrane.query.value.TypeCoercion;
 import terrane.query.value.TypedValue;
 
@@ -43,15 +45,44 @@ public final class ColumnDefaults {
 
     /// Parses what stands behind DEFAULT.
     ///
+    /// @param attributes of the column, which get the zone of a day
     /// @return empty for NULL
-    static Optional<ColumnDefault> parse(Cursor cursor, ColumnType type) {
+    static Optional<ColumnDefault> parse(
+            Cursor cursor, ColumnType type, SortedMap<String, String> attributes) {
         var where = cursor.token();
-        var value = SqlValueParser.value(cursor);
+        var value =
+                type == ColumnType.DATE && cursor.accept("CURRENT_DATE")
+                        ? new SqlValue.Now()
+                        : value(cursor);
+        if (value instanceof SqlValue.Now && type == ColumnType.DATE) {
+            zone(cursor).ifPresent(zone -> attributes.put(Column.DEFAULT_ZONE, zone));
+        }
         try {
-            return of(InsertRows.inUtc(value, type, cursor.zone()), type);
+            return of(Assignment.ofConstant(value, type, cursor.zone()), type);
         } catch (TerraneException.Rejected e) {
             throw cursor.rejected(where, e.code(), "this default fits no value: " + e.text());
         }
+    }
+
+    /// GreptimeDB takes `"text"` for a string here, because no column can be meant.
+    static SqlValue value(Cursor cursor) {
+        return cursor.token().kind() == Kind.QUOTED
+                ? new SqlValue.Text(cursor.advance().text())
+                : SqlValueParser.value(cursor);
+    }
+
+    /// Parses `AT TIME ZONE '…'` behind `now()`; without that the zone is the session's.
+    ///
+    /// @return the value of [Column#DEFAULT_ZONE]; empty for UTC
+    static Optional<String> zone(Cursor cursor) {
+        var zone = cursor.zone();
+        if (cursor.accept("AT", "TIME")) {
+            cursor.expect("ZONE");
+            zone = TimeZones.parse(cursor.string("a time zone"));
+        }
+        return zone.normalized().equals(ZoneOffset.UTC)
+                ? Optional.empty()
+                : Optional.of(zone.getId());
     }
 
     /// The change of an existing column's default.
@@ -61,7 +92,7 @@ public final class ColumnDefaults {
                         .orElseThrow(() ->
                                 TerraneException.rejected(
                                         ErrorCode.COLUMN_NOT_FOUND, "no column '%s'", name));
-        var wanted = of(InsertRows.inUtc(value, column.type(), zone), column.type());
+        var wanted = of(Assignment.ofConstant(value, column.type(), zone), column.type());
         return new TableAlteration.SetDefault(
                 name,
                 column.attributes().containsKey(Column.VECTOR)
@@ -115,7 +146,12 @@ public final class ColumnDefaults {
         }
         return switch (column.defaultValue().get()) {
             case ColumnDefault.Now _ ->
-                    TypeCoercion.toColumn(new SqlValue.Now(), column.type(), now);
+                    TypeCoercion.toColumn(
+                            zone(column)
+                                    .map(zone -> Assignment.day(now, ZoneId.of(zone)))
+                                    .orElseGet(SqlValue.Now::new),
+                            column.type(),
+                            now);
             case ColumnDefault.Constant(Literal.Whole(long value)) -> new TypedValue.Whole(value);
             case ColumnDefault.Constant(Literal.Real(double value)) -> new TypedValue.Real(value);
             case ColumnDefault.Constant(Literal.Text text) ->
@@ -123,12 +159,21 @@ public final class ColumnDefaults {
         };
     }
 
+    private static Optional<String> zone(Column column) {
+        return Optional.ofNullable(column.attributes().get(Column.DEFAULT_ZONE))
+                .filter(_ -> column.type() == ColumnType.DATE);
+    }
+
     /// As DESCRIBE shows it: text without quotes; empty without a default.
     public static String describe(Column column) {
         return column.defaultValue()
                 .map(value ->
                         switch (value) {
-                            case ColumnDefault.Now _ -> "current_timestamp()";
+                            case ColumnDefault.Now _ ->
+                                    "current_timestamp()"
+                                            + zone(column)
+                                                    .map(zone -> " AT TIME ZONE '" + zone + "'")
+                                                    .orElse("");
                             case ColumnDefault.Constant(var literal) ->
                                     text(literal, column.type());
                         })

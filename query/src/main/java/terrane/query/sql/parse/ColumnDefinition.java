@@ -47,7 +47,7 @@ record ColumnDefinition(
             if (flag.isPresent()) {
                 flags.add(flag.get());
             } else if (cursor.accept("DEFAULT")) {
-                defaultValue = ColumnDefaults.parse(cursor, type);
+                defaultValue = ColumnDefaults.parse(cursor, type, attributes);
             } else if (!ColumnAttributes.parse(cursor, type, attributes)) {
                 break;
             }

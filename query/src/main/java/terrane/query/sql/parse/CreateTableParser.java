@@ -72,7 +72,7 @@ final class CreateTableParser {
                 partitions = Optional.of(PartitionParser.parse(cursor, schema));
             } else if (options.isEmpty() && cursor.accept("WITH")) {
                 mergeWhere = where;
-                options = Optional.of(TableOptions.parse(cursor));
+                options = Optional.of(TableOptions.parseOfTable(cursor));
             } else if (cursor.accept("ENGINE")) {
                 isMetric = isMetricEngine();
             } else {

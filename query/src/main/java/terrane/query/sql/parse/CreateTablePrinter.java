@@ -44,7 +44,7 @@ public final class CreateTablePrinter {
                         String.join(",\n  ", lines),
                         table.isLogical() ? "" : partitions(table),
                         engine(table),
-                        options(table.options()));
+                        options(schema.writtenOptions()));
     }
 
     public static String engine(Table table) {

@@ -12,6 +12,7 @@ import terrane.core.table.TableSchema;
 import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Token;
 import terrane.query.sql.lex.Token.Kind;
+import terrane.query.value.Assignment;
 import terrane.query.value.SqlValue;
 import terrane.query.value.TypeCoercion;
 import terrane.query.value.TypedValue;
@@ -213,7 +214,10 @@ final class PartitionParser {
 
     private TypedValue coerce(Token where, SqlValue value, Column column) {
         try {
-            return TypeCoercion.toColumn(value, column.type(), Instant.EPOCH);
+            return TypeCoercion.toColumn(
+                    Assignment.ofConstant(value, column.type(), cursor.zone()),
+                    column.type(),
+                    Instant.EPOCH);
         } catch (TerraneException.Rejected e) {
             throw cursor.rejected(
                     where, e.code(), "partition column '" + column.name() + "': " + e.text());

@@ -1,10 +1,13 @@
 package terrane.query.sql.parse;
 
+import terrane.core.TerraneException;
 import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Token.Kind;
 import terrane.query.sql.parse.Statement.SetVariable;
 import terrane.query.value.SqlValue;
+import terrane.query.value.TimeZones;
 
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,7 +38,23 @@ final class SetParser {
                 variables.add(variable());
             }
         } while (cursor.acceptSymbol(","));
+        variables.forEach(this::followZone);
         return new Statement.SetVariables(variables);
+    }
+
+    /// The statements behind this one are parsed before it runs.
+    private void followZone(SetVariable variable) {
+        if (!variable.name().matches("time_?zone")) {
+            return;
+        }
+        try {
+            cursor.setZone(
+                    variable.value() instanceof SqlValue.Text(String name)
+                            ? TimeZones.parse(name).normalized()
+                            : ZoneOffset.UTC);
+        } catch (TerraneException.Rejected _) {
+            // The session refuses this statement when it is its turn, and none behind it runs.
+        }
     }
 
     /// Skips SESSION, `@@` or `@@session.` before a name.

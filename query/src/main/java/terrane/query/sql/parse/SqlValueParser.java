@@ -2,9 +2,11 @@ package terrane.query.sql.parse;
 
 import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Token.Kind;
+import terrane.query.value.IsoTimeParser;
 import terrane.query.value.SqlValue;
 
 import java.math.BigInteger;
+import java.time.LocalDate;
 import java.util.HexFormat;
 
 /// Parses constants.
@@ -94,8 +96,13 @@ final class SqlValueParser {
                 if (cursor.following().kind() != Kind.STRING) {
                     throw expected(cursor);
                 }
-                cursor.advance();
-                yield new SqlValue.Text(cursor.advance().text());
+                boolean isDate = cursor.advance().is("DATE");
+                String text = cursor.advance().text();
+                yield new SqlValue.Text(
+                        IsoTimeParser.parseDay(text, cursor.zone())
+                                .filter(_ -> isDate)
+                                .map(LocalDate::toString)
+                                .orElse(text));
             }
             default -> throw expected(cursor);
         };

@@ -3,6 +3,7 @@ package terrane.query.sql.parse;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.Column;
+import terrane.core.table.KeptOption;
 import terrane.core.table.MergeMode;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableName;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Parses and checks the table options in `WITH (name = 'value', …)`.
@@ -31,17 +31,26 @@ public final class TableOptions {
     /// either.
     public static final String FORMER_TTL = "former_ttl";
 
-    /// Options by which GreptimeDB tunes its storage. Terrane keeps and shows them; no result
-    /// depends on them.
-    private static final Pattern KEPT =
-            Pattern.compile(
-                    "comment|sst_format|skip_wal|wal_options|write_buffer_size|table_data_model"
-                            + "|former_ttl|primary_key_encoding"
-                            + "|(compaction|memtable|index)\\.[a-z0-9_.]+");
-
     private TableOptions() {}
 
+    /// Parses the options of a database, or of tables that writes create.
     static SortedMap<String, String> parse(Cursor cursor) {
+        var where = cursor.token();
+        return withoutInstant(cursor, where, parseOfTable(cursor));
+    }
+
+    private static SortedMap<String, String> withoutInstant(
+            Cursor cursor, Token where, SortedMap<String, String> options) {
+        if (TableSchema.INSTANT.equals(options.get(TableSchema.TTL))) {
+            throw cursor.rejected(
+                    where,
+                    ErrorCode.INVALID_ARGUMENT,
+                    "ttl = 'instant' keeps no rows, so only CREATE TABLE and ALTER TABLE take it");
+        }
+        return options;
+    }
+
+    static SortedMap<String, String> parseOfTable(Cursor cursor) {
         var options = new TreeMap<String, String>();
         cursor.expectSymbol("(");
         while (!cursor.acceptSymbol(")")) {
@@ -55,11 +64,33 @@ public final class TableOptions {
 
     /// Parses `name = 'value', …` without brackets.
     static SortedMap<String, String> parseList(Cursor cursor) {
+        var where = cursor.token();
         var options = new TreeMap<String, String>();
         do {
             option(cursor, options);
         } while (cursor.acceptSymbol(","));
-        return options;
+        return withoutInstant(cursor, where, options);
+    }
+
+    /// Parses what stands behind SET in ALTER TABLE. NULL and `''` remove a [KeptOption].
+    ///
+    /// @return empty values for the options to remove
+    static SortedMap<String, Optional<String>> parseChanges(Cursor cursor) {
+        var changes = new TreeMap<String, Optional<String>>();
+        do {
+            var where = cursor.token();
+            String name = name(cursor);
+            var value = value(cursor);
+            boolean isRemoved =
+                    KeptOption.named(name).isPresent()
+                            && (value.is("NULL") || value.text().isEmpty());
+            Optional<String> change =
+                    isRemoved ? Optional.empty() : Optional.of(stored(cursor, where, name, value));
+            if (changes.put(name, change) != null) {
+                throw twice(cursor, where, name);
+            }
+        } while (cursor.acceptSymbol(","));
+        return changes;
     }
 
     /// The options for new tables, from `x-greptime-hints: ttl=7d,append_mode=true` or
@@ -109,7 +140,7 @@ public final class TableOptions {
             String name = name(cursor);
             if (!name.matches("append_mode|merge_mode|ttl|followers")
                     && !(Dialect.isOption(name) && cursor.acceptsDialect())
-                    && !KEPT.matcher(name).matches()) {
+                    && KeptOption.named(name).isEmpty()) {
                 throw cursor.rejected(
                         where, ErrorCode.INVALID_ARGUMENT, "there is no option '" + name + "'");
             }
@@ -121,19 +152,34 @@ public final class TableOptions {
     private static void option(Cursor cursor, SortedMap<String, String> options) {
         var where = cursor.token();
         String name = name(cursor);
+        if (options.put(name, stored(cursor, where, name, value(cursor))) != null) {
+            throw twice(cursor, where, name);
+        }
+    }
+
+    private static TerraneException twice(Cursor cursor, Token where, String name) {
+        return cursor.rejected(where, "option '" + name + "' is given twice");
+    }
+
+    /// Parses `= 'value'`.
+    private static Token value(Cursor cursor) {
         cursor.expectSymbol("=");
-        var value = cursor.token();
-        switch (value.kind()) {
+        return switch (cursor.token().kind()) {
             case STRING, WORD, NUMBER, QUOTED -> cursor.advance();
             case HEX, SYMBOL, END -> throw cursor.expected("the option's value in '…'");
-        }
+        };
+    }
+
+    /// Checks an option, and returns its value as the catalog has it.
+    private static String stored(Cursor cursor, Token where, String name, Token value) {
         if (name.equals(TableSchema.TTL) && value.text().matches("(?i)|null|forever|0+[a-z]*")) {
-            value = new Token(Kind.STRING, TableSchema.FOREVER, value.begin(), value.end());
+            return TableSchema.FOREVER;
+        }
+        if (name.equals(TableSchema.TTL) && value.text().equalsIgnoreCase("instant")) {
+            return TableSchema.INSTANT;
         }
         check(cursor, where, name, value);
-        if (options.put(name, value.text()) != null) {
-            throw cursor.rejected(where, "option '" + name + "' is given twice");
-        }
+        return value.text();
     }
 
     private static void check(Cursor cursor, Token where, String name, Token value) {
@@ -160,25 +206,26 @@ public final class TableOptions {
                             value,
                             value.text().matches("[01]"),
                             "0 or 1: how many nodes follow each region, ready to take it over");
-            default -> {
-                if (!KEPT.matcher(name).matches()) {
-                    throw cursor.rejected(
-                            where,
-                            ErrorCode.INVALID_ARGUMENT,
-                            "table option '%s' is not supported; there are: append_mode,"
-                                            .formatted(name)
-                                    + " merge_mode, ttl, followers, and those by which"
-                                    + " GreptimeDB tunes its storage, which change nothing here");
-                }
-                boolean isCount = name.endsWith("_num") || name.endsWith("_count");
-                if (isCount && !value.text().matches("[0-9]{1,18}")) {
-                    throw cursor.rejected(
-                            value,
-                            ErrorCode.INVALID_ARGUMENT,
-                            "option '%s' is %s, expected an integer"
-                                    .formatted(name, value.quoteForMessage()));
-                }
-            }
+            default -> checkKept(cursor, where, name, value);
+        }
+    }
+
+    private static void checkKept(Cursor cursor, Token where, String name, Token value) {
+        var kept = KeptOption.named(name);
+        if (kept.isEmpty()) {
+            throw cursor.rejected(
+                    where,
+                    ErrorCode.INVALID_ARGUMENT,
+                    "table option '%s' is not supported; there are: append_mode,".formatted(name)
+                            + " merge_mode, ttl, followers, and those by which"
+                            + " GreptimeDB tunes its storage, which change nothing here");
+        }
+        if (!kept.get().canBe(value.text())) {
+            throw cursor.rejected(
+                    value,
+                    ErrorCode.INVALID_ARGUMENT,
+                    "option '%s' is %s, expected %s"
+                            .formatted(name, value.quoteForMessage(), kept.get().expected()));
         }
     }
 
@@ -194,15 +241,6 @@ public final class TableOptions {
     }
 
     private static void checkTtl(Cursor cursor, Token value) {
-        if (value.text().equals("instant")) {
-            throw cursor.unsupported(
-                    value,
-                    "ttl = 'instant' keeps no rows, but flows read stored rows here; give a time"
-                            + " that is longer than their windows, such as '1h'");
-        }
-        if (value.text().equals(TableSchema.FOREVER)) {
-            return;
-        }
         try {
             Durations.parse(TableSchema.TTL, value.text());
         } catch (TerraneException.Rejected e) {
@@ -221,7 +259,7 @@ public final class TableOptions {
     static MergeMode mergeMode(Cursor cursor, Token where, SortedMap<String, String> options) {
         boolean isAppendMode =
                 options.getOrDefault("append_mode", "false").equalsIgnoreCase("true");
-        if (isAppendMode && options.containsKey("merge_mode")) {
+        if (isAppendMode && "last_non_null".equals(options.get("merge_mode"))) {
             throw cursor.rejected(
                     where, "append_mode = 'true' keeps every row: leave out merge_mode");
         }

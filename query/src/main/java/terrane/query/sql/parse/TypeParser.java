@@ -1,5 +1,6 @@
 package terrane.query.sql.parse;
 
+import terrane.core.ErrorCode;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.sql.lex.Cursor;
@@ -36,6 +37,12 @@ final class TypeParser {
             return cursor.token().isSymbol("(")
                     ? timestamp(cursor)
                     : ColumnType.TIMESTAMP_MILLISECOND;
+        }
+        if (word.equals("INTERVAL")) {
+            throw cursor.rejected(
+                    token,
+                    ErrorCode.INVALID_ARGUMENT,
+                    "a column cannot have the type INTERVAL; store a number of seconds");
         }
         var type = named(word).orElseThrow(() -> expected(cursor));
         cursor.advance();

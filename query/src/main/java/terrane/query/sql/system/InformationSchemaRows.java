@@ -4,17 +4,21 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Column;
+import terrane.core.table.KeptOption;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.query.plan.TableLookup;
 import terrane.query.sql.parse.ColumnDefaults;
 import terrane.query.sql.parse.CreateTablePrinter;
 
+import tools.jackson.databind.json.JsonMapper;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,6 +39,7 @@ public final class InformationSchemaRows {
                                     stored.map(InformationSchemaRows::table),
                                     views.map(InformationSchemaRows::table))
                             .toList();
+            case TABLE_SEMANTICS -> stored.flatMap(InformationSchemaRows::semantics).toList();
             case COLUMNS ->
                     Stream.concat(
                                     stored.flatMap(
@@ -114,11 +119,13 @@ public final class InformationSchemaRows {
                 SystemCatalog.oid(view),
                 null,
                 "",
-                0L);
+                0L,
+                null,
+                null);
     }
 
     private static VirtualRow table(Table table) {
-        String options = options(table.options());
+        String options = options(table.schema().writtenOptions());
         return new VirtualRow.OfCatalog(
                 VirtualRow.row(
                         table.name().catalog(),
@@ -128,7 +135,40 @@ public final class InformationSchemaRows {
                         SystemCatalog.oid(table),
                         CreateTablePrinter.engine(table),
                         options,
-                        table.isLogical() ? 0L : (long) table.partitions().regionCount()));
+                        table.isLogical() ? 0L : (long) table.partitions().regionCount(),
+                        table.options().get(Column.COMMENT),
+                        created(table)));
+    }
+
+    /// In milliseconds. A logical table has the time index of its physical one.
+    private static @Nullable Long created(Table table) {
+        var seconds = table.schema().timeIndex().attributes().get(Column.TABLE_CREATED);
+        return seconds == null || table.isLogical() ? null : Long.parseLong(seconds) * 1_000;
+    }
+
+    private static Stream<VirtualRow> semantics(Table table) {
+        var given = new TreeMap<String, String>();
+        table.options()
+                .forEach((name, value) -> {
+                    if (name.startsWith(KeptOption.SEMANTIC)) {
+                        given.put(name.substring(KeptOption.SEMANTIC.length()), value);
+                    }
+                });
+        if (given.isEmpty()) {
+            return Stream.empty();
+        }
+        return Stream.of(
+                row(
+                        table.name().catalog(),
+                        table.name().schema(),
+                        table.name().table(),
+                        VirtualRow.unsigned(table.id()),
+                        given.remove("signal_type"),
+                        given.remove("source"),
+                        given.remove("source_version"),
+                        given.remove("pipeline"),
+                        given.remove("metric.metadata_quality"),
+                        given.isEmpty() ? null : JsonMapper.shared().writeValueAsString(given)));
     }
 
     private static Stream<VirtualRow> columns(TableName table, List<Column> columns) {
@@ -191,6 +231,7 @@ public final class InformationSchemaRows {
                                                 ? null
                                                 : CreateTablePrinter.print(
                                                         rule.regions().get(number), table.schema()),
-                                        table.id().region(number).value())));
+                                        table.id().region(number).value(),
+                                        created(table))));
     }
 }

@@ -9,9 +9,9 @@ SELECT table_catalog, table_schema, table_name, table_type, table_id,
   CAST(NULL AS UBIGINT) AS avg_row_length, engine, CAST(NULL AS UBIGINT) AS version,
   CAST(NULL AS VARCHAR) AS row_format, CAST(NULL AS UBIGINT) AS table_rows,
   CAST(NULL AS UBIGINT) AS data_free, CAST(NULL AS UBIGINT) AS auto_increment,
-  CAST(NULL AS TIMESTAMP_S) AS create_time, CAST(NULL AS TIMESTAMP_S) AS update_time,
+  CAST(create_time AS TIMESTAMP_S) AS create_time, CAST(NULL AS TIMESTAMP_S) AS update_time,
   CAST(NULL AS TIMESTAMP_S) AS check_time, 'utf8_bin' AS table_collation,
-  CAST(NULL AS UBIGINT) AS checksum, create_options, CAST(NULL AS VARCHAR) AS table_comment,
+  CAST(NULL AS UBIGINT) AS checksum, create_options, table_comment,
   'N' AS temporary, region_count
 FROM information_schema.tables;
 
@@ -42,8 +42,32 @@ SELECT table_catalog, table_schema, table_name, column_name, ordinal_position,
 FROM information_schema.columns;
 
 CREATE VIEW information_schema.partitions AS
-SELECT *, CAST(NULL AS TIMESTAMP_S) AS create_time, CAST(NULL AS TIMESTAMP_S) AS update_time
+SELECT * REPLACE (CAST(create_time AS TIMESTAMP_S) AS create_time),
+  CAST(NULL AS TIMESTAMP_S) AS update_time, CAST(NULL AS VARCHAR) AS subpartition_name,
+  CAST(NULL AS BIGINT) AS subpartition_ordinal_position,
+  CAST(NULL AS VARCHAR) AS subpartition_method, CAST(NULL AS VARCHAR) AS subpartition_expression,
+  CAST(NULL AS BIGINT) AS table_rows, CAST(NULL AS BIGINT) AS avg_row_length,
+  CAST(NULL AS BIGINT) AS data_length, CAST(NULL AS BIGINT) AS max_data_length,
+  CAST(NULL AS BIGINT) AS index_length, CAST(NULL AS BIGINT) AS data_free,
+  CAST(NULL AS TIMESTAMP_S) AS check_time, CAST(NULL AS BIGINT) AS checksum,
+  CAST(NULL AS VARCHAR) AS partition_comment, CAST(NULL AS VARCHAR) AS nodegroup,
+  CAST(NULL AS VARCHAR) AS tablespace_name
 FROM information_schema.partitions;
+
+CREATE VIEW information_schema.procedure_info AS
+SELECT *, CAST(NULL AS VARCHAR) AS lock_keys FROM information_schema.procedure_info;
+
+CREATE VIEW information_schema.region_statistics AS
+SELECT *, CAST(NULL AS UBIGINT) AS query_cpu_time_millis,
+  CAST(NULL AS UBIGINT) AS query_scanned_bytes
+FROM information_schema.region_statistics;
+
+CREATE VIEW information_schema.cluster_info AS
+SELECT *, CAST(NULL AS VARCHAR) AS peer_hostname, CAST(NULL AS BIGINT) AS total_cpu_millicores,
+  CAST(NULL AS BIGINT) AS total_memory_bytes, CAST(NULL AS BIGINT) AS cpu_usage_millicores,
+  CAST(NULL AS BIGINT) AS memory_usage_bytes, CAST(NULL AS VARCHAR) AS git_commit,
+  CAST(NULL AS VARCHAR) AS uptime, CAST(NULL AS VARCHAR) AS active_time
+FROM information_schema.cluster_info;
 
 CREATE VIEW information_schema.schemata AS
 SELECT 'greptime' AS catalog_name, schema_name, 'utf8' AS default_character_set_name,
@@ -96,7 +120,8 @@ FROM information_schema.statistics WHERE index_name IN ('PRIMARY', 'TIME INDEX')
 
 CREATE VIEW information_schema.engines AS
 SELECT 'mito' AS engine, 'DEFAULT' AS support, 'Storage engine for time-series data' AS comment,
-  'NO' AS transactions, 'NO' AS xa, 'NO' AS savepoints;
+  'NO' AS transactions, 'NO' AS xa, 'NO' AS savepoints
+UNION ALL SELECT 'metric', 'YES', 'Many small tables in the regions of one', 'NO', 'NO', 'NO';
 
 CREATE VIEW information_schema.build_info AS
 SELECT CAST(NULL AS VARCHAR) AS git_branch, CAST(NULL AS VARCHAR) AS git_commit,
@@ -149,6 +174,10 @@ SELECT '' AS schema_name, '' AS table_name, '' AS column_name, '' AS histogram W
 CREATE VIEW information_schema.column_privileges AS
 SELECT '' AS grantee, '' AS table_catalog, '' AS table_schema, '' AS table_name, '' AS column_name,
   '' AS privilege_type, '' AS is_grantable WHERE false;
+
+CREATE VIEW information_schema.optimizer_trace AS
+SELECT '' AS query, '' AS trace, CAST(0 AS BIGINT) AS missing_bytes_beyond_max_mem_size,
+  CAST(0 AS BIGINT) AS insufficient_privileges WHERE false;
 
 CREATE VIEW information_schema.session_status AS
 SELECT '' AS variable_name, '' AS variable_value WHERE false;

@@ -82,8 +82,12 @@ CREATE MACRO pg_indexes_size(_oid) AS CAST(NULL AS BIGINT);
 CREATE MACRO pg_total_relation_size(_oid) AS CAST(NULL AS BIGINT);
 CREATE MACRO pg_database_size(_oid) AS CAST(NULL AS BIGINT);
 CREATE MACRO pg_stat_get_numscans(_oid) AS CAST(NULL AS BIGINT);
-CREATE MACRO obj_description(_oid, _catalog) AS CAST(NULL AS VARCHAR);
-CREATE MACRO obj_description(_oid) AS CAST(NULL AS VARCHAR);
+CREATE MACRO obj_description(_oid, _catalog) AS
+  CASE WHEN _catalog = 'pg_class' THEN obj_description(_oid) END;
+CREATE MACRO obj_description(_oid) AS
+  (SELECT any_value(_comment)
+  FROM (SELECT table_id AS _id, table_comment AS _comment FROM information_schema.tables) AS _tables
+  WHERE _id = _oid);
 CREATE MACRO shobj_description(_oid, _catalog) AS CAST(NULL AS VARCHAR);
 CREATE MACRO col_description(_table, _column) AS
   (SELECT any_value(description) FROM pg_catalog.pg_description
@@ -203,7 +207,9 @@ SELECT CAST(t.table_id AS BIGINT) AS objoid, CAST(1259 AS BIGINT) AS classoid,
   CAST(c.ordinal_position AS INTEGER) AS objsubid, c.column_comment AS description
 FROM information_schema.columns c
   JOIN information_schema.tables t USING (table_schema, table_name)
-WHERE c.column_comment IS NOT NULL;
+WHERE c.column_comment IS NOT NULL
+UNION ALL SELECT CAST(table_id AS BIGINT), 1259, 0, table_comment
+FROM information_schema.tables WHERE table_comment IS NOT NULL;
 
 CREATE VIEW pg_catalog.pg_index AS
 SELECT key_oid AS indexrelid, table_oid AS indrelid, CAST(len(names) AS SMALLINT) AS indnatts,

@@ -478,7 +478,6 @@ class StatementParserTest {
                     %s) WITH ('compaction.twcs.trigger_file_num' = '8d')|TRN-001|expected an integer
                     %s, b STRING FULLTEXT INDEX WITH (backend = 'x'))|TRN-001|write bloom or
                     %s) WITH (ttl = 'soon')|TRN-002|'soon', a number in the digits 0 to 9 is
-                    %s) WITH (ttl = 'instant')|TRN-006|keeps no rows, but flows read stored
                     %s) ENGINE=file|TRN-006|the engines are mito and metric
                     %s, b INT PRIMARY KEY) PARTITION ON COLUMNS (b) (b < 'x')|TRN-004|column 90: p
                     %s, b INT) PARTITION ON COLUMNS (b) (b < 1)|TRN-002|'b' is not part of
