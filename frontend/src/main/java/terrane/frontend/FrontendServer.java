@@ -20,6 +20,7 @@ import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.catalog.MetasrvClient;
 import terrane.frontend.catalog.PooledRpcClient;
 import terrane.frontend.catalog.RpcClient;
+import terrane.frontend.job.LeaseScheduler;
 import terrane.frontend.job.flow.FlowManager;
 import terrane.frontend.job.flow.FlowRun;
 import terrane.frontend.job.flow.FlowScheduler;
@@ -91,6 +92,7 @@ public final class FrontendServer implements AutoCloseable {
     private final SelectDatabase database;
     private final ProcessManager processes;
     private final AuditLog audit;
+    private final Services services;
     private final RequestGate requestGate;
     private final FrontendHttp http;
     private final Map<FrontendConfig.Protocol, ClientPort> listeners =
@@ -155,12 +157,12 @@ public final class FrontendServer implements AutoCloseable {
                 new WriteService(
                         cache, ddl, inserter, new IdempotencyKeyFactory(self), audit, clock);
         var catalog = new StatementExecutor.Catalog(cache, ddl, metasrv);
-        var services = services(catalog, queries, writes, randomness);
+        services = services(catalog, queries, writes, randomness);
         requestGate = new RequestGate(clock);
         var monitoring = new MonitoringServices(services, clock);
-        var endpoints = endpoints(services, monitoring.endpoints(), budget, randomness);
+        var endpoints = endpoints(monitoring.endpoints(), budget, randomness);
         var authenticator = new Authenticator(clock, randomness);
-        var ports = new PortOpener(authenticator, endpoints, registry, services, monitoring.otlp());
+        var ports = new PortOpener(authenticator, endpoints, registry, monitoring.otlp());
         try {
             http = ports.http(config.bind(), config.protection());
         } catch (RuntimeException e) {
@@ -173,7 +175,9 @@ public final class FrontendServer implements AutoCloseable {
                 new FrontendHeartbeat(
                         metasrv, clock, self, address(), requestGate::setClusterFailure);
         connectionWarmer = new ConnectionWarmer(metasrv, rpcClient, clock);
-        schedulers.add(Threads.virtual("flow-scheduler", services.flows()::run));
+        schedulers.add(
+                Threads.virtual(
+                        "flow-scheduler", new LeaseScheduler(services.flows(), clock)::run));
         schedulers.addAll(monitoring.start(config, randomness));
         LOG.log(Level.INFO, () -> "frontend listens: http=" + address());
     }
@@ -225,10 +229,7 @@ public final class FrontendServer implements AutoCloseable {
     }
 
     private FrontendHttp.Endpoints endpoints(
-            Services services,
-            List<ApiEndpoint> apis,
-            MemoryLimiter budget,
-            Randomness randomness) {
+            List<ApiEndpoint> apis, MemoryLimiter budget, Randomness randomness) {
         var metasrv = services.catalog().metasrv();
         return new FrontendHttp.Endpoints(
                 new SqlEndpoint(services.sql(), budget, config.queryTimeout(), clock),
@@ -254,19 +255,17 @@ public final class FrontendServer implements AutoCloseable {
         private final Authenticator authenticator;
         private final FrontendHttp.Endpoints endpoints;
         private final PrometheusMeterRegistry registry;
-        private final Services services;
         private final OtlpWriter otlp;
 
         PortOpener(
                 Authenticator authenticator,
                 FrontendHttp.Endpoints endpoints,
                 PrometheusMeterRegistry registry,
-                Services services,
                 OtlpWriter otlp) {
             this.authenticator = authenticator;
             this.endpoints = endpoints;
             this.registry = registry;
-            this.services = services;
+
             this.otlp = otlp;
         }
 
@@ -349,6 +348,10 @@ public final class FrontendServer implements AutoCloseable {
     /// Who may do what on this frontend.
     private Access access() {
         return config.protection().effective(cache.access());
+    }
+
+    Services services() {
+        return services;
     }
 
     FrontendHttp http() {

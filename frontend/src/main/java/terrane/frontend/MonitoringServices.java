@@ -3,6 +3,7 @@ package terrane.frontend;
 import terrane.core.Randomness;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.frontend.job.LeaseScheduler;
 import terrane.frontend.job.rules.AlertmanagerClient;
 import terrane.frontend.job.rules.RuleScheduler;
 import terrane.frontend.job.rules.RuleStore;
@@ -71,7 +72,7 @@ final class MonitoringServices {
     /// @return threads that run until they are interrupted
     List<Thread> start(FrontendConfig config, Randomness randomness) {
         var alertmanagers = new AlertmanagerClient(config.monitoring().alertmanagers());
-        var scheduler =
+        var groups =
                 new RuleScheduler(
                         catalog.cache(),
                         catalog.ddl(),
@@ -81,6 +82,7 @@ final class MonitoringServices {
                         alertmanagers,
                         clock,
                         randomness.nextUuid());
+        var scheduler = new LeaseScheduler(groups, clock);
         var threads = new ArrayList<>(List.of(Threads.virtual("rule-scheduler", scheduler::run)));
         var recorder =
                 new MetricsRecorder(

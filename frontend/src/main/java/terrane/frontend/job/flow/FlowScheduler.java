@@ -11,6 +11,9 @@ import terrane.core.catalog.ObjectKey;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.DdlClient;
+import terrane.frontend.job.LeaseScheduler;
+import terrane.frontend.job.LeaseWatch;
+import terrane.frontend.job.LeasedJobs;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -18,18 +21,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 
 /// Runs the flows that are due. Every frontend does so; a lease in the catalog lets one of them run
 /// a flow at a time (decision 0043).
-public final class FlowScheduler {
+public final class FlowScheduler implements LeasedJobs {
     private static final System.Logger LOG = System.getLogger(FlowScheduler.class.getName());
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+
     private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(10);
 
     /// Longer than a statement and its last write take after a renewal.
@@ -43,16 +43,14 @@ public final class FlowScheduler {
     private final DdlClient ddl;
     private final Clock clock;
     private final Randomness randomness;
-    private final Semaphore permits = new Semaphore(RUNS_MAX);
-    private final Map<ObjectKey, Seen> seen = new ConcurrentHashMap<>();
-    private final Set<ObjectKey> running = ConcurrentHashMap.newKeySet();
+    private final Semaphore permits = new Semaphore(RUNS_MAX, true);
+
+    /// From when this frontend knows each flow as it is, or has last tried it.
+    private final LeaseWatch watch = new LeaseWatch();
 
     /// Where runs of this frontend began that did not end well. After a long pause such a run may
     /// have overwritten newer results, so the next one begins there again.
     private final Map<ObjectKey, List<SourceOffset>> unfinished = new ConcurrentHashMap<>();
-
-    /// @param sinceNanos from when this frontend knows the flow like this, or has last tried it
-    private record Seen(Flow flow, long sinceNanos) {}
 
     public FlowScheduler(FlowRun.Dependencies uses, Randomness randomness) {
         this.uses = uses;
@@ -62,32 +60,21 @@ public final class FlowScheduler {
         this.randomness = randomness;
     }
 
-    /// Runs until this thread is interrupted. Then it stops the runs, which give their leases back.
-    public void run() {
-        try (var tasks = Executors.newVirtualThreadPerTaskExecutor()) {
-            try {
-                while (true) {
-                    clock.sleep(CHECK_INTERVAL);
-                    startDue(tasks);
-                }
-            } catch (InterruptedException e) {
-                tasks.shutdownNow();
-            }
-        }
-    }
-
-    private void startDue(Executor tasks) throws InterruptedException {
+    @Override
+    public List<Job> due() {
         var flows = cache.objects(ObjectKey.Kind.FLOW).stream().map(Flow.class::cast).toList();
         var keys = flows.stream().map(Flow::key).collect(Collectors.toSet());
-        seen.keySet().retainAll(keys);
+        watch.retain(keys);
         unfinished.keySet().retainAll(keys);
-        for (var flow : flows) {
-            if (isDue(flow) && running.add(flow.key())) {
-                permits.acquire();
-                tasks.execute(() -> runInBackground(flow));
-            }
-        }
+        return flows.stream()
+                .filter(this::isDue)
+                .map(flow -> new Job(flow.key(), () -> runInBackground(flow)))
+                .toList();
     }
+
+    /// Each run gives its own lease back when it is interrupted.
+    @Override
+    public void giveBack() {}
 
     private boolean isDue(Flow flow) {
         var interval = flow.options().interval();
@@ -105,17 +92,17 @@ public final class FlowScheduler {
     }
 
     private boolean isUnchangedFor(Flow flow, Duration time) {
-        var first =
-                seen.merge(
-                        flow.key(),
-                        new Seen(flow, clock.nanos()),
-                        (known, now) -> known.flow().equals(flow) ? known : now);
-        return Duration.ofNanos(clock.nanos() - first.sinceNanos()).compareTo(time) >= 0;
+        return watch.isUnchangedFor(flow, time, clock.nanos());
     }
 
     private void runInBackground(Flow flow) {
         try {
-            var _ = tryRun(flow);
+            permits.acquire();
+            try {
+                var _ = tryRun(flow);
+            } finally {
+                permits.release();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (TerraneException e) {
@@ -132,9 +119,7 @@ public final class FlowScheduler {
                     "a flow has failed by a mistake in Terrane: flow=" + flow.name(),
                     e);
         } finally {
-            seen.remove(flow.key());
-            running.remove(flow.key());
-            permits.release();
+            watch.restart(flow.key());
         }
     }
 
@@ -149,7 +134,7 @@ public final class FlowScheduler {
             if (rows.isPresent()) {
                 return rows.getAsLong();
             }
-            clock.sleep(CHECK_INTERVAL);
+            clock.sleep(LeaseScheduler.CHECK_INTERVAL);
         }
         throw TerraneException.unavailable(
                 ErrorCode.TIMED_OUT, "%s is still running; see information_schema.flows", key);

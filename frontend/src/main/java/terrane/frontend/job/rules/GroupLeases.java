@@ -3,19 +3,17 @@ package terrane.frontend.job.rules;
 import terrane.core.catalog.CatalogObject.GroupLease;
 import terrane.core.catalog.CatalogObject.Replacement;
 import terrane.core.table.TableName;
+import terrane.frontend.job.LeaseWatch;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Decides which leases of rule groups one frontend takes, renews and deletes. It compares no
-/// clocks of two machines: a holder counts from before it asks for a renewal, the others from when
-/// they see it. For one thread.
+/// Decides which leases of rule groups one frontend takes, renews and deletes. For one thread.
 final class GroupLeases {
     static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(4);
 
@@ -27,10 +25,8 @@ final class GroupLeases {
     /// They are renewed in one entry of the Raft log.
     private static final int CHANGES_MAX = 1_000;
 
-    private record Seen(GroupLease lease, long sinceNanos) {}
-
     private final UUID self;
-    private Map<TableName, Seen> seen = Map.of();
+    private final LeaseWatch watch = new LeaseWatch();
 
     GroupLeases(UUID self) {
         this.self = self;
@@ -40,18 +36,13 @@ final class GroupLeases {
     /// @param leases all that exist
     /// @return the changes of the catalog, which renew all leases of this frontend first
     List<Replacement> changes(Set<TableName> groups, List<GroupLease> leases, long nowNanos) {
-        var next = new HashMap<TableName, Seen>();
+        var leased = leases.stream().map(GroupLease::name).collect(Collectors.toSet());
         var own = new ArrayList<Replacement>();
         var others = new ArrayList<Replacement>();
         for (var lease : leases) {
-            var known = seen.get(lease.name());
-            var since =
-                    known != null && known.lease().equals(lease)
-                            ? known
-                            : new Seen(lease, nowNanos);
-            next.put(lease.name(), since);
+
             boolean isOwn = lease.holder().equals(self);
-            if (isOwn || nowNanos - since.sinceNanos() >= TAKEOVER_DELAY.toNanos()) {
+            if (isOwn || watch.isUnchangedFor(lease, TAKEOVER_DELAY, nowNanos)) {
                 (isOwn ? own : others)
                         .add(
                                 groups.contains(lease.name())
@@ -62,9 +53,9 @@ final class GroupLeases {
                                         : Replacement.drop(lease));
             }
         }
-        seen = next;
+        watch.retain(leases.stream().map(GroupLease::key).collect(Collectors.toSet()));
         groups.stream()
-                .filter(name -> !next.containsKey(name))
+                .filter(name -> !leased.contains(name))
                 .forEach(name -> others.add(Replacement.create(new GroupLease(name, self, 0))));
         return Stream.concat(own.stream(), others.stream()).limit(CHANGES_MAX).toList();
     }

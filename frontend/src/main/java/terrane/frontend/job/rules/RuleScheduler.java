@@ -6,16 +6,15 @@ import terrane.core.catalog.CatalogObject.Replacement;
 import terrane.core.catalog.ObjectKey;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
-import terrane.core.time.Threads;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.DdlClient;
+import terrane.frontend.job.LeaseScheduler;
+import terrane.frontend.job.LeasedJobs;
 import terrane.frontend.job.rules.RuleStore.StoredGroup;
 import terrane.frontend.read.QueryService;
 import terrane.frontend.write.WriteService;
 
 import java.lang.System.Logger.Level;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +26,8 @@ import java.util.stream.Collectors;
 
 /// Evaluates the groups whose leases this frontend holds, each on a thread of its own. Every
 /// frontend does so (decision 0048).
-public final class RuleScheduler {
+public final class RuleScheduler implements LeasedJobs {
     private static final System.Logger LOG = System.getLogger(RuleScheduler.class.getName());
-
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
     /// A group makes up for so many evaluations that it has missed, for example in a failover.
     private static final int MISSED_MAX = 60;
@@ -51,7 +48,7 @@ public final class RuleScheduler {
     private final UUID self;
     private final GroupLeases leases;
     private final Semaphore permits = new Semaphore(EVALUATIONS_MAX, true);
-    private final Map<TableName, Thread> threads = new HashMap<>();
+
     private volatile Held held = new Held(Map.of(), 0);
     private long renewalNanos;
 
@@ -77,19 +74,32 @@ public final class RuleScheduler {
         this.renewalNanos = clock.nanos();
     }
 
-    /// Runs until this thread is interrupted. Then it gives the leases back, so that another
-    /// frontend goes on at once.
-    public void run() {
+    @Override
+    public List<Job> due() throws InterruptedException {
+        renew();
+        return held.groups().keySet().stream()
+                .filter(name -> current(name).isPresent())
+                .map(name -> new Job(new ObjectKey(ObjectKey.Kind.LEASE, name), () -> follow(name)))
+                .toList();
+    }
+
+    @Override
+    public void giveBack() {
+        held = new Held(Map.of(), 0);
+        var own =
+                allLeases().stream()
+                        .filter(lease -> lease.holder().equals(self))
+                        .map(Replacement::drop)
+                        .toList();
         try (alertmanagers) {
-            while (true) {
-                clock.sleep(CHECK_INTERVAL);
-                renew();
-                assignThreads();
-            }
+            var _ = own.isEmpty() || ddl.replace(own);
+        } catch (TerraneException e) {
+            LOG.log(
+                    Level.INFO,
+                    "the leases of rule groups were not given back, and expire: cause={0}",
+                    e.text());
         } catch (InterruptedException e) {
-            held = new Held(Map.of(), 0);
-            threads.values().forEach(Thread::interrupt);
-            giveBack();
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -125,16 +135,6 @@ public final class RuleScheduler {
                     "the leases of rule groups were not renewed; this is tried again: cause={0}",
                     e.text());
             clock.sleep(GroupLeases.RENEWAL_INTERVAL);
-        }
-    }
-
-    private void assignThreads() {
-        threads.values().removeIf(thread -> !thread.isAlive());
-        for (var name : held.groups().keySet()) {
-            if (current(name).isPresent()) {
-                threads.computeIfAbsent(
-                        name, _ -> Threads.virtual("rules-" + name.table(), () -> follow(name)));
-            }
         }
     }
 
@@ -175,7 +175,7 @@ public final class RuleScheduler {
         long due = group.dueMillis(clock.now().toEpochMilli());
         long next = group.dueMillis(before.evaluatedMillis() + group.intervalMillis());
         if (next > due) {
-            clock.sleep(CHECK_INTERVAL);
+            clock.sleep(LeaseScheduler.CHECK_INTERVAL);
             return before;
         }
         boolean isRecent = due - next <= MISSED_MAX * group.intervalMillis();
@@ -215,24 +215,6 @@ public final class RuleScheduler {
                     "the state of a rule group was not stored: group={0} cause={1}",
                     name,
                     e.text());
-        }
-    }
-
-    private void giveBack() {
-        var own =
-                allLeases().stream()
-                        .filter(lease -> lease.holder().equals(self))
-                        .map(Replacement::drop)
-                        .toList();
-        try {
-            var _ = own.isEmpty() || ddl.replace(own);
-        } catch (TerraneException e) {
-            LOG.log(
-                    Level.INFO,
-                    "the leases of rule groups were not given back, and expire: cause={0}",
-                    e.text());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -1,6 +1,7 @@
 package terrane.frontend.protocol.jaeger;
 
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
@@ -87,10 +88,6 @@ public record JaegerApi(QueryService queries, CatalogCache cache) {
         call.sendJson(status, Map.of("errors", List.of(Map.of("code", status, "msg", text))));
     }
 
-    private static String quoted(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
-    }
-
     /// A query that is put together, over a table that may not exist yet.
     private final class Query {
         private final Session session;
@@ -146,7 +143,8 @@ public record JaegerApi(QueryService queries, CatalogCache cache) {
             var schema = cache.table(name).map(Table::schema);
             for (var prefix : List.of(OtlpSpans.SPAN, OtlpSpans.RESOURCE, OtlpSpans.SCOPE)) {
                 schema.flatMap(known -> known.column(prefix + key))
-                        .ifPresent(column -> choices.add(quoted(column.name()) + "::VARCHAR = ?"));
+                        .ifPresent(column ->
+                                choices.add(Quoting.name(column.name()) + "::VARCHAR = ?"));
             }
             where(
                     "(" + String.join(" OR ", choices) + ")",
@@ -157,7 +155,7 @@ public record JaegerApi(QueryService queries, CatalogCache cache) {
         QueryResult run(String template) throws InterruptedException {
             try {
                 return queries.select(
-                        template.replace("%s", quoted(name.table()) + " WHERE " + conditions),
+                        template.replace("%s", Quoting.name(name.table()) + " WHERE " + conditions),
                         parameters,
                         session);
             } catch (TerraneException.Rejected e) {
