@@ -11,6 +11,7 @@ import terrane.cli.command.FrontendOptions;
 import terrane.cli.output.OutputOptions;
 import terrane.cli.output.Screen;
 import terrane.cli.process.ExitCode;
+import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
@@ -82,7 +83,7 @@ public final class SnapshotCommand {
                 options.print(find(client, name));
                 return ExitCode.OK;
             }
-            client.run("DROP SNAPSHOT " + quoted(name), "public");
+            client.run("DROP SNAPSHOT " + Quoting.name(name), "public");
             options.print(OutputOptions.object().put("dropped", name), "dropped snapshot " + name);
         }
         return ExitCode.OK;
@@ -99,9 +100,9 @@ public final class SnapshotCommand {
                     "CREATE %sSNAPSHOT %s ON %s.%s"
                             .formatted(
                                     isTemporary ? "TEMPORARY " : "",
-                                    quoted(name),
-                                    quoted(table.schema()),
-                                    quoted(table.table())));
+                                    Quoting.name(name),
+                                    Quoting.name(table.schema()),
+                                    Quoting.name(table.table())));
         } catch (TerraneException.Uncertain e) {
             return await(client, name, e);
         }
@@ -133,10 +134,5 @@ public final class SnapshotCommand {
         var all = client.query("SHOW SNAPSHOTS");
         var named = all.rows().stream().filter(row -> row.getFirst().asString().equals(name));
         return new SqlResult.Rows(all.columns(), List.copyOf(named.toList()));
-    }
-
-    /// A name as SQL takes it, whatever its characters are.
-    static String quoted(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
     }
 }

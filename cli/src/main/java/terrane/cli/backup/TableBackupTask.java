@@ -2,6 +2,7 @@ package terrane.cli.backup;
 
 import terrane.cli.client.SqlClient;
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
 import terrane.core.catalog.Snapshot;
@@ -75,7 +76,7 @@ final class TableBackupTask {
 
     private void drop(String snapshot) throws InterruptedException {
         try {
-            client.run("DROP SNAPSHOT " + SnapshotCommand.quoted(snapshot), TableName.SCHEMA);
+            client.run("DROP SNAPSHOT " + Quoting.name(snapshot), TableName.SCHEMA);
         } catch (TerraneException e) {
             LOG.log(Level.DEBUG, "cannot drop the snapshot; it ends by itself", e);
         }

@@ -2,6 +2,7 @@ package terrane.cli.backup;
 
 import terrane.cli.client.SqlClient;
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.core.Randomness;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
@@ -74,8 +75,8 @@ final class TableRestoreTask {
         client.run(
                 "ALTER TABLE %s RENAME %s"
                         .formatted(
-                                SnapshotCommand.quoted(temporary.table()),
-                                SnapshotCommand.quoted(target.name().table())),
+                                Quoting.name(temporary.table()),
+                                Quoting.name(target.name().table())),
                 temporary.schema());
     }
 
@@ -120,12 +121,8 @@ final class TableRestoreTask {
                         + " FROM information_schema."
                         + view
                         + " WHERE table_schema = current_schema() AND table_name = "
-                        + quoted(name.table());
+                        + Quoting.text(name.table());
         return client.query(sql, name.schema()).rows();
-    }
-
-    private static String quoted(String text) {
-        return "'" + text.replace("'", "''") + "'";
     }
 
     /// Blocks until every region has copied its files.
@@ -137,7 +134,7 @@ final class TableRestoreTask {
         try {
             client.query(
                     "ADMIN restore_table(%s, '%s', '%s')"
-                            .formatted(quoted(name.table()), encoded, folder),
+                            .formatted(Quoting.text(name.table()), encoded, folder),
                     name.schema());
         } catch (TerraneException.Uncertain e) {
             if (select("table_name", "tables", name).isEmpty()) {

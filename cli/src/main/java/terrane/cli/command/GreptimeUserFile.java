@@ -1,6 +1,7 @@
 package terrane.cli.command;
 
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
 import terrane.core.access.PasswordVerifier;
@@ -39,11 +40,10 @@ final class GreptimeUserFile {
             users.put(
                     user,
                     List.of(
-                            "CREATE USER %s PASSWORD '%s'"
+                            "CREATE USER %s PASSWORD %s"
                                     .formatted(
                                             user,
-                                            password(i, line.substring(equals + 1))
-                                                    .replace("'", "''")),
+                                            Quoting.text(password(i, line.substring(equals + 1)))),
                             "GRANT %s ON * TO %s".formatted(privileges(i, mode), user)));
         }
         var statements = new ArrayList<String>();

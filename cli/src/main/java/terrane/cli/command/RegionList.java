@@ -5,6 +5,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import terrane.cli.process.ExitCode;
+import terrane.core.Quoting;
 
 import java.util.concurrent.Callable;
 
@@ -22,7 +23,7 @@ final class RegionList implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        var where = table.isEmpty() ? "" : " WHERE table_name = '" + table.replace("'", "''") + "'";
+        var where = table.isEmpty() ? "" : " WHERE table_name = " + Quoting.text(table);
         var sql =
                 "SELECT table_schema AS database, table_name AS \"table\", region_id, peer_id,"
                         + " peer_addr, is_leader, status FROM information_schema.region_peers"

@@ -10,6 +10,7 @@ import terrane.cli.output.OutputOptions;
 import terrane.cli.process.ExitCode;
 import terrane.cli.process.PasswordReader;
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.core.Secret;
 import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
@@ -106,7 +107,7 @@ public final class UserCommand {
 
     private static void run(SqlClient client, String statement, String user, Secret password)
             throws InterruptedException {
-        var quoted = "'" + password.value().replace("'", "''") + "'";
+        var quoted = Quoting.text(password.value());
         client.run(statement.formatted(AccessScope.quoted(user), quoted), "public");
     }
 

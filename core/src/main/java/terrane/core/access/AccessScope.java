@@ -1,5 +1,6 @@
 package terrane.core.access;
 
+import terrane.core.Quoting;
 import terrane.core.table.TableName;
 
 /// What a privilege holds for. Tables are known by their names, so that a privilege can be granted
@@ -40,6 +41,6 @@ public sealed interface AccessScope {
 
     /// A name as SQL, in quotes if it needs them.
     static String quoted(String name) {
-        return name.matches("[a-z_][a-z0-9_]*") ? name : "\"" + name.replace("\"", "\"\"") + "\"";
+        return name.matches("[a-z_][a-z0-9_]*") ? name : Quoting.name(name);
     }
 }

@@ -1,6 +1,7 @@
 package terrane.core.partition;
 
 import terrane.core.Invariant;
+import terrane.core.Quoting;
 import terrane.core.table.Column;
 import terrane.core.table.IntegerRange;
 import terrane.core.table.Literal;
@@ -140,7 +141,7 @@ public final class PartitionAxis {
 
     private String sql(Literal constant) {
         return switch (constant) {
-            case Text text -> "'" + text.value().replace("'", "''") + "'";
+            case Text text -> Quoting.text(text.value());
             case Whole whole -> IntegerRange.text(column.type(), whole.value());
             case Real real -> Double.toString(real.value());
         };

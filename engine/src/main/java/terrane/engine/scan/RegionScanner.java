@@ -2,6 +2,7 @@ package terrane.engine.scan;
 
 import org.apache.arrow.memory.BufferAllocator;
 
+import terrane.core.Quoting;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.TableSchema;
 import terrane.duckdb.DuckDatabase;
@@ -60,7 +61,7 @@ public final class RegionScanner {
             views.add(
                     "CREATE TEMP VIEW %s AS %s"
                             .formatted(
-                                    Sql.name(relation.name()),
+                                    Quoting.name(relation.name()),
                                     String.join(" UNION ALL ", selects)));
         }
         return new ScanResult(

@@ -1,5 +1,6 @@
 package terrane.engine.scan;
 
+import terrane.core.Quoting;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
@@ -152,7 +153,7 @@ final class ScanPlanner {
     }
 
     private String userName(StoredColumn column) {
-        return Sql.name(ParquetColumns.known(schema, column.id()).name());
+        return Quoting.name(ParquetColumns.known(schema, column.id()).name());
     }
 
     private String select(String columns) {

@@ -1,6 +1,7 @@
 package terrane.engine.scan;
 
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.TimeRange;
@@ -31,11 +32,7 @@ public final class Sql {
         if (value.indexOf('\0') >= 0) {
             return "decode(" + blob(value) + ")"; // a null character would end the statement
         }
-        return "'" + value.replace("'", "''") + "'";
-    }
-
-    static String name(String name) {
-        return "\"" + name.replace("\"", "\"\"") + "\"";
+        return Quoting.text(value);
     }
 
     private static String blob(String value) {

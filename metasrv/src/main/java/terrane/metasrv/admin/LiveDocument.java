@@ -2,6 +2,7 @@ package terrane.metasrv.admin;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.Quoting;
 import terrane.core.RegionId;
 import terrane.core.catalog.Catalog;
 import terrane.core.catalog.Leadership;
@@ -160,7 +161,7 @@ final class LiveDocument implements LiveFeed.Cluster {
 
     private static String text(Literal literal) {
         return switch (literal) {
-            case Literal.Text text -> "'" + text.value().replace("'", "''") + "'";
+            case Literal.Text text -> Quoting.text(text.value());
             case Literal.Whole whole -> Long.toString(whole.value());
             case Literal.Real real -> Double.toString(real.value());
         };

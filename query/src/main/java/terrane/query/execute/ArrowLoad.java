@@ -5,6 +5,7 @@ import org.apache.arrow.c.Data;
 import org.apache.arrow.vector.ipc.ArrowStreamReader;
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.Quoting;
 import terrane.core.table.Column;
 import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TableScan;
@@ -126,6 +127,6 @@ public final class ArrowLoad {
     }
 
     public static String quoted(String name) {
-        return "\"" + name.replace("\"", "\"\"") + "\"";
+        return Quoting.name(name);
     }
 }

@@ -8,6 +8,7 @@ import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Schema;
 
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -89,7 +90,7 @@ public final class FileConverter implements AutoCloseable {
                             .filter(field ->
                                     format == FileFormat.JSON
                                             && field.getType() instanceof ArrowType.Decimal)
-                            .map(field -> ArrowLoad.quoted(field.getName()))
+                            .map(field -> Quoting.name(field.getName()))
                             .map(name -> name + "::VARCHAR AS " + name)
                             .collect(Collectors.joining(", "));
             // Readers of JSON would round decimals that are numbers.
@@ -129,12 +130,12 @@ public final class FileConverter implements AutoCloseable {
     public void read(List<Column> columns, long limit, RowSink sink) throws InterruptedException {
         var texts =
                 columns.stream()
-                        .map(column -> ArrowLoad.quoted(column.name()) + ": 'VARCHAR'")
+                        .map(column -> Quoting.name(column.name()) + ": 'VARCHAR'")
                         .collect(Collectors.joining(", ", "columns = {", "}"));
         var items =
                 columns.stream()
                         .map(column ->
-                                ArrowLoad.quoted(column.name())
+                                Quoting.name(column.name())
                                         + (column.type() == ColumnType.BINARY ? "::BLOB" : ""))
                         .collect(Collectors.joining(", "));
         query(

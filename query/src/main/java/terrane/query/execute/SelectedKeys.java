@@ -13,6 +13,7 @@ import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.ipc.ArrowReader;
 import org.duckdb.DuckDBResultSet;
 
+import terrane.core.Quoting;
 import terrane.core.rows.ColumnBuilder;
 import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchBuilder;
@@ -50,7 +51,7 @@ public final class SelectedKeys implements AutoCloseable {
         return "SELECT %s FROM %s WHERE (%s\n)"
                 .formatted(
                         columns(table).stream()
-                                .map(column -> ArrowLoad.quoted(column.name()))
+                                .map(column -> Quoting.name(column.name()))
                                 .collect(Collectors.joining(", ")),
                         name(table),
                         condition);
@@ -62,9 +63,7 @@ public final class SelectedKeys implements AutoCloseable {
     }
 
     private static String name(Table table) {
-        return ArrowLoad.quoted(table.name().schema())
-                + "."
-                + ArrowLoad.quoted(table.name().table());
+        return Quoting.name(table.name().schema()) + "." + Quoting.name(table.name().table());
     }
 
     private static List<Column> columns(Table table) {

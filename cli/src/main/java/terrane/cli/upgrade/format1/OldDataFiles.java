@@ -3,6 +3,7 @@ package terrane.cli.upgrade.format1;
 import org.duckdb.DuckDBDriver;
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.Quoting;
 import terrane.core.rows.ColumnBuilder;
 import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchBuilder;
@@ -51,9 +52,10 @@ final class OldDataFiles implements AutoCloseable {
     long read(Path file, TableSchema schema, BatchSink sink)
             throws SQLException, InterruptedException, IOException {
         // DuckDB takes some characters of a path for a pattern.
-        var pattern =
-                file.toAbsolutePath().toString().replaceAll("[*?\\[]", "[$0]").replace("'", "''");
-        var source = " FROM read_parquet('%s', hive_partitioning = false)".formatted(pattern);
+        var pattern = file.toAbsolutePath().toString().replaceAll("[*?\\[]", "[$0]");
+        var source =
+                " FROM read_parquet(%s, hive_partitioning = false)"
+                        .formatted(Quoting.text(pattern));
         var columns = storedColumns(source, schema);
         var sql =
                 columns.stream()

@@ -3,6 +3,7 @@ package terrane.frontend.protocol.postgres;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.core.TerraneException;
 
 import java.nio.ByteBuffer;
@@ -58,11 +59,7 @@ final class ParameterText {
             }
             return "X'" + text.substring(2) + "'";
         }
-        return quoted(text);
-    }
-
-    private static String quoted(String text) {
-        return "'" + text.replace("'", "''") + "'";
+        return Quoting.text(text);
     }
 
     private static String number(String text, int type) {
@@ -95,7 +92,7 @@ final class ParameterText {
         var bytes = ByteBuffer.wrap(value);
         int size = sizeBytes(type);
         if (size < 0) {
-            return quoted(new String(value, StandardCharsets.UTF_8));
+            return Quoting.text(new String(value, StandardCharsets.UTF_8));
         }
         if (value.length != size) {
             throw MessageReader.malformed(
@@ -109,11 +106,12 @@ final class ParameterText {
             case OID -> Integer.toUnsignedString(bytes.getInt());
             case 700 -> number(Float.toString(bytes.getFloat()), type);
             case 701 -> number(Double.toString(bytes.getDouble()), type);
-            case 1082 -> quoted(PostgresTimes.day(bytes.getInt()));
-            case 1083 -> quoted(PostgresTimes.time(Math.abs(bytes.getLong() % 86_400_000_000L)));
-            case 1114 -> quoted(PostgresTimes.instant(bytes.getLong()).replace("Z", ""));
-            case 1184 -> quoted(PostgresTimes.instant(bytes.getLong()));
-            default -> quoted(new UUID(bytes.getLong(), bytes.getLong()).toString());
+            case 1082 -> Quoting.text(PostgresTimes.day(bytes.getInt()));
+            case 1083 ->
+                    Quoting.text(PostgresTimes.time(Math.abs(bytes.getLong() % 86_400_000_000L)));
+            case 1114 -> Quoting.text(PostgresTimes.instant(bytes.getLong()).replace("Z", ""));
+            case 1184 -> Quoting.text(PostgresTimes.instant(bytes.getLong()));
+            default -> Quoting.text(new UUID(bytes.getLong(), bytes.getLong()).toString());
         };
     }
 
