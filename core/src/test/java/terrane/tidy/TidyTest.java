@@ -70,6 +70,11 @@ class TidyTest {
     }
 
     @Test
+    void packagesAreSmallAndImportOneWay() {
+        assertThat(new Packages().check(sources)).isEmpty();
+    }
+
+    @Test
     void modulesKeepToTheirEdges() throws IOException {
         var poms = texts(path -> path.matches("(testing/)?[^/]+/pom\\.xml"));
         var modules = new TreeMap<String, String>();
