@@ -175,9 +175,7 @@ public final class FrontendServer implements AutoCloseable {
                 new FrontendHeartbeat(
                         metasrv, clock, self, address(), requestGate::setClusterFailure);
         connectionWarmer = new ConnectionWarmer(metasrv, rpcClient, clock);
-        schedulers.add(
-                Threads.virtual(
-                        "flow-scheduler", new LeaseScheduler(services.flows(), clock)::run));
+        schedulers.add(Threads.virtual("flow-scheduler", services.flows()::run));
         schedulers.addAll(monitoring.start(config, randomness));
         LOG.log(Level.INFO, () -> "frontend listens: http=" + address());
     }
@@ -188,7 +186,7 @@ public final class FrontendServer implements AutoCloseable {
             QueryService queries,
             WriteService writes,
             StatementExecutor sql,
-            FlowScheduler flows) {}
+            LeaseScheduler flows) {}
 
     private Services services(
             StatementExecutor.Catalog catalog,
@@ -220,7 +218,7 @@ public final class FrontendServer implements AutoCloseable {
                         audit,
                         randomness,
                         clock);
-        return new Services(catalog, queries, writes, sql, flows);
+        return new Services(catalog, queries, writes, sql, new LeaseScheduler(flows, clock));
     }
 
     private LineParserPool parsers(Randomness randomness) {
