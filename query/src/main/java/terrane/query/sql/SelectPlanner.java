@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.catalog.CatalogObject;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
 import terrane.core.table.Table;
@@ -24,7 +23,7 @@ import terrane.query.sql.dialect.QuerySyntax;
 import terrane.query.sql.dialect.SessionVariables;
 import terrane.query.sql.distribute.DistributedSelect;
 import terrane.query.sql.distribute.SelectDistributor;
-import terrane.query.sql.flow.FlowAnalyzer;
+import terrane.query.sql.flow.FlowPlanner;
 import terrane.query.sql.flow.FlowQuery;
 import terrane.query.sql.parse.TqlQuery;
 import terrane.query.sql.rewrite.FunctionRewriter;
@@ -116,7 +115,7 @@ public final class SelectPlanner {
     private static String refuse(TqlQuery query) {
         throw TerraneException.rejected(
                 ErrorCode.UNSUPPORTED,
-                "views and flows cannot have TQL; write a SELECT in place of %s",
+                "views cannot have TQL; write a SELECT in place of %s",
                 TerraneException.quoted(query.promql()));
     }
 
@@ -162,18 +161,11 @@ public final class SelectPlanner {
     }
 
     /// Finds the keys and the time window of a flow's query.
-    public FlowQuery flow(CatalogObject.Query query, TableLookup tables)
-            throws InterruptedException {
-        var plan = plan(query.sql(), query.schema(), tables);
+    public FlowQuery flow(FlowPlanner.Input query) throws InterruptedException {
+        var plan = plan(query.sql(), query.schema(), query.zone(), query.tables());
         var columns = columns(plan);
         try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
-            var sources = plan.scans().stream().map(TableScan::table).distinct().toList();
-            if (sources.stream().anyMatch(Table::isPhysical)) { // the query names logical tables
-                var tree = SqlAst.parse(session, QuerySyntax.toDuck(query.sql()));
-                ViewExpansion.expand(session, tree, query.schema(), tables);
-                sources = walk(tree, query.schema(), tables).storedTables();
-            }
-            return new FlowAnalyzer(session, query, sources, functions(session)).analyze(columns);
+            return new FlowPlanner(session, functions(session), query).plan(plan, columns);
         }
     }
 

@@ -1,39 +1,43 @@
 package terrane.frontend.job.flow;
 
-import terrane.core.WalOffset;
+import terrane.core.access.AccessScope;
+import terrane.core.access.Privilege;
 import terrane.core.catalog.CatalogObject.Flow;
 import terrane.core.catalog.CatalogObject.SourceOffset;
 import terrane.core.scan.TimeRange;
-import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
+import terrane.core.table.TableAlteration;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.read.QueryService;
-import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.frontend.statement.DeleteExecutor;
 import terrane.frontend.statement.InsertExecutor;
 import terrane.frontend.write.WriteService;
-import terrane.query.result.CollectedRows;
-import terrane.query.sql.dialect.SqlParameters;
-import terrane.query.sql.parse.Statement;
-import terrane.query.value.SqlValue;
+import terrane.query.sql.flow.FlowQuery;
+import terrane.wire.message.FrontendRequest;
 
-import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.zip.CRC32C;
 
-/// One run of a flow: asks the source's regions what has changed, and computes those windows again.
-/// Repeating a run gives the same rows.
+/// One run of a flow: writes the rows that the query returns, and deletes those that it no longer
+/// returns. With windows, it asks the source's regions what has changed, and computes only these
+/// windows again. Repeating a run gives the same rows.
 public final class FlowRun {
     /// Of each statement.
     static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    /// Begins [#warning].
+    static final String SHORT_KEY = "the key of the sink is too short";
 
     public record Dependencies(
             CatalogCache cache,
@@ -50,28 +54,42 @@ public final class FlowRun {
         void renew() throws InterruptedException;
     }
 
-    private record Span(Instant from, Instant before) {}
-
     private final Dependencies uses;
     private final Flow flow;
-    private final Session session;
-    private final Table source;
+    private final FlowSession session;
+    private final FlowQuery query;
     private final FlowSink sink;
-    private final List<TimeRange> changed = new ArrayList<>();
-    private final List<SourceOffset> offsets = new ArrayList<>();
+    private SourceChanges changes = new SourceChanges(List.of(), Map.of(), false);
+
+    /// Whether the run relies on no result of an earlier one.
+    private boolean isTotal = true;
+
+    private boolean hasLostRows;
 
     FlowRun(Dependencies uses, Flow flow) throws InterruptedException {
         this.uses = uses;
         this.flow = flow;
-        var cache = uses.cache();
-        var client = Session.Client.ofTask(flow.key().toString(), flow.owner(), cache::access);
-        session = new Session(client, flow.query().schema(), TIMEOUT);
-        flow.query().zone().ifPresent(zone -> session.setTimeZone(zone.getId()));
-        var query =
-                uses.selects().selectPlanner().flow(flow.query(), ReadableTables.of(cache, client));
-        source = query.sources().getFirst();
+        var client =
+                Session.Client.ofTask(flow.key().toString(), flow.owner(), uses.cache()::access);
+        session = new FlowSession(uses, flow.query(), client);
+        query = session.plan();
         FlowSink.checkPrivileges(flow.options().sink(), client);
-        sink = new FlowSink(uses.ddl().existing(flow.options().sink()), query);
+        var table = uses.ddl().existing(flow.options().sink());
+        if (flow.query().isSinkOwner() || SinkSchema.isAutomatic(table)) {
+            table = alter(table, SinkSchema.additions(table, query));
+        }
+        table = alter(table, SinkSchema.widenings(new FlowSink(table, query), query, isOwner()));
+        sink = new FlowSink(table, query);
+    }
+
+    private Table alter(Table table, List<TableAlteration> alterations)
+            throws InterruptedException {
+        if (alterations.isEmpty()) {
+            return table;
+        }
+        session.session().client().check(Privilege.DEFINE, new AccessScope.OneTable(table.name()));
+        uses.ddl().alter(new FrontendRequest.AlterTable(table.name(), alterations));
+        return uses.ddl().existing(table.name());
     }
 
     /// @return whether there is something to compute
@@ -79,57 +97,117 @@ public final class FlowRun {
         if (sink.window().isEmpty()) {
             return true;
         }
-        var known =
-                since.stream()
-                        .collect(Collectors.toMap(SourceOffset::region, SourceOffset::offset));
-        for (var region : source.regions()) {
-            var reply =
-                    uses.selects()
-                            .changes(region, known.getOrDefault(region, WalOffset.ZERO), session);
-            changed.addAll(reply.times());
-            offsets.add(new SourceOffset(region, reply.applied()));
+        var before = FlowCheckpoint.decode(since);
+        var regions = sink.window().get().source().regions();
+        SourceChanges.Regions asked =
+                (region, offset) -> uses.selects().changes(region, offset, session.session());
+        isTotal = !before.holdsFor(definitions());
+        if (!isTotal) {
+            changes = SourceChanges.find(regions, before.offsets(), asked);
+            isTotal = changes.mayBeTruncated() && isOwner();
         }
-        return !changed.isEmpty();
+        if (isTotal) {
+            changes = SourceChanges.find(regions, Map.of(), asked);
+        }
+        hasLostRows = before.hasLostRows() && !isTotal;
+        return isTotal || !changes.times().isEmpty();
+    }
+
+    private long definitions() {
+        var columns = sink.table().schema().columns().stream();
+        var text =
+                query.definitions()
+                        + sink.table().id()
+                        + columns.filter(each -> sink.filled().contains(each.name()))
+                                .map(each -> each.id() + each.type().label())
+                                .toList();
+        var hash = new CRC32C();
+        hash.update(text.getBytes(StandardCharsets.UTF_8));
+        return hash.getValue();
     }
 
     /// From where the next run must look for changes.
     List<SourceOffset> offsets() {
-        return List.copyOf(offsets);
+        return new FlowCheckpoint(changes.offsets(), OptionalLong.of(definitions()), hasLostRows)
+                .encode();
+    }
+
+    /// Says why the sink differs from the query after this run; empty if it does not. Earlier
+    /// releases have not looked for lost rows, so for their flows it is enough that some may be.
+    String warning() {
+        if (!hasLostRows && !(flow.query().zone().isEmpty() && sink.isKeyShort())) {
+            return "";
+        }
+        return ("%s, so rows of the query overwrite each other; create the flow again with a new"
+                        + " sink, or with one whose PRIMARY KEY and TIME INDEX tell the rows"
+                        + " apart: sink=%s key=%s")
+                .formatted(SHORT_KEY, sink.table().name(), sink.keyNames());
     }
 
     /// @return the number of rows written
     long compute(LeaseCheck lease) throws InterruptedException {
-        if (sink.window().isEmpty()) {
-            return insert(sink.rows(flow.query().sql()));
+        if (sink.window().isPresent()) {
+            var type = sink.table().schema().timeIndex().type();
+            return computeWindows(new WindowFinder(session, sink.window().get(), type), lease);
         }
+        Optional<TimeRange> cleared =
+                isOwner() && !sink.isHistory() ? Optional.of(unexpired()) : Optional.empty();
+        return replace(sink.rows(flow.query().sql(), TimeRange.ALL), cleared, lease);
+    }
+
+    private long computeWindows(WindowFinder finder, LeaseCheck lease) throws InterruptedException {
         long rows = 0;
-        var done = Instant.MIN;
-        for (var times : TimeRange.union(changed)) {
-            var first =
-                    Collections.max(List.of(done, oldest(), windowOf(time(times.from())).from()));
-            // A time with nanoseconds may be rounded up.
-            var before = windowOf(time(times.to()).plusNanos(999)).before();
-            if (first.isBefore(before)) {
-                rows += compute(new Span(first, before), lease);
-                done = before;
+        long next = oldest(finder);
+        boolean clearsGaps = isTotal && isOwner();
+        for (var times : changes.times()) {
+            var part = finder.find(times, next);
+            var windows = new TimeRange(Math.max(next, part.windows().from()), part.windows().to());
+            if (windows.isEmpty()) {
+                continue;
             }
+            var cleared = clearsGaps ? new TimeRange(next, windows.to()) : windows;
+            rows +=
+                    replace(
+                            sink.rows(part.sql().orElse(flow.query().sql()), windows),
+                            Optional.of(cleared).filter(_ -> isOnlyWriter()),
+                            lease);
+            if (windows.to() == Long.MAX_VALUE) {
+                return rows;
+            }
+            next = windows.to() + 1;
+        }
+        if (clearsGaps) {
+            lease.renew();
+            session.delete(sink, sink.within(new TimeRange(next, Long.MAX_VALUE)));
         }
         return rows;
     }
 
-    private long compute(Span windows, LeaseCheck lease) throws InterruptedException {
+    /// @param cleared the times at which the sink is to have no other rows
+    /// @return the number of rows written
+    private long replace(String rows, Optional<TimeRange> cleared, LeaseCheck lease)
+            throws InterruptedException {
         lease.renew();
-        long rows = insert(sink.rows(windows.from(), windows.before()));
-        if (isOnlyWriter()
-                && numbers(sink.count(windows.from(), windows.before())).getFirst() > rows) {
+        long written = session.insert(sink, rows);
+        long keys = written;
+        if (!sink.isKeyProven() && written > 1) {
             lease.renew();
-            uses.deletes()
-                    .delete(
-                            sink.deleteOthers(windows.from(), windows.before(), session.schema()),
-                            session,
-                            uses.writes().freshKeys());
+            var counts = session.numbers(sink.countKeys(rows));
+            keys = counts.getFirst();
+            hasLostRows |= counts.getLast() > 0;
         }
-        return rows;
+        // Without windows, rows may have been written at other times than those that are cleared.
+        boolean isCounted = sink.window().isPresent() || cleared.equals(Optional.of(TimeRange.ALL));
+        if (cleared.isPresent()
+                && (!isCounted || session.numbers(sink.count(cleared.get())).getFirst() > keys)) {
+            lease.renew();
+            session.delete(sink, sink.others(cleared.get(), rows));
+        }
+        return written;
+    }
+
+    private boolean isOwner() {
+        return flow.query().isSinkOwner() && isOnlyWriter();
     }
 
     private boolean isOnlyWriter() {
@@ -140,53 +218,41 @@ public final class FlowRun {
                 == 1;
     }
 
+    /// The time before which rows of a source have expired, or will during this run.
+    private Optional<Instant> expiry(Instant now) {
+        return query.sources().stream()
+                .flatMap(source -> source.schema().ttl().stream())
+                .map(ttl ->
+                        now.minus(ttl).plus(Collections.min(List.of(TIMEOUT, ttl.dividedBy(4)))))
+                .max(Instant::compareTo);
+    }
+
+    /// The times of the sink at which a missing result does not come from expired rows.
+    private TimeRange unexpired() {
+        var now = uses.clock().now();
+        var limits = new ArrayList<Instant>();
+        expiry(now).ifPresent(limits::add);
+        flow.options().expireAfter().map(now::minus).ifPresent(limits::add);
+        if (limits.isEmpty() || !sink.hasTime()) {
+            return TimeRange.ALL;
+        }
+        var type = sink.table().schema().timeIndex().type();
+        return new TimeRange(WindowFinder.floor(Collections.max(limits), type), Long.MAX_VALUE);
+    }
+
     /// Returns the first window to compute. An earlier window keeps its result, because its rows
     /// have expired or soon will. The current window is always computed.
-    private Instant oldest() throws InterruptedException {
+    private long oldest(WindowFinder finder) throws InterruptedException {
         var now = uses.clock().now();
-        var limits = new ArrayList<>(List.of(Instant.MIN));
+        long oldest = Long.MIN_VALUE;
         if (flow.options().expireAfter().isPresent()) {
-            limits.add(windowOf(now.minus(flow.options().expireAfter().get())).from());
+            oldest = finder.windowOf(now.minus(flow.options().expireAfter().get()));
         }
-        if (source.schema().ttl().isPresent()) {
-            var ttl = source.schema().ttl().get();
-            var margin = Collections.min(List.of(TIMEOUT, ttl.dividedBy(4)));
-            limits.add(
-                    Collections.min(
-                            List.of(
-                                    windowOf(now.minus(ttl).plus(margin)).before(),
-                                    windowOf(now).from())));
+        var expiry = expiry(now);
+        if (expiry.isPresent()) {
+            long whole = finder.windowOf(expiry.get()) + 1;
+            oldest = Math.max(oldest, Math.min(whole, finder.windowOf(now)));
         }
-        return Collections.max(limits);
-    }
-
-    private Instant time(long value) {
-        return source.schema().timeIndex().type().instant(value);
-    }
-
-    private Span windowOf(Instant time) throws InterruptedException {
-        var micros = BigInteger.valueOf(time.getEpochSecond() * 1_000_000 + time.getNano() / 1_000);
-        var bounds =
-                numbers(
-                        SqlParameters.bind(
-                                sink.window().orElseThrow().boundsSql(),
-                                List.of(new SqlValue.Whole(micros))));
-        var type = ColumnType.TIMESTAMP_MICROSECOND;
-        return new Span(type.instant(bounds.getFirst()), type.instant(bounds.getLast()));
-    }
-
-    private List<Long> numbers(String sql) throws InterruptedException {
-        var rows = new CollectedRows();
-        uses.selects().run(new Statement.Select(sql, session.schema()), session, rows);
-        return rows.result().rows().getFirst().stream()
-                .map(cell -> (Long) Objects.requireNonNull(cell))
-                .toList();
-    }
-
-    private long insert(String rows) throws InterruptedException {
-        return uses.inserts()
-                .insertQuery(
-                        sink.insert(rows, session.schema()), session, uses.writes().freshKeys())
-                .count();
+        return oldest;
     }
 }

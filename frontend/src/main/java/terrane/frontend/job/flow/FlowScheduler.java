@@ -151,7 +151,9 @@ public final class FlowScheduler implements LeasedJobs {
                         : unfinished.getOrDefault(flow.key(), before.offsets());
         try {
             var run = new FlowRun(uses, flow);
-            if (!run.findChanges(since) && before.lease().isEmpty() && before.error().isEmpty()) {
+            if (!run.findChanges(since)
+                    && before.lease().isEmpty()
+                    && before.error().equals(run.warning())) {
                 return OptionalLong.of(0);
             }
             if (!lease.take()) {
@@ -161,7 +163,11 @@ public final class FlowScheduler implements LeasedJobs {
             long rows = run.compute(lease);
             if (!lease.save(
                     new FlowProgress(
-                            Optional.empty(), run.offsets(), Optional.of(began), rows, ""))) {
+                            Optional.empty(),
+                            run.offsets(),
+                            Optional.of(began),
+                            rows,
+                            run.warning()))) {
                 throw lost();
             }
             unfinished.remove(flow.key());

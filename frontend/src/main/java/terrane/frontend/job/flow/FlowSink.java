@@ -6,188 +6,257 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
-import terrane.core.partition.PartitionRule;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
-import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
-import terrane.core.table.TableSchema;
 import terrane.frontend.session.Session;
 import terrane.query.execute.SelectedKeys;
-import terrane.query.sql.dialect.SqlParameters;
 import terrane.query.sql.flow.FlowQuery;
-import terrane.query.sql.parse.CreateTablePrinter;
-import terrane.query.sql.parse.Statement;
-import terrane.query.value.SqlValue;
-import terrane.wire.message.FrontendRequest;
+import terrane.query.sql.flow.FlowWindow;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Says which column of a flow's query goes to which column of its sink, and writes the statements
-/// that bring the sink up to date.
-public final class FlowSink {
-    // As GreptimeDB calls them.
-    private static final String UPDATED = "update_at";
-    private static final String NO_TIME = "__ts_placeholder";
-
+/// Says which column of a flow's query goes to which column of its sink, and writes the SQL that
+/// brings the sink up to date. Ranges of times are in the unit of the sink's time index.
+final class FlowSink {
     private final Table table;
     private final FlowQuery query;
 
     /// The sink's column for each of the query.
-    private final List<String> columns;
+    private final List<Column> columns;
 
     /// Expressions for further columns of the sink.
     private final Map<String, String> added = new TreeMap<>();
 
+    private final boolean isNumbered;
+
     /// Matches the columns by their names if the sink has all of them, otherwise by position.
     ///
     /// @throws TerraneException.Rejected if the table cannot take the rows
-    public FlowSink(Table table, FlowQuery query) {
+    FlowSink(Table table, FlowQuery query) {
         this.table = table;
         this.query = query;
         var names = query.columns().stream().map(Column::name).toList();
-        var all = table.schema().columns().stream().map(Column::name).toList();
+        var all = table.schema().columns();
         var own =
                 all.stream()
-                        .filter(name ->
-                                names.contains(name)
-                                        || !(name.equals(UPDATED) || name.equals(NO_TIME)))
+                        .filter(each ->
+                                names.contains(each.name())
+                                        || !SinkSchema.ADDED.contains(each.name()))
                         .toList();
-        columns = all.containsAll(names) ? names : own;
-        if (all.contains(UPDATED) && !columns.contains(UPDATED)) {
-            added.put(UPDATED, "now()");
-        }
-        if (all.contains(NO_TIME) && !columns.contains(NO_TIME)) {
-            added.put(NO_TIME, "0");
-        }
-        var mode = table.schema().mergeMode();
-        boolean isComplete =
-                table.schema().columns().stream()
-                        .filter(column ->
-                                own.contains(column.name()) && !columns.contains(column.name()))
-                        .allMatch(column ->
-                                column.defaultValue().isPresent()
-                                        || (column.nullable() && mode == MergeMode.LAST_NON_NULL));
-        if (columns.size() != names.size() || !isComplete) {
+        var named = names.stream().flatMap(name -> table.schema().column(name).stream()).toList();
+        columns = named.size() == names.size() ? named : own;
+        if (columns.size() != names.size()
+                || !own.stream().allMatch(each -> columns.contains(each) || canBeLeftOut(each))) {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_QUERY,
                     "the columns of the query do not match those of the sink; change one of them:"
                             + " query=%s sink=%s",
                     names,
-                    all);
+                    all.stream().map(Column::name).toList());
         }
-        if (mode == MergeMode.APPEND) {
+        if (table.schema().mergeMode() == MergeMode.APPEND) {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_ARGUMENT,
                     "a flow writes its rows again and again; choose a sink that is not in append"
                             + " mode: %s",
                     table.name());
         }
+        unfilled(SinkSchema.UPDATED).ifPresent(column -> added.put(column.name(), "now()"));
+        unfilled(SinkSchema.NO_TIME).ifPresent(column -> added.put(column.name(), "0"));
+        isNumbered = unfilled(SinkSchema.ROW_NUMBER).filter(FlowSink::isKey).isPresent();
+    }
+
+    private boolean canBeLeftOut(Column column) {
+        return column.defaultValue().isPresent()
+                || (column.nullable()
+                        && (table.schema().mergeMode() == MergeMode.LAST_NON_NULL
+                                || SinkSchema.followsStar(table, query)));
+    }
+
+    private Optional<Column> unfilled(String name) {
+        return table.schema().column(name).filter(column -> !columns.contains(column));
+    }
+
+    private static boolean isKey(Column column) {
+        return column.semantic() != Column.Semantic.FIELD;
     }
 
     /// A flow reads its sink to find groups that no longer exist.
-    public static void checkPrivileges(TableName sink, Session.Client client) {
+    static void checkPrivileges(TableName sink, Session.Client client) {
         client.check(Privilege.WRITE, new AccessScope.OneTable(sink));
         client.check(Privilege.READ, new AccessScope.OneTable(sink));
     }
 
-    /// @param wouldAppend whether the table would inherit `append_mode` from its database
-    public static FrontendRequest.CreateTable create(
-            TableName name, FlowQuery query, boolean wouldAppend) {
-        var columns = new ArrayList<>(query.columns());
-        var time = ColumnType.TIMESTAMP_MILLISECOND;
-        if (columns.stream().noneMatch(column -> column.name().equals(UPDATED))) {
-            columns.add(new Column(columns.size() + 1, UPDATED, time, Column.Semantic.FIELD, true));
+    Table table() {
+        return table;
+    }
+
+    /// The sink's column for each of the query.
+    List<Column> columns() {
+        return columns;
+    }
+
+    private IntStream keyPositions() {
+        return IntStream.range(0, columns.size()).filter(i -> isKey(columns.get(i)));
+    }
+
+    /// Whether two rows of the query never get the same key in the sink.
+    boolean isKeyProven() {
+        var exact =
+                keyPositions()
+                        .filter(i -> {
+                            var from = query.columns().get(i).type();
+                            var to = columns.get(i).type();
+                            return (from.isTimestamp() && to.isTimestamp())
+                                    ? from.unitsPerSecond() <= to.unitsPerSecond()
+                                    : (from.equals(to) || from.widensTo(to));
+                        });
+        return isNumbered || query.isKey().test(exact.boxed().toList());
+    }
+
+    /// Whether the query is known to have a key, or a part of one, that the sink lacks.
+    boolean isKeyShort() {
+        return !isNumbered
+                && !query.isKey().test(keyPositions().boxed().toList())
+                && (query.is(FlowQuery.Trait.GROUPED)
+                        || IntStream.range(0, columns.size())
+                                .anyMatch(i ->
+                                        isKey(query.columns().get(i)) && !isKey(columns.get(i))));
+    }
+
+    String keyNames() {
+        return keyPositions().mapToObj(i -> columns.get(i).name()).toList().toString();
+    }
+
+    /// Whether the query fills the sink's time index.
+    boolean hasTime() {
+        return columns.contains(table.schema().timeIndex());
+    }
+
+    /// Whether each run adds rows for its own time, so that the sink is a history of results.
+    boolean isHistory() {
+        if (!hasTime()) {
+            return !table.schema().timeIndex().name().equals(SinkSchema.NO_TIME);
         }
-        if (columns.stream().noneMatch(column -> column.semantic() == Column.Semantic.TIMESTAMP)) {
-            columns.add(
-                    new Column(
-                            columns.size() + 1, NO_TIME, time, Column.Semantic.TIMESTAMP, false));
-        }
-        var options = new TreeMap<>(Map.of(Column.COMMENT, "Auto created table by flow engine"));
-        if (wouldAppend) {
-            options.put("append_mode", "false");
-        }
-        return new FrontendRequest.CreateTable(
-                name,
-                new TableSchema(1, columns, MergeMode.LAST_ROW),
-                PartitionRule.SINGLE,
-                options,
-                true);
+        return query.is(FlowQuery.Trait.SLIDING)
+                || keyPositions().anyMatch(query.clocked()::contains);
     }
 
     /// The query's window, if it goes to the sink's time index.
-    public Optional<FlowQuery.Window> window() {
-        return query.window()
-                .filter(window ->
-                        columns.get(window.column()).equals(table.schema().timeIndex().name()));
+    Optional<FlowWindow> window() {
+        return Optional.ofNullable(
+                query.windows().get(columns.indexOf(table.schema().timeIndex())));
     }
 
-    /// The whole result, with the sink's names.
-    String rows(String sql) {
-        return "SELECT * FROM (%s\n) AS computed(%s)"
-                .formatted(
-                        sql,
-                        columns.stream()
-                                .map(CreateTablePrinter::quoted)
-                                .collect(Collectors.joining(", ")));
+    /// The result of a query with the sink's names, and its keys as the sink will have them.
+    String rows(String sql, TimeRange times) {
+        var items = columns.stream().map(column -> isKey(column) ? cast(column) : name(column));
+        var rows =
+                "SELECT %s FROM (%s\n) AS computed(%s)"
+                        .formatted(list(items), sql, list(columns.stream().map(FlowSink::name)));
+        var number = ", row_number() OVER (%s) AS %s".formatted(numbering(), SinkSchema.ROW_NUMBER);
+        return "SELECT *%s FROM (%s) AS typed WHERE %s"
+                .formatted(isNumbered ? number : "", rows, within(times));
     }
 
-    /// The result for some windows. It reads a second more on each side, because casts round times.
-    String rows(Instant from, Instant before) {
-        var sql =
-                SqlParameters.bind(
-                        window().orElseThrow().partSql(),
-                        List.of(
-                                new SqlValue.Text(from.minusSeconds(1).toString()),
-                                new SqlValue.Text(before.plusSeconds(1).toString())));
-        return rows(sql) + " WHERE " + within(from, before);
+    /// The order keeps the number of a row the same from run to run.
+    private String numbering() {
+        var keys = keyList();
+        return (keys.isEmpty() ? "" : "PARTITION BY " + keys)
+                + " ORDER BY "
+                + list(columns.stream().map(FlowSink::name));
     }
 
-    private String within(Instant from, Instant before) {
-        var time = quoted(table.schema().timeIndex().name());
-        return "%s >= '%s' AND %s < '%s'".formatted(time, from, time, before);
+    private String keyList() {
+        return list(columns.stream().filter(FlowSink::isKey).map(FlowSink::name));
     }
 
-    Statement.InsertQuery insert(String rows, String schema) {
+    private static String cast(Column column) {
+        return "CAST(%s AS %s) AS %s"
+                .formatted(name(column), column.type().duckType(), name(column));
+    }
+
+    private static String name(Column column) {
+        return quoted(column.name());
+    }
+
+    private static String list(Stream<String> items) {
+        return items.collect(Collectors.joining(", "));
+    }
+
+    /// The condition for the rows of the sink, or of [#rows], at some times.
+    String within(TimeRange times) {
+        var time = table.schema().timeIndex();
+        var conditions = new ArrayList<>(List.of("true"));
+        if (times.from() != Long.MIN_VALUE) {
+            conditions.add("%s >= '%s'".formatted(name(time), time.type().instant(times.from())));
+        }
+        if (times.to() != Long.MAX_VALUE) {
+            conditions.add("%s <= '%s'".formatted(name(time), time.type().instant(times.to())));
+        }
+        return String.join(" AND ", conditions);
+    }
+
+    /// The columns that [#completed] fills.
+    List<String> filled() {
+        var names = new ArrayList<>(columns.stream().map(Column::name).toList());
+        if (isNumbered) {
+            names.add(SinkSchema.ROW_NUMBER);
+        }
+        names.addAll(added.keySet());
+        return names;
+    }
+
+    /// Adds the columns to [#rows] that the flow fills itself.
+    String completed(String rows) {
         var more = added.values().stream().map(value -> ", " + value).collect(Collectors.joining());
-        return new Statement.InsertQuery(
-                table.name(),
-                Stream.concat(columns.stream(), added.keySet().stream()).toList(),
-                new Statement.Select("SELECT *%s FROM (%s)".formatted(more, rows), schema));
+        return "SELECT *%s FROM (%s) AS numbered".formatted(more, rows);
     }
 
-    String count(Instant from, Instant before) {
-        return SelectedKeys.countQuery(table) + " WHERE " + within(from, before);
+    String count(TimeRange times) {
+        return SelectedKeys.countQuery(table) + " WHERE " + within(times);
     }
 
-    /// Deletes the rows of some windows that the query no longer returns.
-    Statement.Delete deleteOthers(Instant from, Instant before, String schema) {
+    /// Returns how many keys [#rows] have, and how many of these have lost a row. Equal rows of a
+    /// query without aggregates count as one.
+    String countKeys(String rows) {
+        var keys = keyList();
+        return ("SELECT count(*), count(*) FILTER (WHERE __rows > 1) FROM (SELECT count(*) AS"
+                        + " __rows FROM (SELECT %s * FROM (%s) AS numbered) AS kept %s) AS counted")
+                .formatted(
+                        query.is(FlowQuery.Trait.GROUPED) ? "" : "DISTINCT",
+                        rows,
+                        keys.isEmpty() ? "HAVING count(*) > 0" : "GROUP BY " + keys);
+    }
+
+    /// The condition for the rows of the sink at some times that are not among [#rows].
+    String others(TimeRange times, String rows) {
+        var keys =
+                new ArrayList<>(
+                        columns.stream().filter(FlowSink::isKey).map(Column::name).toList());
+        if (isNumbered) {
+            keys.add(SinkSchema.ROW_NUMBER);
+        }
         var isSame =
-                table.schema().columns().stream()
-                        .filter(column ->
-                                column.semantic() != Column.Semantic.FIELD
-                                        && columns.contains(column.name()))
+                keys.stream()
                         .map(key ->
-                                "CAST(__fresh.%s AS %s) IS NOT DISTINCT FROM %s.%s"
+                                " AND __fresh.%s IS NOT DISTINCT FROM %s.%s"
                                         .formatted(
-                                                quoted(key.name()),
-                                                key.type().duckType(),
+                                                quoted(key),
                                                 quoted(table.name().table()),
-                                                quoted(key.name())))
-                        .collect(Collectors.joining(" AND "));
-        return new Statement.Delete(
-                table.name(),
-                "%s AND NOT EXISTS (SELECT 1 FROM (%s) AS __fresh WHERE %s)"
-                        .formatted(within(from, before), rows(from, before), isSame),
-                schema);
+                                                quoted(key)))
+                        .collect(Collectors.joining());
+        return "%s AND NOT EXISTS (SELECT 1 FROM (%s) AS __fresh WHERE true%s)"
+                .formatted(within(times), rows, isSame);
     }
 }

@@ -72,8 +72,8 @@ public final class ObjectStatementParser {
 
     private static CatalogObject.Query query(Cursor cursor, Token first) {
         cursor.expect("AS");
-        if (cursor.at("TQL")) {
-            throw cursor.unsupported(cursor.token(), "TQL is not supported; write a SELECT");
+        if (cursor.at("TQL") && !TqlQuery.isAt(cursor)) {
+            throw cursor.expected("a SELECT, or TQL EVAL");
         }
         String sql = SelectExtractor.parse(cursor);
         return new CatalogObject.Query(
