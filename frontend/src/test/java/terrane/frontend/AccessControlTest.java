@@ -109,8 +109,16 @@ class AccessControlTest {
         needs.put("DROP TOKEN t FOR eve", Set.of(ADMIN));
         needs.put("CREATE TOKEN t FOR eve", Set.of(ADMIN));
         needs.put("DROP USER IF EXISTS eve", Set.of(ADMIN));
+        addNeedsOfPrepared(needs);
         addNeedsOfObjects(needs);
         return needs;
+    }
+
+    private static void addNeedsOfPrepared(Map<String, Set<Privilege>> needs) {
+        needs.put("PREPARE s AS DELETE FROM cpu", Set.of());
+        needs.put("PREPARE s AS TRUNCATE cpu; EXECUTE s", Set.of(WRITE));
+        needs.put("PREPARE s FROM 'EXPLAIN SELECT * FROM cpu'; EXECUTE s", Set.of(READ));
+        needs.put("SET @n = (SELECT count(*) FROM cpu)", Set.of(READ));
     }
 
     private static void addNeedsOfObjects(Map<String, Set<Privilege>> needs) {
@@ -121,6 +129,7 @@ class AccessControlTest {
         needs.put("CREATE OR REPLACE VIEW v AS SELECT * FROM cpu", Set.of(READ, DEFINE));
         needs.put("CREATE FLOW f SINK TO mem AS SELECT host FROM cpu", Set.of(READ, WRITE, DEFINE));
         needs.put("ADMIN flush_flow('f')", Set.of(DEFINE));
+        needs.put("COMMENT ON FLOW f IS 'x'", Set.of(DEFINE));
         needs.put("COPY (SELECT 1) TO 'x'", Set.of(OPERATE));
         needs.put("COPY cpu FROM 'x'", Set.of(OPERATE, WRITE));
     }

@@ -144,6 +144,32 @@ class PostgresServerTest {
     }
 
     @Test
+    void executeRepliesAsThePreparedStatementUntilItIsDeallocated() throws IOException {
+        try (var client = Client.of(server)) {
+            client.login();
+            var prepare = "\\0PREPARE Two (int) AS VALUES ($1), (2)\\0\\0\\0";
+            assertThat(run(client.send('P', prepare))).isEqualTo("12nCZI");
+            assertThat(run(client.send('P', "\\0EXECUTE two (1)\\0\\0\\0"))).isEqualTo("12TDDCZI");
+            assertThat(client.send('Q', "EXECUTE TWO (1); DEALLOCATE tWo\\0").replies())
+                    .isEqualTo("TDDCCZI");
+            assertThat(client.send('Q', "EXECUTE two (1)\\0").replies()).isEqualTo("EZI");
+            assertThat(
+                            client.send('Q', "PREPARE s AS SELECT 1; DISCARD ALL; EXECUTE s\\0")
+                                    .replies())
+                    .isEqualTo("CCEZI");
+        }
+    }
+
+    /// Binds, describes and executes the unnamed statement, which has no parameters.
+    private static String run(Client client) throws IOException {
+        return client.send('B', "\\0".repeat(8))
+                .send('D', "P\\0")
+                .send('E', "\\0".repeat(5))
+                .send('S', "")
+                .replies();
+    }
+
+    @Test
     void everyStatementOfATextHasItsOwnResult() throws IOException {
         try (var client = Client.of(server)) {
             assertThat(client.login()).isEqualTo("RKZI");

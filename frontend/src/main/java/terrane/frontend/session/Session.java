@@ -33,6 +33,7 @@ public final class Session {
     private Optional<Boolean> directScan = Optional.empty();
     private boolean hasDatanodeQuery = true;
     private final SessionVariables variables = new SessionVariables();
+    private final PreparedStatements prepared = new PreparedStatements();
 
     /// A client and what it may do.
     ///
@@ -107,6 +108,10 @@ public final class Session {
         variables.set(SessionVariables.CAN_WRITE, Optional.of(Boolean.toString(canWrite)));
         variables.set(SessionVariables.USER, Optional.of(client.user().orElse(TableName.CATALOG)));
         return variables;
+    }
+
+    public PreparedStatements prepared() {
+        return prepared;
     }
 
     public void setConnectionId(int id) {

@@ -33,6 +33,7 @@ final class AuditedStatement {
                     Statement.ShowSnapshots _,
                     Statement.Use _,
                     Statement.SetVariables _,
+                    Statement.OfPrepared _,
                     Statement.ShowUsers _,
                     Statement.ShowTokens _,
                     Statement.ShowGrants _ ->

@@ -46,6 +46,7 @@ public final class StatementExecutor {
     private final SnapshotStatements snapshots;
     private final UserExecutor users;
     private final BackupFunctions backups;
+    private final PrepareExecutor prepared;
 
     public StatementExecutor(
             Catalog catalog,
@@ -72,6 +73,7 @@ public final class StatementExecutor {
         this.admin = new AdminFunctions(catalog.metasrv(), cache, randomness);
         this.users = new UserExecutor(catalog.metasrv(), cache, randomness, clock);
         this.backups = new BackupFunctions(catalog, users);
+        this.prepared = new PrepareExecutor(cache, queries);
     }
 
     /// Ends the query of a connection, if it runs one.
@@ -108,7 +110,8 @@ public final class StatementExecutor {
                         session.timeZone(),
                         cache.dialect());
         sink.expect(statements.size());
-        for (var statement : statements) {
+        for (var written : statements) {
+            var statement = prepared.resolve(written, session);
             var requestKeys = writes.keys(key, number++);
             audited(
                     statement,
@@ -213,6 +216,7 @@ public final class StatementExecutor {
                 set.variables().forEach(session::set);
                 yield new StatementResult.AffectedRows(0);
             }
+            case Statement.OfPrepared(var command) -> prepared.run(command, session);
             case Statement.Kill kill ->
                     new StatementResult.AffectedRows(
                             processes.kill(kill.process(), session.client()) ? 1 : 0);

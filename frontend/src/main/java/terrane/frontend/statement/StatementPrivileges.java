@@ -36,6 +36,8 @@ final class StatementPrivileges {
                     Statement.ShowDatabases _,
                     Statement.Use _,
                     Statement.SetVariables _,
+                    // An EXECUTE has become the prepared statement by now.
+                    Statement.OfPrepared _,
                     // ProcessManager knows whose query it is.
                     Statement.Kill _,
                     // These show what the client may see.

@@ -80,6 +80,7 @@ final class Statements {
                     Statement.UndropTable _,
                     Statement.Use _,
                     Statement.SetVariables _,
+                    Statement.OfPrepared _,
                     Statement.Kill _,
                     Statement.CreateUser _,
                     Statement.SetPassword _,

@@ -46,6 +46,12 @@ record FlightStatement(StatementText text, String bound) {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_SQL, "send one statement at a time, without null characters");
         }
+        if (texts.getFirst().word(0).equals("PREPARE")) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED,
+                    "a call of Flight SQL has no session that could keep the statement; use the"
+                            + " prepared statements of the driver");
+        }
         return texts.getFirst();
     }
 

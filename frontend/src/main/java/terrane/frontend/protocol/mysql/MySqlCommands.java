@@ -13,6 +13,7 @@ import terrane.query.sql.dialect.MySqlDialect;
 import terrane.query.sql.parse.StatementText;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -69,8 +70,17 @@ final class MySqlCommands implements AutoCloseable {
                 greeted.database().isEmpty()
                         ? TableName.SCHEMA
                         : context.executor().database(greeted.database());
-        session = new Session(greeted.client(), schema, context.timeout());
-        session.setConnectionId(id);
+        session = newSession(greeted.client(), schema);
+    }
+
+    private Session newSession(Session.Client client, String schema) {
+        var fresh = new Session(client, schema, context.timeout());
+        fresh.setConnectionId(id);
+        fresh.prepared()
+                .setDialect(sql ->
+                        MySqlDialect.translate(
+                                sql.getBytes(StandardCharsets.UTF_8), fresh.variables(), id));
+        return fresh;
     }
 
     /// @return false if the client leaves
@@ -107,8 +117,7 @@ final class MySqlCommands implements AutoCloseable {
             }
             case RESET_CONNECTION -> {
                 close();
-                session = new Session(session.client(), session.schema(), context.timeout());
-                session.setConnectionId(id);
+                session = newSession(session.client(), session.schema());
                 isInTransaction = false;
                 ok();
             }

@@ -6,9 +6,12 @@ import terrane.core.TerraneException;
 import terrane.frontend.protocol.postgres.Portal.PreparedStatement;
 import terrane.frontend.protocol.postgres.RunningStatement.ResultColumn;
 import terrane.frontend.protocol.postgres.SessionCommands.Transaction;
+import terrane.frontend.session.PreparedStatements.Prepared;
 import terrane.frontend.session.Session;
 import terrane.frontend.statement.StatementDescriber;
 import terrane.frontend.statement.StatementExecutor;
+import terrane.query.sql.lex.Lexer;
+import terrane.query.sql.lex.Token;
 import terrane.query.sql.parse.StatementText;
 
 import java.io.IOException;
@@ -16,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -244,9 +248,28 @@ final class MessageHandler {
         int name = text.word(1).equals("PREPARE") ? 2 : 1;
         if (text.word(name).equals("ALL")) {
             statements.clear();
+            session.prepared().clear();
         } else if (name < text.words().size()) {
             statements.remove(text.words().get(name));
+            session.prepared().remove(preparedName(text, name));
         }
+    }
+
+    /// The word with this index as a name, whose case only quotes keep.
+    private static String preparedName(StatementText text, int index) {
+        var lexer = new Lexer(text.sql());
+        var name = lexer.next();
+        for (int i = 0; i < index; i++) {
+            name = lexer.next();
+        }
+        return name.kind() == Token.Kind.WORD ? name.text().toLowerCase(Locale.ROOT) : name.text();
+    }
+
+    /// The prepared statement for an EXECUTE, which replies as that one does.
+    private StatementText executed(StatementText text) {
+        return text.word(0).equals("EXECUTE")
+                ? session.prepared().find(preparedName(text, 1)).map(Prepared::text).orElse(text)
+                : text;
     }
 
     /// Tells the client the value of a setting.
@@ -264,7 +287,7 @@ final class MessageHandler {
                         portal.statement().results(), portal.areBinary(), session.timeZone());
         var running = RunningStatement.start(services.executor(), sql, session, format);
         portal.run(running);
-        if (portal.statement().text().filter(MessageHandler::hasRows).isPresent()) {
+        if (portal.statement().text().filter(this::hasRows).isPresent()) {
             cancellable = running;
         } else {
             hasWritten = commands.transaction() != Transaction.NONE;
@@ -274,8 +297,8 @@ final class MessageHandler {
 
     /// Whether a statement returns rows. A cancel request ends only these: it is not known what
     /// became of a write that is interrupted.
-    private static boolean hasRows(StatementText text) {
-        return switch (text.word(0)) {
+    private boolean hasRows(StatementText text) {
+        return switch (executed(text).word(0)) {
             case "SELECT", "WITH", "VALUES", "FROM", "TQL", "(" -> true;
             case "SHOW", "DESC", "DESCRIBE", "EXPLAIN", "ADMIN" -> true;
             default -> false;
@@ -292,7 +315,10 @@ final class MessageHandler {
         }
         cancellable = null;
         complete(
-                tag(text, running.columns().isPresent(), sent.rowCount() + running.affectedRows()));
+                tag(
+                        executed(text),
+                        running.columns().isPresent(),
+                        sent.rowCount() + running.affectedRows()));
     }
 
     private static String tag(StatementText text, boolean hasResult, long count) {
@@ -430,7 +456,7 @@ final class MessageHandler {
             describe(List.of(new ResultColumn(setting.get().getKey(), PostgresType.TEXT)));
             return;
         }
-        if (text.filter(MessageHandler::hasRows).isEmpty()) {
+        if (text.filter(this::hasRows).isEmpty()) {
             out.begin('n').end();
             return;
         }

@@ -99,7 +99,7 @@ public final class MySqlDialect {
         previous = text.strip().toUpperCase(Locale.ROOT);
         isInQuery =
                 switch (previous) {
-                    case "SELECT", "VALUES", "WHERE", "LIKE", "TQL" -> true;
+                    case "SELECT", "VALUES", "WHERE", "LIKE", "TQL", "EXECUTE" -> true;
                     case ";" -> false;
                     default -> isInQuery;
                 };

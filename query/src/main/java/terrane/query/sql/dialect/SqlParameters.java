@@ -39,7 +39,13 @@ public final class SqlParameters {
         var used = new HashSet<Integer>();
         int copied = 0;
         int marks = 0;
+        boolean isFirst = true;
         for (var token = lexer.next(); token.kind() != Kind.END; token = lexer.next()) {
+            if (isFirst && token.is("PREPARE")) {
+                skipStatement(lexer); // its parameters get their values from EXECUTE
+                continue;
+            }
+            isFirst = token.isSymbol(";");
             int number = 0;
             int end = token.end();
             if (token.isSymbol("?")) {
@@ -77,5 +83,12 @@ public final class SqlParameters {
                             .formatted(values.size(), used.size()));
         }
         return bound.append(sql, copied, sql.length()).toString();
+    }
+
+    private static void skipStatement(Lexer lexer) {
+        var token = lexer.next();
+        while (token.kind() != Kind.END && !token.isSymbol(";")) {
+            token = lexer.next();
+        }
     }
 }

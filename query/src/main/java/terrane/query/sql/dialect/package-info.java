@@ -2,7 +2,7 @@
 /// that a session or a cluster can choose. The passes run in this order:
 ///
 /// 1. `MySqlDialect`, for MySQL's clients only: their quotes, comments and a few words.
-/// 2. `SqlParameters`: the values of `?` and `$1`.
+/// 2. `SqlParameters`: the values of `?` and `$1`. EXECUTE puts its values in here, too.
 /// 3. `SelectExtractor`, while the statement is parsed: backticks, and the case of table names.
 ///    Views and flows store the text as it is then.
 /// 4. `TqlQuery.replaceAll`: each `TQL EVAL` becomes a SELECT of a relation.

@@ -261,6 +261,9 @@ public sealed interface Statement {
     /// @param name in lower case
     record SetVariable(String name, SqlValue value) {}
 
+    /// PREPARE, EXECUTE, DEALLOCATE or `SET @name`.
+    record OfPrepared(PrepareCommand command) implements Statement {}
+
     /// Ends a running query.
     ///
     /// @param process as `information_schema.process_list` names it

@@ -29,7 +29,8 @@ public final class StatementParser {
                 + " TABLE, ALTER TABLE, CREATE SNAPSHOT, DROP SNAPSHOT, ADMIN, SHOW TABLES, SHOW"
                 + " DATABASES, SHOW CREATE TABLE, SHOW SNAPSHOTS, SHOW PROCESSLIST, DESCRIBE, USE,"
                 + " SET, KILL, CREATE USER, CREATE ROLE, CREATE TOKEN, GRANT, REVOKE, SHOW USERS,"
-                + " SHOW GRANTS, SHOW TOKENS, CREATE DATABASE, CREATE VIEW, CREATE FLOW, COPY, TQL";
+                + " SHOW GRANTS, SHOW TOKENS, CREATE DATABASE, CREATE VIEW, CREATE FLOW, COPY, TQL,"
+                + " PREPARE, EXECUTE, DEALLOCATE";
 
     private static final String PROCESS_LIST =
             "SELECT id AS \"Id\", catalog AS \"Catalog\", query AS \"Query\", elapsed_time AS"
@@ -114,6 +115,9 @@ public final class StatementParser {
         if (first.kind() != Kind.WORD) {
             throw cursor.expected("a statement: " + SUPPORTED);
         }
+        if (PrepareParser.isAt(cursor)) {
+            return PrepareParser.parse(cursor);
+        }
         return switch (first.upper()) {
             case "SELECT", "WITH", "VALUES", "FROM" -> select();
             case "EXPLAIN" -> explain();
@@ -165,9 +169,6 @@ public final class StatementParser {
                     "VACUUM",
                     "ANALYZE",
                     "CHECKPOINT",
-                    "PREPARE",
-                    "EXECUTE",
-                    "DEALLOCATE",
                     "DECLARE",
                     "PIVOT",
                     "UNPIVOT",
@@ -198,7 +199,8 @@ public final class StatementParser {
                         || first.is("SELECT")
                         || first.is("WITH")
                         || first.is("VALUES")
-                        || first.is("FROM");
+                        || first.is("FROM")
+                        || TqlQuery.isAt(cursor);
         if (!isSelect) {
             throw cursor.unsupported(
                     first, "EXPLAIN shows how a SELECT runs, and works with no other statement");

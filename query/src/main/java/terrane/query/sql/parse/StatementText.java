@@ -14,7 +14,7 @@ import java.util.Optional;
 /// @param sql without the semicolon
 /// @param begin index of its first character in the whole text
 /// @param words its first words, constants and symbols, without quotes
-/// @param parameters the places of `$1`, `$2`, …
+/// @param parameters the places of `$1`, `$2`, …; none in a PREPARE, since EXECUTE has their values
 /// @param rows of an `INSERT … VALUES`, if nothing stands behind them
 public record StatementText(
         String sql,
@@ -104,7 +104,7 @@ public record StatementText(
                     last.isSymbol("$")
                             && token.begin() == last.end()
                             && token.text().matches("[1-9][0-9]{0,4}");
-            if (isParameter) {
+            if (isParameter && !words.getFirst().equalsIgnoreCase("PREPARE")) {
                 int number = Integer.parseInt(token.text());
                 parameters.add(new Parameter(last.begin() - begin, token.end() - begin, number));
             }
