@@ -29,6 +29,19 @@ CREATE MACRO btrim(text) AS trim(text), (text, characters) AS trim(text, charact
 CREATE MACRO regexp_like(text, pattern) AS regexp_matches(text, pattern),
   (text, pattern, flags) AS regexp_matches(text, pattern, flags);
 CREATE MACRO format_number(x, digits) AS format('{:,.' || digits || 'f}', x::DOUBLE);
+CREATE MACRO substr_index(text, part, count) AS substring_index(text, part, count);
+CREATE MACRO regexp_count(text, pattern, start := 1, flags := '') AS CASE
+  WHEN start < 1 THEN error('regexp_count counts characters from 1')
+  ELSE coalesce(len(regexp_extract_all(substr(text, start), pattern, 0, flags)), 0) END;
+CREATE MACRO regexp_instr(text, pattern) AS CASE WHEN NOT regexp_matches(text, pattern) THEN 0
+  ELSE length(regexp_extract(text, '^((?s:.*?))(?:' || pattern || ')', 1)) + 1 END;
+CREATE MACRO regexp_match(text, pattern, flags := '') AS
+  __regexp_match(text, CASE WHEN flags = '' THEN pattern ELSE '(?' || flags || ')' || pattern END)::JSON::VARCHAR[];
+CREATE MACRO __bytes(x) AS CASE WHEN typeof(x) = 'BLOB' THEN x::BLOB ELSE encode(x::VARCHAR) END;
+CREATE MACRO digest(x, algorithm) AS unhex(__digest(hex(__bytes(x)), algorithm));
+CREATE MACRO sha224(x) AS digest(x, 'sha224');
+CREATE MACRO sha384(x) AS digest(x, 'sha384');
+CREATE MACRO sha512(x) AS digest(x, 'sha512');
 -- The rules and the ranges are those of terrane.core.scan.Words.
 CREATE MACRO __term_boundary(term) AS CASE
   WHEN regexp_matches(term, '[\x{E01}-\x{E3A}\x{E40}-\x{EFF}\x{1000}-\x{109F}\x{1100}-\x{11FF}'
@@ -42,6 +55,28 @@ CREATE MACRO matches_term(text, term) AS contains(text, term) AND regexp_matches
   || CASE WHEN term = '' THEN '^$' ELSE regexp_escape(term) END
   || CASE WHEN regexp_matches(term, '[\pL\pN]$') THEN '($|' || __term_boundary(term) || ')'
   ELSE '' END);
+
+-- Lists
+CREATE MACRO array_ndims(l) AS CASE WHEN l IS NOT NULL
+  THEN length(regexp_extract(typeof(l), '(\[\])*$')) // 2 END;
+CREATE MACRO array_empty(l) AS len(l) = 0;
+CREATE MACRO array_positions(l, x) AS
+  list_filter(range(1, len(l) + 1), lambda i: l[i] IS NOT DISTINCT FROM x);
+CREATE MACRO array_repeat(x, n) AS list_transform(range(n::BIGINT), lambda i: x);
+CREATE MACRO __list_unique(l) AS list_filter(l, lambda e, i: list_position(l, e) = i);
+CREATE MACRO array_union(a, b) AS __list_unique(list_concat(a, b));
+CREATE MACRO array_except(a, b) AS
+  list_filter(__list_unique(a), lambda e: list_position(b, e) IS NULL);
+CREATE MACRO array_remove_n(l, x, n) AS
+  list_filter(l, lambda e, k: NOT list_contains(array_positions(l, x)[:greatest(n, 0)], k));
+CREATE MACRO array_remove(l, x) AS list_filter(l, lambda e, k: k IS DISTINCT FROM list_position(l, x));
+CREATE MACRO array_remove_all(l, x) AS list_filter(l, lambda e: e IS DISTINCT FROM x);
+CREATE MACRO array_replace_n(l, x, y, n) AS list_transform(l, lambda e, k:
+  CASE WHEN list_contains(array_positions(l, x)[:greatest(n, 0)], k) THEN y ELSE e END);
+CREATE MACRO array_replace(l, x, y) AS
+  list_transform(l, lambda e, k: CASE WHEN k = list_position(l, x) THEN y ELSE e END);
+CREATE MACRO array_replace_all(l, x, y) AS
+  list_transform(l, lambda e: CASE WHEN e IS NOT DISTINCT FROM x THEN y ELSE e END);
 
 -- Numbers and nulls
 CREATE MACRO "isnull"(x) AS x IS NULL;
@@ -80,42 +115,30 @@ CREATE MACRO h3_grid_disk_distances(cell, k) AS h3_grid_disk(cell, k);
 CREATE MACRO h3_grid_path_cells(first, last) AS __h3_path(first, last)::UBIGINT[];
 CREATE MACRO h3_cells_contains(cells, cell) AS __h3_contains(cells::VARCHAR, cell::VARCHAR);
 
--- JSON. GreptimeDB writes a path as a.b, a:b, a["b"] or [0].
-CREATE MACRO __json_keys(path) AS
-  replace(regexp_replace(path, '\[["'']([^"'']*)["'']\]', '."\1"', 'g'), ':', '.');
-CREATE MACRO __json_path(path) AS CASE WHEN __json_keys(path)[1] = '$' THEN __json_keys(path)
-  WHEN __json_keys(path)[1] IN ('.', '[') THEN '$' || __json_keys(path)
-  ELSE '$.' || __json_keys(path) END;
+-- JSON. A path with wildcards or filters is searched in Java, and DuckDB reads what was found.
+CREATE MACRO __json_source(j, path) AS
+  CASE WHEN __json_is_search(path) THEN __json_search(j::VARCHAR, path) ELSE j::VARCHAR END;
 CREATE MACRO parse_json(text) AS json(text);
 CREATE MACRO json_to_string(j) AS json(j)::VARCHAR;
+CREATE MACRO __json_type(j, path) AS json_type(__json_source(j, path), __json_path(path));
+CREATE MACRO json_field(j, path) AS json_extract_string(__json_source(j, path), __json_path(path));
 CREATE MACRO json_get_string(j, path) AS
-  CASE WHEN json_type(j, __json_path(path)) NOT IN ('OBJECT', 'ARRAY')
-  THEN json_extract_string(j, __json_path(path)) END;
+  CASE WHEN __json_type(j, path) NOT IN ('OBJECT', 'ARRAY') THEN json_field(j, path) END;
 CREATE MACRO json_get(j, path) AS json_get_string(j, path);
-CREATE MACRO json_get_int(j, path) AS CASE json_type(j, __json_path(path))
-  WHEN 'BOOLEAN' THEN (json_extract_string(j, __json_path(path)) = 'true')::BIGINT
-  WHEN 'BIGINT' THEN TRY_CAST(json_extract_string(j, __json_path(path)) AS BIGINT)
-  WHEN 'UBIGINT' THEN TRY_CAST(json_extract_string(j, __json_path(path)) AS BIGINT) END;
-CREATE MACRO json_get_float(j, path) AS CASE json_type(j, __json_path(path))
-  WHEN 'BOOLEAN' THEN (json_extract_string(j, __json_path(path)) = 'true')::INTEGER::DOUBLE
-  WHEN 'VARCHAR' THEN NULL
-  ELSE TRY_CAST(json_extract_string(j, __json_path(path)) AS DOUBLE) END;
-CREATE MACRO json_get_bool(j, path) AS CASE json_type(j, __json_path(path))
-  WHEN 'BOOLEAN' THEN json_extract_string(j, __json_path(path)) = 'true' END;
+CREATE MACRO __json_numeral(text) AS CASE text WHEN 'true' THEN '1' WHEN 'false' THEN '0' ELSE text END;
+CREATE MACRO json_get_int(j, path) AS CASE WHEN __json_type(j, path) IN ('BOOLEAN', 'BIGINT', 'UBIGINT')
+  THEN TRY_CAST(__json_numeral(json_field(j, path)) AS BIGINT) END;
+CREATE MACRO json_get_float(j, path) AS CASE WHEN __json_type(j, path) <> 'VARCHAR'
+  THEN TRY_CAST(__json_numeral(json_field(j, path)) AS DOUBLE) END;
+CREATE MACRO json_get_bool(j, path) AS
+  CASE WHEN __json_type(j, path) = 'BOOLEAN' THEN json_field(j, path) = 'true' END;
+CREATE MACRO __json_truth(j, path) AS CASE WHEN __json_type(j, path) IN ('BIGINT', 'UBIGINT', 'DOUBLE')
+  THEN json_field(j, path)::DOUBLE <> 0 ELSE TRY_CAST(json_field(j, path) AS BOOLEAN) END;
 CREATE MACRO json_get_object(j, path) AS
-  CASE WHEN json_type(j, __json_path(path)) = 'OBJECT' THEN json_extract(j, __json_path(path)) END;
-CREATE MACRO json_path_exists(j, path) AS json_exists(j, __json_path(path));
--- A condition such as $.a[0] > 1: a path to one value, and a constant.
-CREATE MACRO __json_order(a, b) AS CASE WHEN TRY_CAST(a::VARCHAR AS DOUBLE) IS NOT NULL
-  THEN sign(a::VARCHAR::DOUBLE - TRY_CAST(b::VARCHAR AS DOUBLE))
-  WHEN json_type(a) = json_type(b) THEN (a::VARCHAR > b::VARCHAR)::INT - (a::VARCHAR < b::VARCHAR)::INT END;
-CREATE MACRO __json_match(j, parts) AS CASE WHEN parts.path = ''
-  THEN error('json_path_match takes a path to one value and a constant, such as $.a[0] > 1')
-  ELSE contains(CASE parts.op WHEN '!=' THEN '<>' ELSE parts.op END,
-    ['<', '=', '>'][2 + __json_order(json_extract(j, parts.path), TRY_CAST(parts.value AS JSON))::INT])
-  END;
-CREATE MACRO json_path_match(j, condition) AS __json_match(j, regexp_extract(condition,
-  '^\s*(\$[\w.\[\]"]*)\s*(==|!=|<>|<=|>=|<|>)\s*(.+)$', ['path', 'op', 'value']));
+  CASE WHEN __json_type(j, path) = 'OBJECT' THEN json_field(j, path)::JSON END;
+CREATE MACRO json_path_exists(j, path) AS CASE WHEN j IS NOT NULL AND path IS NOT NULL
+  THEN coalesce(json_exists(__json_source(j, path), __json_path(path)), false) END;
+CREATE MACRO json_path_match(j, condition) AS __json_match(j::VARCHAR, condition);
 CREATE MACRO json_object_keys(j) AS CASE WHEN json_type(j) = 'OBJECT' THEN json_keys(j) END;
 CREATE MACRO json_is_null(j) AS json_type(j) = 'NULL';
 CREATE MACRO json_is_bool(j) AS json_type(j) = 'BOOLEAN';
@@ -151,7 +174,7 @@ CREATE MACRO vec_l2sq_distance(v, w) AS coalesce(list_sum(
 CREATE MACRO vec_cos_distance(v, w) AS CASE WHEN vec_dot_product(v, v) = 0
   OR vec_dot_product(w, w) = 0 THEN 1 ELSE list_cosine_distance(v::FLOAT[], w::FLOAT[]) END::FLOAT;
 CREATE MACRO vec_norm(v) AS
-  list_transform(v::FLOAT[], lambda x: (x / sqrt(vec_dot_product(v, v)))::FLOAT);
+  list_transform(v::FLOAT[], lambda x: (x / sqrt(vec_dot_product(v, v))::FLOAT)::FLOAT);
 CREATE MACRO __vec_sum(vs) AS list_reduce(vs, lambda v, w: vec_add(v, w));
 CREATE MACRO __vec_product(vs) AS list_reduce(vs, lambda v, w: vec_mul(v, w));
 CREATE MACRO __vec_avg(vs) AS vec_scalar_mul(1.0 / len(vs), __vec_sum(vs));

@@ -15,6 +15,7 @@ public final class JavaFunctions {
         CellFunctions.register(connection);
         GeometryFunctions.register(connection);
         AddressFunctions.register(connection);
+        TextFunctions.register(connection);
         PatternFunctions.register(connection);
     }
 }

@@ -1,0 +1,15 @@
+-- Functions of lists and of text that DuckDB does not have.
+SELECT array_positions(l, 2), array_remove(l, 2), array_remove_n(l, 2, 2), array_remove_all(l, 2), array_replace(l, 2, 0),
+  array_replace_n(l, 2, 0, 2), array_replace_all(l, 2, 0)
+FROM (SELECT [2, 1, 2, NULL, 2] AS l);
+| [1,3,5] | [1,2,null,2] | [1,null,2] | [1,null] | [0,1,2,null,2] | [0,1,0,null,2] | [0,1,0,null,0] |
+
+SELECT array_union([3, 1, 3], [2, 1]), array_except([3, 1, 3, 2], [1]), array_repeat('a', 2), array_empty([]), array_ndims([[1]]);
+| [3,1,2] | [3,2] | ["a","a"] | true | 2 |
+
+SELECT regexp_count('aAbAa', 'a'), regexp_count('aAbAa', 'a', 2, 'i'), regexp_instr('añb12', '\d+'), regexp_instr('a', 'b'),
+  regexp_match('k=7', '(\w)=(\d)'), regexp_match('aB', 'b', 'i'), regexp_match('a', 'b');
+| 2 | 3 | 4 | 0 | ["k","7"] | ["B"] | NULL |
+
+SELECT lower(hex(sha224('abc'))), lower(hex(digest('é', 'sha256'))) = sha256('é');
+| 23097d223405d8228642a477bda255b32aadbce4bda0b3f7e36c9da7 | true |
