@@ -221,6 +221,22 @@ class JavaRulesTest {
     }
 
     @Test
+    void onlyAFlatSwitchMayBeLongerThanOtherMethods() {
+        var text = "class A { int f(int n) { return switch (n) {\n%s default -> %s }; } }";
+        var cases = "case 1 -> 1;\n".repeat(70);
+        assertThat(new Sizes().check(Source.parse(Map.of("m/A.java", text.formatted(cases, "0;")))))
+                .isEmpty();
+        assertThat(
+                        new Sizes()
+                                .check(
+                                        Source.parse(
+                                                Map.of(
+                                                        "m/A.java",
+                                                        text.formatted(cases, "{ yield 0; }")))))
+                .hasSize(1);
+    }
+
+    @Test
     void aSwitchOverASealedTypeHasNoDefault() {
         var type = "sealed interface State { record Opening(int a) implements State {} }\n";
         var bound = "int x = switch (s) { case Opening o -> 1; default -> 2; };";

@@ -1,11 +1,14 @@
 package terrane.tidy;
 
+import com.sun.source.tree.BlockTree;
+import com.sun.source.tree.CaseTree;
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.DoWhileLoopTree;
 import com.sun.source.tree.EnhancedForLoopTree;
 import com.sun.source.tree.ForLoopTree;
 import com.sun.source.tree.IfTree;
 import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.ReturnTree;
 import com.sun.source.tree.SwitchExpressionTree;
 import com.sun.source.tree.SwitchTree;
 import com.sun.source.tree.SynchronizedTree;
@@ -75,7 +78,7 @@ final class Sizes implements Rule {
         @Override
         public @Nullable Void visitMethod(MethodTree method, @Nullable Void unused) {
             long lines = source.lastLineOf(method) - source.lineOf(method) + 1;
-            if (lines > METHOD_LINES_MAX) {
+            if (lines > METHOD_LINES_MAX && !isFlatSwitch(method)) {
                 report(
                         method,
                         "method %s has %d lines: limit=%d, name its parts"
@@ -91,6 +94,26 @@ final class Sizes implements Rule {
                                 .formatted(method.getName(), parameters, PARAMETERS_MAX));
             }
             return afresh(() -> super.visitMethod(method, null));
+        }
+
+        /// A method that is one switch with an expression for each case reads as a table.
+        private static boolean isFlatSwitch(MethodTree method) {
+            var body = method.getBody();
+            if (body == null || body.getStatements().size() != 1) {
+                return false;
+            }
+            var only = body.getStatements().getFirst();
+            var cases =
+                    switch (only instanceof ReturnTree result ? result.getExpression() : only) {
+                        case SwitchTree tree -> tree.getCases();
+                        case SwitchExpressionTree tree -> tree.getCases();
+                        case null, default -> List.<CaseTree>of();
+                    };
+            return !cases.isEmpty()
+                    && cases.stream()
+                            .allMatch(each ->
+                                    each.getBody() != null
+                                            && !(each.getBody() instanceof BlockTree));
         }
 
         @Override

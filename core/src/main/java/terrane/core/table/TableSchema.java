@@ -5,7 +5,6 @@ import terrane.core.bytes.ByteWriter;
 import terrane.core.time.Durations;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -106,20 +105,6 @@ public record TableSchema(
         written.remove(AppendSwitch.PREPARING);
         written.replace(TTL, INSTANT, "instant");
         return written;
-    }
-
-    /// The time, in the unit of the time index, below which rows have expired; the smallest number
-    /// if none do.
-    public long expiry(Instant now) {
-        if (ttl().isEmpty()) {
-            return Long.MIN_VALUE;
-        }
-        if (keepsNoRows()) {
-            return Long.MAX_VALUE;
-        }
-        var oldest = now.minus(ttl().get());
-        long units = timeIndex().type().unitsPerSecond();
-        return oldest.getEpochSecond() * units + oldest.getNano() / (1_000_000_000L / units);
     }
 
     public Column timeIndex() {

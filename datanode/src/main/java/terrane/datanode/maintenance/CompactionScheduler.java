@@ -238,7 +238,8 @@ public final class CompactionScheduler implements AutoCloseable {
         var picker = new CompactionPicker(manifest.schema().timeIndex().type());
         if (request.isPresent()) {
             var files = filesBelow(replica, request.get().upTo);
-            var expired = CompactionPicker.expired(files, replica.expiry(replica.data().schema()));
+            var expired =
+                    CompactionPicker.expired(files, replica.retention(replica.data().schema()));
             if (!expired.isEmpty()) {
                 return replace(replica, epoch, expired, Optional.empty());
             }

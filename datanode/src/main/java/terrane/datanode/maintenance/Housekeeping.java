@@ -318,9 +318,9 @@ public final class Housekeeping implements AutoCloseable {
     /// later.
     private void dropExpired(RegionReplica replica, Epoch epoch) throws InterruptedException {
         var now = replica.data().manifest();
-        long expiry = replica.expiry(replica.data().schema());
+        var retention = replica.retention(replica.data().schema());
         var kept = new ArrayList<>(now.files());
-        kept.removeAll(Set.copyOf(CompactionPicker.expired(now.files(), expiry)));
+        kept.removeAll(Set.copyOf(CompactionPicker.expired(now.files(), retention)));
         if (kept.size() == now.files().size()) {
             return;
         }

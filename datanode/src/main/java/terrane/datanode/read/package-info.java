@@ -1,4 +1,5 @@
-/// What a datanode measures and remembers of the reads that it serves.
+/// Where every read of a region begins ([RegionRead]), and what a datanode measures and remembers
+/// of the reads that it serves.
 @NullMarked
 package terrane.datanode.read;
 

@@ -8,6 +8,7 @@ import terrane.core.TerraneException;
 import terrane.core.scan.ScanRequest;
 import terrane.core.time.Clock;
 import terrane.datanode.read.AnalyzedReplies;
+import terrane.datanode.read.RegionRead;
 import terrane.datanode.replica.RegionMap;
 import terrane.datanode.replica.RegionReplica;
 import terrane.datanode.write.WriteBufferManager;
@@ -154,39 +155,37 @@ public final class RegionRequestHandler implements RequestHandler {
             throws InterruptedException {
         var replica = regionMap.get(query.region());
         checkIncarnation(replica, query.leader());
-        var view = replica.read(query.epoch());
-        long expiry = replica.expiry(view.schema());
+        var read = RegionRead.ofLeader(replica, query);
         var open = new ArrayList<FileCache.Handle>();
         try {
-            var region = sources(replica, query, view, expiry, open);
-            switch (query) {
+            var region = sources(read, open);
+            switch (read.request()) {
                 case RegionRequest.Evaluate evaluate -> {
                     try (var memory = new QueryMemory(promqlMemory)) {
                         FragmentCodec.send(
-                                parts.runWhileOpen(
-                                        () -> evaluate(evaluate, expiry, region, memory)),
+                                parts.runWhileOpen(() -> evaluate(evaluate, region, memory)),
                                 part -> parts.send(new RegionRequest.ScanChunk(0, part)));
                     }
                 }
                 case RegionRequest.Aggregate aggregate -> {
-                    var request = aggregate.request().from(expiry);
+                    var request = aggregate.request();
                     for (var groups : parts.runWhileOpen(() -> engine.aggregate(request, region))) {
                         parts.send(new RegionRequest.ScanChunk(groups.size(), groups.toBytes()));
                     }
                 }
                 case RegionRequest.SelectRows select -> {
-                    try (var result = engine.rows(select.request().from(expiry), region)) {
+                    try (var result = engine.rows(select.request(), region)) {
                         var _ = send(result, parts);
                     }
                 }
                 case RegionRequest.SelectText select -> {
-                    try (var result = text(select, expiry, region)) {
+                    try (var result = text(select, region)) {
                         send(result, parts);
                     }
                 }
             }
-            countScanned(parts, replica, view, region);
-            replica.recordQuery(query, view.schema());
+            countScanned(parts, replica, read.view(), region);
+            replica.recordQuery(query, read.view().schema());
         } finally {
             open.forEach(FileCache.Handle::close);
         }
@@ -195,29 +194,28 @@ public final class RegionRequestHandler implements RequestHandler {
     /// See `CacheWarmer.Runner`. Of a large result it reads the first part only.
     public void warm(RegionReplica follower, RegionRequest.DirectQuery query)
             throws InterruptedException {
-        var view = follower.followerView();
-        if (view.isEmpty()) {
+        var read = RegionRead.ofFollower(follower, query);
+        if (read.isEmpty()) {
             return;
         }
-        long expiry = follower.expiry(view.get().schema());
         var open = new ArrayList<FileCache.Handle>();
         try {
-            var region = sources(follower, query, view.get(), expiry, open);
-            switch (query) {
+            var region = sources(read.get(), open);
+            switch (read.get().request()) {
                 case RegionRequest.Evaluate evaluate -> {
                     try (var memory = new QueryMemory(promqlMemory)) {
-                        evaluate(evaluate, expiry, region, memory);
+                        evaluate(evaluate, region, memory);
                     }
                 }
                 case RegionRequest.Aggregate aggregate ->
-                        engine.aggregate(aggregate.request().from(expiry), region);
+                        engine.aggregate(aggregate.request(), region);
                 case RegionRequest.SelectRows select -> {
-                    try (var result = engine.rows(select.request().from(expiry), region)) {
+                    try (var result = engine.rows(select.request(), region)) {
                         var _ = result.next();
                     }
                 }
                 case RegionRequest.SelectText select -> {
-                    try (var result = text(select, expiry, region)) {
+                    try (var result = text(select, region)) {
                         var _ = result.next();
                     }
                 }
@@ -229,34 +227,28 @@ public final class RegionRequestHandler implements RequestHandler {
 
     /// @param open gets the files that the caller must close
     private RegionEngine.RegionSources sources(
-            RegionReplica replica,
-            RegionRequest.DirectQuery query,
-            RegionData.View view,
-            long expiry,
-            List<FileCache.Handle> open)
+            RegionRead<RegionRequest.DirectQuery> read, List<FileCache.Handle> open)
             throws InterruptedException {
+        var view = read.view();
         var rows =
-                switch (query) {
+                switch (read.request()) {
                     case RegionRequest.Aggregate aggregate ->
                             aggregate.request().columns(view.schema());
                     case RegionRequest.Evaluate evaluate -> evaluate.rows();
                     case RegionRequest.SelectRows select -> select.request().rows();
                     case RegionRequest.SelectText select -> select.request().rows();
                 };
-        var files = openAll(replica, rows.from(expiry), view, open);
+        var files = openAll(read.replica(), rows, view, open);
         return new RegionEngine.RegionSources(view.schema(), files, view.memtables());
     }
 
     private List<RawSeries> evaluate(
-            RegionRequest.Evaluate request,
-            long expiry,
-            RegionEngine.RegionSources region,
-            QueryMemory memory)
+            RegionRequest.Evaluate request, RegionEngine.RegionSources region, QueryMemory memory)
             throws InterruptedException {
         var fragment = FragmentCodec.decode(request.fragment());
         var runs = new ArrayList<FragmentRun>();
         engine.samples(
-                request.rows().from(expiry),
+                request.rows(),
                 region,
                 () -> {
                     runs.add(new FragmentRun(fragment, memory));
@@ -267,11 +259,9 @@ public final class RegionRequestHandler implements RequestHandler {
     }
 
     private RegionEngine.TextRows text(
-            RegionRequest.SelectText select, long expiry, RegionEngine.RegionSources region) {
+            RegionRequest.SelectText select, RegionEngine.RegionSources region) {
         return engine.text(
-                select.request().from(expiry),
-                region,
-                columns -> new RowText(columns, select.format()));
+                select.request(), region, columns -> new RowText(columns, select.format()));
     }
 
     private void send(RegionEngine.TextRows result, ReplySink parts) throws InterruptedException {
@@ -310,13 +300,14 @@ public final class RegionRequestHandler implements RequestHandler {
             var relations = new ArrayList<RegionEngine.Relation>();
             for (var relation : query.relations()) {
                 var regions = new ArrayList<RegionEngine.RegionSources>();
-                long expiry = Long.MIN_VALUE;
+                var spec = relation.spec();
                 for (var led : relation.regions()) {
                     var replica = regionMap.get(led.region());
                     checkIncarnation(replica, query.leader());
-                    var view = replica.read(led.epoch());
-                    expiry = Math.max(expiry, replica.expiry(view.schema()));
-                    var files = openAll(replica, relation.spec(), view, open);
+                    var read = RegionRead.ofLeader(replica, led.epoch(), spec);
+                    var view = read.view();
+                    spec = read.request();
+                    var files = openAll(replica, spec, view, open);
                     replica.traffic().countScanned(rowCount(files, view));
                     if (parts instanceof AnalyzedReplies analyzed) {
                         analyzed.addFiles(led.region(), view, files);
@@ -324,7 +315,7 @@ public final class RegionRequestHandler implements RequestHandler {
                     regions.add(
                             new RegionEngine.RegionSources(view.schema(), files, view.memtables()));
                 }
-                var spec = relation.spec().from(expiry);
+
                 relations.add(new RegionEngine.Relation(relation.name(), spec, regions));
             }
             try (var result = engine.query(query.sql(), relations, query.isReadOnce())) {
@@ -385,8 +376,9 @@ public final class RegionRequestHandler implements RequestHandler {
     public void scan(RegionRequest.Scan scan, ReplySink parts) throws InterruptedException {
         var replica = regionMap.get(scan.region());
         checkIncarnation(replica, scan.leader());
-        var view = replica.read(scan.epoch());
-        var spec = scan.spec().from(replica.expiry(view.schema()));
+        var read = RegionRead.ofLeader(replica, scan.epoch(), scan.spec());
+        var view = read.view();
+        var spec = read.request();
         var columns = ScanStep.columns(spec, view.schema());
         long stepBytesMax = cache.usage().bytesMax() / STEPS_IN_CACHE;
         long limit = spec.limit();

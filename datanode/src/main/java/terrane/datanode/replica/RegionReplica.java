@@ -12,6 +12,7 @@ import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
+import terrane.core.table.Retention;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
 import terrane.datanode.AckMode;
@@ -324,9 +325,9 @@ public final class RegionReplica {
         return recentQueries.list(data.schema().version(), clock.nanos());
     }
 
-    /// Below which time rows have expired now, by this datanode's clock. See [TableSchema#expiry].
-    public long expiry(TableSchema schema) {
-        return schema.expiry(clock.now());
+    /// Which rows have expired now, by this datanode's clock.
+    public Retention retention(TableSchema schema) {
+        return Retention.of(schema, clock.now());
     }
 
     /// Appends a new schema of the table and blocks until it is applied. Does nothing if the region

@@ -5,6 +5,7 @@ import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.table.ColumnType;
+import terrane.core.table.Retention;
 import terrane.engine.manifest.Manifest.DataFile;
 
 import java.util.ArrayList;
@@ -108,15 +109,14 @@ public final class CompactionPicker {
     /// Finds the files in which all rows have expired. A file stays while it overlaps an older one
     /// that stays: it may have deleted or replaced rows of that one, which would come back if the
     /// table's `ttl` was raised.
-    ///
-    /// @param expiry the time below which rows have expired
-    public static List<DataFile> expired(Collection<DataFile> files, long expiry) {
+
+    public static List<DataFile> expired(Collection<DataFile> files, Retention retention) {
         var kept = new ArrayList<DataFile>();
         var expired = new ArrayList<DataFile>();
         for (var file :
                 files.stream().sorted(Comparator.comparing(DataFile::lastOffset)).toList()) {
             boolean stays =
-                    file.maxTime() >= expiry
+                    !retention.hasExpired(file.maxTime())
                             || kept.stream().anyMatch(old -> old.times().overlaps(file.times()));
             (stays ? kept : expired).add(file);
         }

@@ -174,15 +174,15 @@ record Mutation(String name, List<MethodPatch> cuts) {
                     of(
                             "expired-rows-are-hidden",
                             cut(
-                                    DATANODE + "region.RegionRequestHandler",
-                                    "scan",
-                                    "RegionReplica.expiry",
+                                    DATANODE + "read.RegionRead",
+                                    "begin",
+                                    "Retention.oldestTime",
                                     "never")),
                     of(
                             "only-expired-files-are-dropped",
                             cut(
-                                    DATANODE + "maintenance.Housekeeping",
-                                    "dropExpired",
+                                    "terrane.engine.compaction.CompactionPicker",
+                                    "expired",
                                     "DataFile.maxTime",
                                     "oldestTime")),
                     of(

@@ -239,7 +239,7 @@ public final class Substitutes {
     }
 
     /// Treats all rows as if the table had no `ttl`.
-    public static long never(Object replica, Object schema, Object handler) {
+    public static long never(Object retention) {
         return Long.MIN_VALUE;
     }
 

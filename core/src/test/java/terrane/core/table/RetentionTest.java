@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-class TableSchemaTest {
+class RetentionTest {
     private static TableSchema table(ColumnType time, Map<String, String> options) {
         var ts = new Column(1, "ts", time, Column.Semantic.TIMESTAMP, false);
         return new TableSchema(1, List.of(ts), MergeMode.LAST_ROW)
@@ -38,8 +38,8 @@ class TableSchemaTest {
                         .filter(candidate -> candidate.label().equals(type))
                         .findFirst()
                         .orElseThrow();
-        assertThat(table(time, Map.of("ttl", ttl)).expiry(now))
+        assertThat(Retention.of(table(time, Map.of("ttl", ttl)), now).oldestTime())
                 .isEqualTo(Long.parseLong(expected.replace("_", "")));
-        assertThat(table(time, Map.of()).expiry(now)).isEqualTo(Long.MIN_VALUE);
+        assertThat(Retention.of(table(time, Map.of()), now).oldestTime()).isEqualTo(Long.MIN_VALUE);
     }
 }
