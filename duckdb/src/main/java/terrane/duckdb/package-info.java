@@ -1,4 +1,5 @@
-/// DuckDB as frontends and datanodes use it, with the same settings and functions on both.
+/// DuckDB as frontends and datanodes use it: one database with its sandbox, one session and one
+/// mapping of errors, with the same settings and functions on both.
 @NullMarked
 package terrane.duckdb;
 

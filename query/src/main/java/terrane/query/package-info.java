@@ -1,4 +1,5 @@
-/// SQL: a parser for Terrane's own statements, and SELECT over many regions, which DuckDB executes.
+/// SQL and PromQL without a cluster: `sql` parses and plans, `plan` holds what is planned,
+/// `execute` runs it in DuckDB, `value` converts constants, and `result` encodes rows for clients.
 @NullMarked
 package terrane.query;
 

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Writes Parquet files and reads them with DuckDB.
+/// Writes, merges and scans Parquet files. DuckDB runs the queries that the scanners cannot answer.
 public final class ParquetRegionEngine implements RegionEngine {
     private final DuckDatabase duck;
     private final ParquetFlushWriter writer;
