@@ -20,6 +20,7 @@ import terrane.datanode.HostPlatform;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.storage.StorageConfig;
 import terrane.frontend.FrontendConfig;
+import terrane.frontend.FrontendParts;
 import terrane.frontend.FrontendServer;
 import terrane.metasrv.LeaseConfig;
 import terrane.metasrv.MetasrvServer;
@@ -183,6 +184,10 @@ final class CaseCluster implements AutoCloseable {
             var _ = store.awaitChange(version, clock.until(deadline));
         }
         throw new IllegalStateException("the cluster is not ready: waited=" + START_TIMEOUT);
+    }
+
+    FrontendParts frontend() {
+        return FrontendParts.of(frontend);
     }
 
     /// Creates a database, which the session drops when it is closed.

@@ -13,10 +13,12 @@ final class CaseRunner {
 
     private final CaseSession session;
     private final PromCommands prometheus;
+    private final RuleCommands rules;
 
-    CaseRunner(CaseSession session) {
+    CaseRunner(CaseCluster cluster, CaseSession session) {
         this.session = session;
         this.prometheus = new PromCommands(session);
+        this.rules = new RuleCommands(cluster.frontend(), session.database());
     }
 
     /// @return what was not as the case expects; empty if it has passed
@@ -79,6 +81,8 @@ final class CaseRunner {
                 switch (given.verb()) {
                     case "LOAD" -> prometheus.load(command);
                     case "PROMQL" -> prometheus.query(command);
+                    case "RULES" -> rules.load(command);
+                    case "EVALUATE" -> rules.evaluate(command);
                     case "POST" -> post(command);
                     default -> session.run(command);
                 });

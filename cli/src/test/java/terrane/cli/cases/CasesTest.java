@@ -59,7 +59,7 @@ class CasesTest {
         var reports = new ArrayList<String>();
         var cases = Case.parse(name(file), Files.readAllLines(file));
         try (var session = cluster.open(database(file))) {
-            var runner = new CaseRunner(session);
+            var runner = new CaseRunner(cluster, session);
             for (var each : cases) {
                 var failures = runner.check(each);
                 if (!failures.isEmpty()) {
@@ -84,7 +84,7 @@ class CasesTest {
     private static void show(CaseCluster cluster, Path file)
             throws IOException, InterruptedException {
         try (var session = cluster.open(database(file))) {
-            var runner = new CaseRunner(session);
+            var runner = new CaseRunner(cluster, session);
             for (var each : Case.parse(name(file), Files.readAllLines(file))) {
                 System.out.println(runner.show(each));
             }

@@ -6,6 +6,8 @@ import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.scan.Predicate;
+import terrane.core.scan.TimeRange;
+import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.RegionPruner;
@@ -24,6 +26,7 @@ import terrane.wire.message.RegionRequest.ReadRequest;
 import terrane.wire.message.RegionRequest.RegionStatistics;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -89,9 +92,9 @@ public final class ExplainExecutor {
                 rows.add(List.of("faster method", method + " is not possible: " + reason)));
         switch (plan) {
             case QueryPlan.Aggregates(var query, _) ->
-                    addRegions(query.table(), query.request().conditions(), rows);
+                    addScan(query.table(), query.times(), query.predicates(), rows);
             case QueryPlan.Rows(var query, _, _) ->
-                    addRegions(query.table(), query.request().rows().predicates(), rows);
+                    addScan(query.table(), query.times(), query.predicates(), rows);
             case QueryPlan.OnDatanode(var query, _, _) -> addDuckDb(query, session, rows);
             case QueryPlan.Distributed distributed -> {
                 var query = distributed.query();
@@ -123,9 +126,29 @@ public final class ExplainExecutor {
     private void addDuckDb(SelectPlan select, Session session, List<List<@Nullable Object>> rows)
             throws InterruptedException {
         for (var scan : select.scans()) {
-            addRegions(scan.table(), scan.spec().predicates(), rows);
+            addScan(scan.table(), scan.spec().times(), scan.spec().predicates(), rows);
         }
         rows.add(List.of("duckdb plan", executor.explain(select, session.timeout())));
+    }
+
+    private void addScan(
+            Table table,
+            TimeRange times,
+            List<Predicate> predicates,
+            List<List<@Nullable Object>> rows) {
+        if (!times.equals(TimeRange.ALL)) {
+            var type = table.schema().timeIndex().type();
+            var from = times.from() == Long.MIN_VALUE ? "" : " from " + time(times.from(), type);
+            var to = times.to() == Long.MAX_VALUE ? "" : " to " + time(times.to(), type);
+            rows.add(List.of("times", table.name().table() + from + to));
+        }
+        addRegions(table, predicates, rows);
+    }
+
+    /// A bound may be beyond all instants.
+    private static Instant time(long value, ColumnType type) {
+        long most = type.unitsPerSecond() == 1 ? Instant.MAX.getEpochSecond() / 2 : Long.MAX_VALUE;
+        return type.instant(Math.clamp(value, -most, most));
     }
 
     /// Adds which regions of a table are read, and which are not.

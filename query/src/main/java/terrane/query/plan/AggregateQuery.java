@@ -2,6 +2,7 @@ package terrane.query.plan;
 
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.Predicate;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.Table;
 
 import java.util.List;
@@ -20,6 +21,11 @@ public record AggregateQuery(
         List<Order> orders,
         long limit)
         implements TableQuery {
+    @Override
+    public TimeRange times() {
+        return request.times();
+    }
+
     @Override
     public List<Predicate> predicates() {
         return request.conditions();
