@@ -54,3 +54,8 @@ SELECT id, matches_term('错误error日志 café', line) FROM logs WHERE id IN (
 | 2 | false |
 | 9 | false |
 | 10 | NULL |
+
+SELECT matches(t, 'disk AND -full'), matches(t, '-net and -cpu'), matches(t, '+(net disk) AND full'), matches(t, 'cpu or net'),
+  matches(t, '"is \"full\""'), matches(t, 'disk AND -(-(full OR x))'), matches(t, 'or')
+FROM (SELECT 'error: disk is "full"' AS t);
+| false | true | true | false | true | true | true |

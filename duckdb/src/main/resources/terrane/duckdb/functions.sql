@@ -1,7 +1,7 @@
 -- Functions of GreptimeDB that DuckDB does not have, as macros. Frontends and datanodes make them
 -- when they start; FunctionRewriter does what a macro cannot.
 --
--- A macro computes a value from its arguments and from nothing else: it calls no aggregate, reads
+-- A macro here computes a value from its arguments and from nothing else: it calls no aggregate, reads
 -- no table, file or setting, and has the same result on every datanode. Each statement ends with a
 -- semicolon at the end of a line.
 
@@ -12,11 +12,11 @@ CREATE MACRO database() AS 'public';
 CREATE MACRO locate(part, text) AS strpos(text, part)::BIGINT,
   (part, text, start) AS CASE WHEN start < 1 OR strpos(substr(text, start), part) = 0 THEN 0
     ELSE strpos(substr(text, start), part) + start - 1 END::BIGINT;
-CREATE MACRO space(n) AS repeat(' ', greatest(n, 0)::BIGINT);
+CREATE MACRO space(n) AS repeat(' ', n::BIGINT);
 CREATE MACRO initcap(text) AS array_to_string(list_transform(
   regexp_extract_all(text, '[\pL\pN]+|[^\pL\pN]+'), lambda w: upper(w[1]) || lower(w[2:])), '');
-CREATE MACRO "insert"(text, start, count, part) AS CASE WHEN start < 1 OR start > length(text)
-  THEN text WHEN count < 0 THEN substr(text, 1, start - 1) || part
+CREATE MACRO "insert"(text, start, count, part) AS CASE WHEN count IS NULL OR part IS NULL
+  THEN NULL WHEN start < 1 OR start > length(text) THEN text WHEN count < 0 THEN substr(text, 1, start - 1) || part
   ELSE substr(text, 1, start - 1) || part || substr(text, start + count) END;
 CREATE MACRO substring_index(text, part, count) AS CASE WHEN count = 0 OR part = '' THEN ''
   WHEN count > 0 THEN array_to_string(string_split(text, part)[:count], part)
@@ -28,7 +28,6 @@ CREATE MACRO __string_to_array(text, part) AS CASE WHEN part = '' AND text <> ''
 CREATE MACRO btrim(text) AS trim(text), (text, characters) AS trim(text, characters);
 CREATE MACRO regexp_like(text, pattern) AS regexp_matches(text, pattern),
   (text, pattern, flags) AS regexp_matches(text, pattern, flags);
-CREATE MACRO format_number(x, digits) AS format('{:,.' || digits || 'f}', x::DOUBLE);
 CREATE MACRO substr_index(text, part, count) AS substring_index(text, part, count);
 CREATE MACRO regexp_count(text, pattern, start := 1, flags := '') AS CASE
   WHEN start < 1 THEN error('regexp_count counts characters from 1')
@@ -88,9 +87,12 @@ CREATE MACRO iszero(x) AS x = 0;
 CREATE MACRO signum(x) AS sign(x);
 CREATE MACRO clamp(x, least_value, greatest_value) AS CASE WHEN least_value > greatest_value
   THEN error('clamp needs a minimum that is not above the maximum')
-  ELSE greatest(least_value, least(x, greatest_value)) END;
-CREATE MACRO clamp_min(x, least_value) AS greatest(x, least_value);
-CREATE MACRO clamp_max(x, greatest_value) AS least(x, greatest_value);
+  WHEN x < least_value THEN least_value WHEN x > greatest_value THEN greatest_value ELSE x END;
+CREATE MACRO clamp_min(x, least_value) AS CASE WHEN x < least_value THEN least_value ELSE x END;
+CREATE MACRO clamp_max(x, greatest_value) AS
+  CASE WHEN x > greatest_value THEN greatest_value ELSE x END;
+CREATE MACRO format_number(x, digits) AS
+  format('{:,.' || clamp(digits::BIGINT, 0, 30) || 'f}', x::DOUBLE);
 
 -- Network addresses
 CREATE MACRO ipv4_num_to_string(n) AS ((n >> 24) & 255) || '.' || ((n >> 16) & 255) || '.'

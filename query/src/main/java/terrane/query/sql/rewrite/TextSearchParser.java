@@ -11,7 +11,7 @@ import java.util.List;
 
 /// Parses the condition of `matches(column, 'error AND (disk OR "no space") -test')`. Words without
 /// an operator between them are alternatives. Of those with a `+` the text must contain all, of
-/// those with a `-` none.
+/// those with a `-` none. Operators may be in lower case, and `\"` is a quote in a phrase.
 final class TextSearchParser {
     private static final int DEPTH_MAX = 32;
     private static final String SEPARATORS = " \t\r\n()\"";
@@ -53,13 +53,15 @@ final class TextSearchParser {
         var required = new ArrayList<JsonNode>();
         var excluded = new ArrayList<JsonNode>();
         while (!isAtEnd()) {
+            if (!(optional.isEmpty() && required.isEmpty() && excluded.isEmpty()) && accept("OR")) {
+                continue;
+            }
             char sign = text.charAt(at);
-            if (sign == '+' || sign == '-') {
-                at++;
-                var term = term();
-                var _ = sign == '+' ? required.add(term) : excluded.add(SqlNodes.not(term));
-            } else if (!accept("OR")) {
-                optional.add(sequence());
+            var terms = sequence();
+            if (terms.size() > 1 || (sign != '+' && sign != '-')) {
+                optional.add(SqlNodes.and(terms));
+            } else {
+                (sign == '+' ? required : excluded).addAll(terms);
             }
         }
         if (required.isEmpty() && !optional.isEmpty()) {
@@ -73,12 +75,18 @@ final class TextSearchParser {
     }
 
     /// Terms with AND between them.
-    private JsonNode sequence() {
-        var terms = new ArrayList<>(List.of(term()));
+    private List<JsonNode> sequence() {
+        var terms = new ArrayList<>(List.of(signedTerm()));
         while (!isAtEnd() && accept("AND")) {
-            terms.add(term());
+            terms.add(signedTerm());
         }
-        return SqlNodes.and(terms);
+        return terms;
+    }
+
+    private JsonNode signedTerm() {
+        char sign = isAtEnd() ? ' ' : text.charAt(at);
+        at += (sign == '+' || sign == '-') ? 1 : 0;
+        return sign == '-' ? SqlNodes.not(term()) : term();
     }
 
     private JsonNode term() {
@@ -101,10 +109,15 @@ final class TextSearchParser {
         }
         if (first == '"') {
             int close = text.indexOf('"', at + 1);
+            while (close > 0
+                    && text.charAt(close - 1) == '\\'
+                    && text.indexOf('"', close + 1) > 0) {
+                close = text.indexOf('"', close + 1);
+            }
             if (close < 0) {
                 throw refused("a quote is not closed");
             }
-            String phrase = text.substring(at + 1, close);
+            String phrase = text.substring(at + 1, close).replace("\\\"", "\"");
             at = close + 1;
             return contains(phrase);
         }
@@ -130,7 +143,7 @@ final class TextSearchParser {
     private boolean accept(String operator) {
         int end = at + operator.length();
         boolean isThere =
-                text.startsWith(operator, at)
+                text.regionMatches(true, at, operator, 0, operator.length())
                         && (end == text.length() || SEPARATORS.indexOf(text.charAt(end)) >= 0);
         at = isThere ? end : at;
         return isThere;
