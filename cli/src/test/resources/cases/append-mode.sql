@@ -26,6 +26,16 @@ INSERT INTO t VALUES ('z', 5, 5, 5);
 DELETE FROM t WHERE ts = 5;
 affected: 1
 
+CREATE FLOW totals SINK TO sink AS SELECT k, date_bin('1 hour', ts) AS w, sum(a) AS a FROM t GROUP BY k, w;
+
+ALTER TABLE sink SET append_mode = 'true';
+error: a flow cannot work with append_mode
+
+ALTER TABLE t SET ttl = 'instant';
+error: a flow cannot work with ttl = 'instant'
+
+DROP FLOW totals;
+
 ALTER TABLE t SET append_mode = 'true';
 
 SELECT k, ts::BIGINT, a, b FROM t;

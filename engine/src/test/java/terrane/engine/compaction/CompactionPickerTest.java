@@ -1,6 +1,7 @@
 package terrane.engine.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,21 @@ class CompactionPickerTest {
     /// A flush of the log from `offset * 10`, whose rows lie in one stretch of time.
     private void flush(int offset, long rows, long from, long to) {
         files.add(file(rows, from, to, offset * 10L, offset * 10L + 9));
+    }
+
+    @Test
+    void appendModeNeedsAllFilesMergedWhoseTimesOverlap() {
+        flush(1, 10, 0, 5);
+        flush(2, 10, 90_000, 99_000);
+        flush(3, 10, 10, 20);
+        assertThat(CompactionPicker.pickUnmerged(files)).isEmpty();
+
+        flush(4, 10, 20, 90_000);
+        assertThat(CompactionPicker.pickUnmerged(files)).contains(files.subList(1, 4));
+
+        flush(5, Integer.MAX_VALUE, 15, 15);
+        assertThatThrownBy(() -> CompactionPicker.pickUnmerged(files))
+                .hasMessageContaining("too large");
     }
 
     private void compact(WalOffset quietBelow) {

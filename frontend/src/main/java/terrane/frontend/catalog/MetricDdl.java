@@ -1,5 +1,6 @@
 package terrane.frontend.catalog;
 
+import terrane.core.table.KeptOption;
 import terrane.core.ErrorCode;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
@@ -52,6 +53,9 @@ final class MetricDdl {
         }
         request.options()
                 .forEach((name, value) -> {
+                    if (name.startsWith(KeptOption.SEMANTIC)) {
+                        throw invalid("a logical table keeps no options; leave out " + name);
+                    }
                     if (name.matches("ttl|append_mode|merge_mode|followers")
                             && !value.equals(physical.options().get(name))) {
                         throw invalid(

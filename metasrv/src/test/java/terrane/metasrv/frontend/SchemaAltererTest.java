@@ -3,6 +3,7 @@ package terrane.metasrv.frontend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import terrane.core.table.AppendSwitch;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.TableId;
@@ -140,6 +141,26 @@ class SchemaAltererTest {
         assertRejected("in case alone", add("Load"));
         assertRejected("in case alone", add("idle"), add("IDLE"));
         assertRejected("column exists", add("load"));
+    }
+
+    @Test
+    void onlyTheLatestPreparationChangesTheMode() {
+        var preparing = new SetOption(AppendSwitch.PREPARING, Optional.of("a"));
+        var prepared = new SetOption(AppendSwitch.PREPARED, Optional.of("a"));
+        var append = new SetOption("append_mode", Optional.of("true"));
+
+        var schema = alter(preparing, prepared, append, prepared, append);
+
+        assertThat(schema.mergeMode()).isEqualTo(MergeMode.APPEND);
+        assertThat(schema.options()).containsOnlyKeys("append_mode");
+        assertRejected("cannot change", preparing, append);
+        assertRejected(
+                "meanwhile",
+                preparing,
+                new SetOption(AppendSwitch.PREPARING, Optional.of("b")),
+                prepared);
+        assertRejected(
+                "meanwhile", preparing, new SetOption("append_mode", Optional.of("false")), prepared);
     }
 
     @Test
