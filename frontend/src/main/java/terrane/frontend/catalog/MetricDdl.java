@@ -1,12 +1,12 @@
 package terrane.frontend.catalog;
 
-import terrane.core.table.KeptOption;
 import terrane.core.ErrorCode;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.core.table.KeptOption;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableAlteration;

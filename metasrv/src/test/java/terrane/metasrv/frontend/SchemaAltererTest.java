@@ -3,12 +3,12 @@ package terrane.metasrv.frontend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import terrane.core.table.AppendSwitch;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.TableId;
 import terrane.core.TerraneException.Rejected;
 import terrane.core.partition.PartitionRule;
+import terrane.core.table.AppendSwitch;
 import terrane.core.table.Column;
 import terrane.core.table.Column.Semantic;
 import terrane.core.table.ColumnDefault;
@@ -160,7 +160,10 @@ class SchemaAltererTest {
                 new SetOption(AppendSwitch.PREPARING, Optional.of("b")),
                 prepared);
         assertRejected(
-                "meanwhile", preparing, new SetOption("append_mode", Optional.of("false")), prepared);
+                "meanwhile",
+                preparing,
+                new SetOption("append_mode", Optional.of("false")),
+                prepared);
     }
 
     @Test

@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.query.sql.json.JsonShape;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
@@ -83,6 +84,11 @@ public final class TypeCoercion {
     /// As [#toColumn], but also checks the length of a vector.
     public static TypedValue toValueOf(SqlValue value, Column column, Instant now) {
         var typed = toColumn(value, column.type(), now);
+        var shape = JsonShape.of(column);
+        if (shape.isPresent() && typed instanceof TypedValue.Bytes(byte[] document)) {
+            return new TypedValue.Bytes(
+                    JSON.writeValueAsBytes(shape.get().completed(JSON.readTree(document))));
+        }
         var length = column.attributes().get(Column.VECTOR);
         if (length == null || !(typed instanceof TypedValue.Bytes(byte[] json))) {
             return typed;

@@ -7,6 +7,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.Table;
 import terrane.core.table.TableSchema;
+import terrane.query.sql.json.JsonShape;
 
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -101,7 +102,8 @@ public final class CreateTablePrinter {
                 + " "
                 + (column.attributes().containsKey(Column.VECTOR)
                         ? column.typeLabel().toUpperCase(Locale.ROOT)
-                        : type(column.type()))
+                        : column.attributes()
+                                .getOrDefault(JsonShape.ATTRIBUTE, type(column.type())))
                 + (column.nullable() ? " NULL" : " NOT NULL")
                 + ColumnDefaults.print(column)
                 + ColumnAttributes.print(column.attributes());

@@ -3,6 +3,7 @@ package terrane.query.sql.parse;
 import terrane.core.ErrorCode;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.query.sql.json.JsonShape;
 import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Token.Kind;
 
@@ -13,10 +14,14 @@ import java.util.Optional;
 final class TypeParser {
     private TypeParser() {}
 
-    /// Also reads `VECTOR(3)`.
+    /// Also reads `VECTOR(3)` and `JSON2`.
     ///
     /// @param attributes of the column, which get the length of a vector
     static ColumnType parse(Cursor cursor, Map<String, String> attributes) {
+        if (cursor.at("JSON2")) {
+            attributes.put(JsonShape.ATTRIBUTE, JsonShape.declaration(cursor));
+            return ColumnType.JSON;
+        }
         if (!cursor.accept("VECTOR")) {
             return parse(cursor);
         }
