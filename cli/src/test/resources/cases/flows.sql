@@ -202,6 +202,9 @@ error: TRN-
 SELECT * FROM broken_sink;
 error: broken_sink
 
+CREATE FLOW broken SINK TO broken_sink AS SELECT a.k, b.k FROM s AS a, s AS b;
+error: rename one with AS
+
 CREATE FLOW broken SINK TO s AS SELECT * FROM s;
 error: cannot write to a table that it reads
 

@@ -102,8 +102,9 @@ record RandomFlow(String sql, int columnCount) {
             case 3 -> new RandomFlow(with + "FROM q UNION ALL FROM q", columnCount);
             case 4 ->
                     new RandomFlow(
-                            with + "SELECT *, 'x' AS %s FROM q UNION ALL SELECT *, 'y' FROM q"
-                                    .formatted(more),
+                            with
+                                    + "SELECT *, 'x' AS %s FROM q UNION ALL SELECT *, 'y' FROM q"
+                                            .formatted(more),
                             columnCount + 1);
             default ->
                     new RandomFlow(
@@ -113,7 +114,9 @@ record RandomFlow(String sql, int columnCount) {
                                                     + " q.c0::VARCHAR")
                                             .formatted(
                                                     more,
-                                                    any(random, List.of("", "LEFT", "RIGHT", "FULL")),
+                                                    any(
+                                                            random,
+                                                            List.of("", "LEFT", "RIGHT", "FULL")),
                                                     table,
                                                     any(random, List.of("k", "k, r"))),
                             columnCount + 1);

@@ -46,6 +46,7 @@ public final class RegionData implements AutoCloseable {
     /// The end of the region's last [IdleRange] that is on shared storage.
     private WalOffset released = WalOffset.ZERO;
 
+    private DeletedTimes deleted = DeletedTimes.NONE;
     private Generation current;
     private @Nullable Flushing flushing;
 
@@ -86,11 +87,12 @@ public final class RegionData implements AutoCloseable {
             TableSchema schema,
             List<Manifest.DataFile> files,
             List<MemtableSnapshot> memtables,
+            DeletedTimes deleted,
             WalOffset applied) {
         /// Covers the times of all rows that were written or deleted from an offset on. It misses
-        /// deleted rows that a compaction has removed.
+        /// deleted rows that a compaction has removed, unless [DeletedTimes] still has them.
         public List<TimeRange> timesSince(WalOffset since) {
-            var times = new ArrayList<TimeRange>();
+            var times = new ArrayList<>(deleted.since(since));
             memtables.forEach(memtable -> times.addAll(memtable.timesSince(since)));
             files.stream()
                     .filter(file -> !file.lastOffset().isBelow(since))
@@ -177,9 +179,11 @@ public final class RegionData implements AutoCloseable {
                 var batch = decoded.orElseGet(() -> decode(rows));
                 if (batch.isTruncate()) {
                     truncated = offset;
+                    deleted = DeletedTimes.NONE;
                     current.memtable.dropBelow(offset);
                 } else {
                     current.memtable.append(offset, batch);
+                    deleted = batch.isDelete() ? deleted.with(offset, batch) : deleted;
                 }
                 var sum = UnflushedSum.of(rows, batch.rowCount());
                 current.sum = current.sum.plus(sum);
@@ -347,7 +351,7 @@ public final class RegionData implements AutoCloseable {
                     memtables().stream()
                             .flatMap(memtable -> memtable.snapshots().stream())
                             .toList();
-            return new View(schema, files(), snapshots, applied);
+            return new View(schema, files(), snapshots, deleted, applied);
         } finally {
             lock.unlock();
         }

@@ -8,6 +8,7 @@ import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
@@ -181,9 +182,22 @@ final class FlowSink {
         return list(columns.stream().filter(FlowSink::isKey).map(FlowSink::name));
     }
 
-    private static String cast(Column column) {
-        return "CAST(%s AS %s) AS %s"
-                .formatted(name(column), column.type().duckType(), name(column));
+    /// An integer is a time in the unit of its column, as in an INSERT.
+    private String cast(Column column) {
+        var from = query.columns().get(columns.indexOf(column)).type();
+        var value =
+                column.type().isTimestamp() && from.widensTo(ColumnType.INT64)
+                        ? time(name(column), column.type())
+                        : "CAST(%s AS %s)".formatted(name(column), column.type().duckType());
+        return value + " AS " + name(column);
+    }
+
+    /// SQL for the time that an integer stands for.
+    static String time(String units, ColumnType type) {
+        return type.equals(ColumnType.TIMESTAMP_NANOSECOND)
+                ? "make_timestamp_ns(CAST(%s AS BIGINT))".formatted(units)
+                : "CAST(make_timestamp(CAST(%s AS BIGINT) * %d) AS %s)"
+                        .formatted(units, 1_000_000 / type.unitsPerSecond(), type.duckType());
     }
 
     private static String name(Column column) {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /// Decides which columns a new sink has, and how a sink follows a source that has changed.
@@ -45,6 +46,15 @@ final class SinkSchema {
     /// @param inherited the options of the database
     static FrontendRequest.CreateTable create(
             TableName name, FlowQuery query, Map<String, String> inherited) {
+        var names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        for (var column : query.columns()) {
+            if (!names.add(column.name())) {
+                throw TerraneException.rejected(
+                        ErrorCode.INVALID_QUERY,
+                        "two columns of the query have the same name; rename one with AS: %s",
+                        column.name());
+            }
+        }
         var columns = new ArrayList<>(query.columns());
         var time = ColumnType.TIMESTAMP_MILLISECOND;
         if (columns.stream().noneMatch(column -> column.name().equals(UPDATED))) {

@@ -140,27 +140,16 @@ final class WindowFinder {
     private List<Long> windows(List<Long> times) throws InterruptedException {
         var values =
                 IntStream.range(0, times.size())
-                        .mapToObj(i -> "(%d, %s)".formatted(i, micros(times.get(i))))
+                        .mapToObj(i -> "(%d, %d)".formatted(i, times.get(i)))
                         .collect(Collectors.joining(", "));
-        var time = isNanos() ? "make_timestamp_ns(units)" : "make_timestamp(units)";
         return session.numbers(
-                ("SELECT CAST(%s AS %s) FROM (SELECT n, CAST(%s AS %s) AS %s FROM (VALUES %s) AS"
+                ("SELECT CAST(%s AS %s) FROM (SELECT n, %s AS %s FROM (VALUES %s) AS"
                                 + " given(n, units)) AS probes ORDER BY n")
                         .formatted(
                                 window.expression(),
                                 sinkType.duckType(),
-                                time,
-                                sourceType.duckType(),
+                                FlowSink.time("units", sourceType),
                                 FlowWindow.TIME,
                                 values));
-    }
-
-    private boolean isNanos() {
-        return sourceType.equals(ColumnType.TIMESTAMP_NANOSECOND);
-    }
-
-    /// Nanoseconds stay as they are.
-    private long micros(long time) {
-        return isNanos() ? time : time * (1_000_000 / sourceType.unitsPerSecond());
     }
 }
