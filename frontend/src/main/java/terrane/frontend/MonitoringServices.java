@@ -4,8 +4,9 @@ import terrane.core.Randomness;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.frontend.job.LeaseScheduler;
+import terrane.frontend.job.MetricsRecorder;
 import terrane.frontend.job.rules.AlertmanagerClient;
-import terrane.frontend.job.rules.RuleScheduler;
+import terrane.frontend.job.rules.RuleJobs;
 import terrane.frontend.job.rules.RuleStore;
 import terrane.frontend.pipeline.PipelineStore;
 import terrane.frontend.protocol.elasticsearch.ElasticsearchApi;
@@ -14,7 +15,6 @@ import terrane.frontend.protocol.jaeger.JaegerApi;
 import terrane.frontend.protocol.logs.PipelineApi;
 import terrane.frontend.protocol.loki.LokiApi;
 import terrane.frontend.protocol.otlp.OtlpWriter;
-import terrane.frontend.protocol.prometheus.MetricsRecorder;
 import terrane.frontend.protocol.prometheus.PrometheusApi;
 import terrane.frontend.protocol.prometheus.RemoteStorageApi;
 import terrane.frontend.protocol.prometheus.RulesApi;
@@ -73,7 +73,7 @@ final class MonitoringServices {
     List<Thread> start(FrontendConfig config, Randomness randomness) {
         var alertmanagers = new AlertmanagerClient(config.monitoring().alertmanagers());
         var groups =
-                new RuleScheduler(
+                new RuleJobs(
                         catalog.cache(),
                         catalog.ddl(),
                         queries,

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 
 /// Evaluates the groups whose leases this frontend holds, each on a thread of its own. Every
 /// frontend does so (decision 0048).
-public final class RuleScheduler implements LeasedJobs {
-    private static final System.Logger LOG = System.getLogger(RuleScheduler.class.getName());
+public final class RuleJobs implements LeasedJobs {
+    private static final System.Logger LOG = System.getLogger(RuleJobs.class.getName());
 
     /// A group makes up for so many evaluations that it has missed, for example in a failover.
     private static final int MISSED_MAX = 60;
@@ -53,7 +53,7 @@ public final class RuleScheduler implements LeasedJobs {
     private long renewalNanos;
 
     /// @param self differs for every run of a frontend
-    public RuleScheduler(
+    public RuleJobs(
             CatalogCache cache,
             DdlClient ddl,
             QueryService queries,

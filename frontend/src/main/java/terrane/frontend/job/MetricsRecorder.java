@@ -1,4 +1,4 @@
-package terrane.frontend.protocol.prometheus;
+package terrane.frontend.job;
 
 import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
