@@ -5,6 +5,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.dictionary.DictionaryProvider;
 import org.apache.arrow.vector.ipc.ArrowStreamReader;
 
+import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.core.table.Table;
 import terrane.query.plan.SelectPlan;
@@ -248,7 +249,7 @@ public final class SelectExecutor {
     }
 
     private static String definition(String name, terrane.core.table.ColumnType type) {
-        return ArrowLoad.quoted(name) + " " + type.duckType();
+        return Quoting.name(name) + " " + type.duckType();
     }
 
     private static void load(SelectSession session, TableScan scan, TableSource source)

@@ -2,6 +2,7 @@ package terrane.query.sql.dialect;
 
 import org.jspecify.annotations.NullMarked;
 
+import terrane.core.Quoting;
 import terrane.query.sql.lex.Token.Kind;
 import terrane.query.value.SqlValue;
 
@@ -46,7 +47,7 @@ final class RangeSyntax {
             last = sql.end(last + 2);
         }
         String type = QuerySyntax.RANGE + fill + "|" + duration;
-        sql.replace(index, last, "::\"" + type.replace("\"", "\"\"") + '"');
+        sql.replace(index, last, "::" + Quoting.name(type));
     }
 
     /// The value of FILL. A string gets plain quotes, so that its end can be found again.

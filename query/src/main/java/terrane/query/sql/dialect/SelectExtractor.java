@@ -1,6 +1,7 @@
 package terrane.query.sql.dialect;
 
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Token;
 import terrane.query.sql.lex.Token.Kind;
@@ -124,7 +125,7 @@ public final class SelectExtractor {
     /// The token as DuckDB must see it; empty if it stays as it is.
     private String rewritten(Token token) {
         if (token.kind() == Kind.QUOTED && cursor.sql().charAt(token.begin()) == '`') {
-            return '"' + token.text().replace("\"", "\"\"") + '"';
+            return Quoting.name(token.text());
         }
         boolean isName =
                 inFrom[depth] && token.kind() == Kind.WORD && !JOIN_WORDS.contains(token.upper());
