@@ -1,14 +1,19 @@
 -- Options and comments, and how information_schema shows them.
 ALTER DATABASE table_options SET sst_format = 'flat', 'compaction.type' = 'twcs';
 
-CREATE TABLE t (k STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, v INT COMMENT 'a value')
+CREATE TABLE t (k STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, v INT COMMENT 'a value') PARTITION ON COLUMNS (k) ()
 WITH (comment = 'first', auto_flush_interval = '5m', 'greptime.semantic.signal_type' = 'metric',
   'greptime.semantic.metric.unit' = 'By');
 
 SHOW CREATE TABLE t;
 contains: sst_format = 'flat'
 contains: auto_flush_interval = '5m'
+contains: PARTITION ON COLUMNS ("k") (\n)
 lacks: compaction
+
+SELECT partition_method, partition_expression, partition_description FROM information_schema.partitions
+WHERE table_schema = 'table_options';
+| RANGE | k | NULL |
 
 ALTER TABLE t SET auto_flush_interval = NULL, max_row_group_row_count = 10, 'compaction.twcs.time_window' = '1h';
 

@@ -43,6 +43,9 @@ public record Column(
     /// since 1970. Tables of older releases have none.
     public static final String TABLE_CREATED = "table_created";
 
+    /// The attribute of a column in `PARTITION ON COLUMNS (…) ()`, which makes one region.
+    public static final String PARTITION = "partition_column";
+
     public Column {
         attributes = Collections.unmodifiableSortedMap(new TreeMap<>(attributes));
     }

@@ -52,6 +52,17 @@ public record Table(
         return schema.options();
     }
 
+    /// The columns behind `PARTITION ON COLUMNS`, also of a table with one region.
+    public List<String> partitionColumns() {
+        if (!partitions.columns().isEmpty()) {
+            return partitions.columns();
+        }
+        return schema.columns().stream()
+                .filter(column -> column.attributes().containsKey(Column.PARTITION))
+                .map(Column::name)
+                .toList();
+    }
+
     /// The table's regions in order of their numbers.
     public List<RegionId> regions() {
         return IntStream.range(0, partitions.regionCount()).mapToObj(id::region).toList();

@@ -2,6 +2,7 @@ package terrane.frontend.statement;
 
 import terrane.core.ErrorCode;
 import terrane.core.ProcedureId;
+import terrane.core.Quoting;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.table.Table;
@@ -94,7 +95,7 @@ final class TableExecutor {
             return ShowStatements.describe(ddl.existing(table));
         }
         var rows = new CollectedRows();
-        var query = "SELECT * FROM \"%s\" LIMIT 0".formatted(table.table().replace("\"", "\"\""));
+        var query = "SELECT * FROM %s LIMIT 0".formatted(Quoting.name(table.table()));
         queries.run(new Statement.Select(query, table.schema()), session, rows);
         return ShowStatements.describe(table, rows.result().columns());
     }

@@ -1,5 +1,7 @@
 package terrane.query.value;
 
+import terrane.core.Quoting;
+
 import java.math.BigInteger;
 
 /// A constant in a statement, before its conversion to the type of a column.
@@ -40,7 +42,7 @@ public sealed interface SqlValue {
             case Bool bool -> bool.value() ? "TRUE" : "FALSE";
             case Whole whole -> whole.value().toString();
             case Real real -> real.text();
-            case Text text -> "'" + text.value().replace("'", "''") + "'";
+            case Text text -> Quoting.text(text.value());
             case Bytes bytes -> "X'" + java.util.HexFormat.of().formatHex(bytes.value()) + "'";
             case Now _ -> "now()";
         };

@@ -54,6 +54,7 @@ public final class ColumnDefaults {
                 type == ColumnType.DATE && cursor.accept("CURRENT_DATE")
                         ? new SqlValue.Now()
                         : value(cursor);
+        attributes.remove(Column.DEFAULT_ZONE); // of an earlier DEFAULT
         if (value instanceof SqlValue.Now && type == ColumnType.DATE) {
             zone(cursor).ifPresent(zone -> attributes.put(Column.DEFAULT_ZONE, zone));
         }

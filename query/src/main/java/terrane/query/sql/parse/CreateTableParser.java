@@ -92,12 +92,24 @@ final class CreateTableParser {
                             + " on_physical_table");
         }
         var mergeMode = TableOptions.mergeMode(cursor, mergeWhere, settings);
+        var rule = partitions.orElse(PartitionRule.SINGLE);
+        boolean isSingle = rule.regions().isEmpty();
         return new Statement.CreateTable(
                 name,
                 ifNotExists,
-                new TableSchema(1, columns, mergeMode),
-                partitions.orElse(PartitionRule.SINGLE),
+                new TableSchema(1, isSingle ? marked(columns, rule) : columns, mergeMode),
+                isSingle ? PartitionRule.SINGLE : rule,
                 settings);
+    }
+
+    /// A stored rule without regions has no columns, so the columns remember that they were named.
+    private static List<Column> marked(List<Column> columns, PartitionRule rule) {
+        return columns.stream()
+                .map(column ->
+                        rule.columns().contains(column.name())
+                                ? column.withAttribute(Column.PARTITION, "")
+                                : column)
+                .toList();
     }
 
     private boolean isMetricEngine() {

@@ -1,5 +1,6 @@
 package terrane.query.sql.parse;
 
+import terrane.core.Quoting;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.partition.PartitionExpr;
 import terrane.core.table.Column;
@@ -55,7 +56,10 @@ public final class CreateTablePrinter {
     private static String partitions(Table table) {
         var rule = table.partitions();
         if (rule.regions().isEmpty()) {
-            return "";
+            var columns = table.partitionColumns().stream().map(Quoting::name).toList();
+            return columns.isEmpty()
+                    ? ""
+                    : "PARTITION ON COLUMNS (%s) (\n)".formatted(String.join(", ", columns));
         }
         return "PARTITION ON COLUMNS (%s) (\n  %s\n)"
                 .formatted(
@@ -199,7 +203,7 @@ public final class CreateTablePrinter {
     }
 
     static String string(String value) {
-        return "'" + value.replace("'", "''") + "'";
+        return Quoting.text(value);
     }
 
     /// Without quotes if the parser reads the name back as it is.
@@ -209,6 +213,6 @@ public final class CreateTablePrinter {
     }
 
     public static String quoted(String name) {
-        return "\"" + name.replace("\"", "\"\"") + "\"";
+        return Quoting.name(name);
     }
 }

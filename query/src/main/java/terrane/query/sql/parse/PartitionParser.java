@@ -46,6 +46,7 @@ final class PartitionParser {
         this.schema = schema;
     }
 
+    /// @return a rule with columns and no regions for `ON COLUMNS (c) ()`
     static PartitionRule parse(Cursor cursor, TableSchema schema) {
         var parser = new PartitionParser(cursor, schema);
         cursor.expect("ON");
@@ -55,7 +56,7 @@ final class PartitionParser {
         if (where.isSymbol("(") && cursor.following().isSymbol(")")) {
             cursor.advance();
             cursor.advance();
-            return PartitionRule.SINGLE;
+            return new PartitionRule(parser.columns, List.of());
         }
         var regions = cursor.list(parser::region);
         if (regions.size() > REGIONS_MAX) {

@@ -1,5 +1,6 @@
 package terrane.query.sql.parse;
 
+import terrane.core.Quoting;
 import terrane.query.sql.dialect.SelectExtractor;
 import terrane.query.sql.dialect.SessionVariables;
 import terrane.query.sql.lex.Cursor;
@@ -173,10 +174,10 @@ final class ShowParser {
         String schema = schema();
         return select(
                 new Form(
-                        ("SELECT table_name AS \"Tables_in_%s\", table_type AS"
+                        ("SELECT table_name AS %s, table_type AS"
                                         + " \"Table_type\" FROM information_schema.tables WHERE"
                                         + " table_schema = %s")
-                                .formatted(schema.replace("\"", "\"\""), string(schema)),
+                                .formatted(Quoting.name("Tables_in_" + schema), string(schema)),
                         "Tables_in_" + schema));
     }
 
@@ -269,7 +270,7 @@ final class ShowParser {
     }
 
     private static String string(String text) {
-        return "'" + text.replace("'", "''") + "'";
+        return Quoting.text(text);
     }
 
     private Statement select(Form form) {
@@ -279,10 +280,8 @@ final class ShowParser {
                 throw cursor.expected("a pattern in '…'");
             }
             condition =
-                    " WHERE \"%s\" ILIKE %s ESCAPE '\\'"
-                            .formatted(
-                                    form.name().replace("\"", "\"\""),
-                                    string(cursor.advance().text()));
+                    " WHERE %s ILIKE %s ESCAPE '\\'"
+                            .formatted(Quoting.name(form.name()), string(cursor.advance().text()));
         } else if (cursor.accept("WHERE")) {
             condition = " WHERE " + SelectExtractor.condition(cursor);
         }

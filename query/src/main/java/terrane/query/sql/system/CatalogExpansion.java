@@ -1,6 +1,7 @@
 package terrane.query.sql.system;
 
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.query.execute.SelectSession;
 import terrane.query.plan.TableLookup;
@@ -431,7 +432,7 @@ public final class CatalogExpansion {
     private static String rows(Map<String, String> values, String columns) {
         var rows = new ArrayList<String>();
         values.forEach((name, value) ->
-                rows.add("('%s', '%s')".formatted(name, value.replace("'", "''"))));
+                rows.add("(%s, %s)".formatted(Quoting.text(name), Quoting.text(value))));
         return "SELECT * FROM (VALUES " + String.join(", ", rows) + ") AS v(" + columns + ")";
     }
 

@@ -215,7 +215,7 @@ public final class InformationSchemaRows {
 
     private static Stream<VirtualRow> partitions(Table table) {
         var rule = table.partitions();
-        String columns = String.join(", ", rule.columns());
+        String columns = String.join(", ", table.partitionColumns());
         return IntStream.range(0, rule.regionCount())
                 .mapToObj(number ->
                         new VirtualRow.OfCatalog(
