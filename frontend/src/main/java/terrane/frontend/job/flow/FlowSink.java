@@ -146,17 +146,18 @@ final class FlowSink {
 
     /// Whether each run adds rows for its own time, so that the sink is a history of results.
     boolean isHistory() {
-        if (!hasTime()) {
-            return !table.schema().timeIndex().name().equals(SinkSchema.NO_TIME);
+        if (query.is(FlowQuery.Trait.TQL) || keyPositions().anyMatch(query.clocked()::contains)) {
+            return true;
         }
-        return query.is(FlowQuery.Trait.SLIDING)
-                || keyPositions().anyMatch(query.clocked()::contains);
+        return hasTime()
+                ? query.is(FlowQuery.Trait.SLIDING)
+                : !table.schema().timeIndex().name().equals(SinkSchema.NO_TIME);
     }
 
     /// The query's window, if it goes to the sink's time index.
     Optional<FlowWindow> window() {
-        return Optional.ofNullable(
-                query.windows().get(columns.indexOf(table.schema().timeIndex())));
+        return Optional.ofNullable(query.windows().get(columns.indexOf(table.schema().timeIndex())))
+                .filter(_ -> !isHistory());
     }
 
     /// The result of a query with the sink's names, and its keys as the sink will have them.

@@ -52,16 +52,9 @@ public final class FlowPlanner {
         var select = parse(input.sql());
         var result = analyze(select, found);
         var sources = sources(plan);
-        shape.isSliding |= sources.stream().anyMatch(FromAnalyzer::isComputed);
         sources.forEach(table ->
                 shape.definitions.add(
                         table.id() + table.storage().map(Table.Storage::dataId).orElse("")));
-        var traits = EnumSet.noneOf(FlowQuery.Trait.class);
-        Map.of(
-                        FlowQuery.Trait.SLIDING, shape.isSliding,
-                        FlowQuery.Trait.GROUPED, shape.hasGroups,
-                        FlowQuery.Trait.STAR, shape.hasStar)
-                .forEach((trait, holds) -> traits.addAll(holds ? Set.of(trait) : Set.of()));
         return new FlowQuery(
                 new SinkColumns(shape, result, found).choose(select),
                 sources.stream().filter(table -> !FromAnalyzer.isComputed(table)).toList(),
@@ -71,8 +64,20 @@ public final class FlowPlanner {
                         .filter(i -> result.terms().get(i).hasClock)
                         .boxed()
                         .collect(Collectors.toSet()),
-                traits,
+                traits(sources),
                 String.join("\n", shape.definitions));
+    }
+
+    private Set<FlowQuery.Trait> traits(List<Table> sources) {
+        var traits = EnumSet.allOf(FlowQuery.Trait.class);
+        traits.removeIf(trait ->
+                !switch (trait) {
+                    case SLIDING -> shape.isSliding;
+                    case TQL -> sources.stream().anyMatch(FromAnalyzer::isComputed);
+                    case GROUPED -> shape.hasGroups;
+                    case STAR -> shape.hasStar;
+                });
+        return traits;
     }
 
     private ObjectNode parse(String sql) throws InterruptedException {

@@ -29,6 +29,8 @@ public record FlowQuery(
     public enum Trait {
         /// The clock decides which rows the query returns.
         SLIDING,
+        /// It has TQL.
+        TQL,
         /// It aggregates rows.
         GROUPED,
         /// Its columns follow those of a table.

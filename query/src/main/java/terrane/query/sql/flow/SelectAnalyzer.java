@@ -135,7 +135,7 @@ final class SelectAnalyzer {
             return new FlowRelation(items, false, from.row(), from.keys());
         }
         shape.hasGroups = true;
-        var groups = isAll ? plain : written.valueStream().map(this::group).toList();
+        var groups = isAll ? withoutClocks(plain) : written.valueStream().map(this::group).toList();
         shape.isSliding |= groups.stream().anyMatch(term -> term.hasClock);
         var row = FlowTerm.unknown();
         if (select.path("group_sets").size() > 1) {
@@ -155,6 +155,14 @@ final class SelectAnalyzer {
                     }
                 });
         return new FlowRelation(items, false, row, groups);
+    }
+
+    /// Beside a window, `now()` says when a row was computed, and is no part of its key.
+    private List<FlowTerm> withoutClocks(List<FlowTerm> terms) {
+        boolean hasWindow = terms.stream().anyMatch(term -> term.window.isPresent());
+        return terms.stream()
+                .filter(term -> !(hasWindow && term.hasClock && facts.determines(List.of(), term)))
+                .toList();
     }
 
     private FlowTerm group(JsonNode node) {
@@ -240,7 +248,7 @@ final class SelectAnalyzer {
                                 .mapToObj(keys::get)
                                 .toList()
                         : keys;
-        return new FlowRelation(rows.columns(), false, row, named);
+        return new FlowRelation(rows.columns(), false, row, withoutClocks(named));
     }
 
     /// In DISTINCT ON, an alias comes before a column of FROM.
