@@ -21,9 +21,9 @@ import terrane.frontend.catalog.MetasrvClient;
 import terrane.frontend.catalog.PooledRpcClient;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.job.LeaseScheduler;
+import terrane.frontend.job.flow.FlowJobs;
 import terrane.frontend.job.flow.FlowManager;
 import terrane.frontend.job.flow.FlowRun;
-import terrane.frontend.job.flow.FlowScheduler;
 import terrane.frontend.protocol.grpc.GrpcServer;
 import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
@@ -203,7 +203,7 @@ public final class FrontendServer implements AutoCloseable {
                         new DeleteExecutor(ddl, writes, queries),
                         writes,
                         clock);
-        var flows = new FlowScheduler(ofFlows, randomness);
+        var flows = new FlowJobs(ofFlows, randomness);
         var files =
                 new StatementExecutor.CopyFiles(
                         config.copyStorage(), config.database().folder().resolve("copy"));

@@ -35,18 +35,18 @@ public final class FlowManager implements FlowStatements {
     private final FlowRun.Dependencies uses;
     private final CatalogCache cache;
     private final DdlClient ddl;
-    private final FlowScheduler scheduler;
+    private final FlowJobs jobs;
 
-    public FlowManager(FlowRun.Dependencies uses, FlowScheduler scheduler) {
+    public FlowManager(FlowRun.Dependencies uses, FlowJobs jobs) {
         this.uses = uses;
         this.cache = uses.cache();
         this.ddl = uses.ddl();
-        this.scheduler = scheduler;
+        this.jobs = jobs;
     }
 
     @Override
     public long flush(ObjectKey key) throws InterruptedException {
-        long rows = scheduler.flush(key);
+        long rows = jobs.flush(key);
         // Scripts that flush a flow of an earlier release go on; its status tells.
         if (cache.object(key).orElse(null) instanceof Flow flow
                 && flow.query().zone().isPresent()

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 
 /// Runs the flows that are due. Every frontend does so; a lease in the catalog lets one of them run
 /// a flow at a time (decision 0043).
-public final class FlowScheduler implements LeasedJobs {
-    private static final System.Logger LOG = System.getLogger(FlowScheduler.class.getName());
+public final class FlowJobs implements LeasedJobs {
+    private static final System.Logger LOG = System.getLogger(FlowJobs.class.getName());
 
     private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(10);
 
@@ -52,7 +52,7 @@ public final class FlowScheduler implements LeasedJobs {
     /// have overwritten newer results, so the next one begins there again.
     private final Map<ObjectKey, List<SourceOffset>> unfinished = new ConcurrentHashMap<>();
 
-    public FlowScheduler(FlowRun.Dependencies uses, Randomness randomness) {
+    public FlowJobs(FlowRun.Dependencies uses, Randomness randomness) {
         this.uses = uses;
         this.cache = uses.cache();
         this.ddl = uses.ddl();
