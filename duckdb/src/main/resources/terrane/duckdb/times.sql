@@ -4,6 +4,60 @@
 CREATE MACRO __to_local(time, zone) AS make_timestamp(__local_micros(epoch_us(time), zone));
 CREATE MACRO __from_local(local, zone) AS make_timestamp(__instant_micros(epoch_us(local), zone));
 
+-- DuckDB's casts of nanoseconds round. These cut, also before 1970.
+CREATE MACRO __nanos(time) AS (epoch_ns(time) % 1000 + 1000) % 1000;
+CREATE MACRO __cut_nanos(time) AS make_timestamp((epoch_ns(time) - __nanos(time)) // 1000);
+CREATE MACRO __with_nanos(time, original) AS
+  make_timestamp_ns(epoch_us(time) * 1000 + __nanos(original));
+
+CREATE MACRO __epoch_s(time) AS epoch_us(date_trunc('second', time::TIMESTAMP)) // 1000000;
+
+-- Calendars
+CREATE MACRO __offset(time, zone) AS
+  (__local_micros(epoch_us(time), zone) - epoch_us(time)) // 1000000;
+CREATE MACRO __day_start(local, zone) AS make_timestamp(__first_micros(epoch_us(local), zone));
+CREATE MACRO __window_start(local, time, zone) AS
+  make_timestamp(__window_micros(epoch_us(local), epoch_us(time), zone));
+CREATE MACRO __all_from_local(locals, zone) AS
+  list_transform(locals, lambda __local: __from_local(__local, zone));
+CREATE MACRO __months(span) AS year(span) * 12 + month(span);
+CREATE MACRO __below_days(span) AS span - to_months(__months(span)::INTEGER)
+  - to_days(day(span)::INTEGER);
+CREATE MACRO __add_time(time, span, zone) AS
+  make_timestamp(__add_calendar(epoch_us(time), __months(span), day(span), zone))
+  + __below_days(span);
+CREATE MACRO __subtract_time(time, span, zone) AS __add_time(time, -span, zone);
+CREATE MACRO __date_bin(width, time, origin) AS CASE WHEN __months(width::INTERVAL) > 0
+  AND width::INTERVAL = to_months(__months(width::INTERVAL)::INTEGER) THEN make_timestamp(
+  __month_bucket(epoch_us(time), epoch_us(origin::TIMESTAMP), __months(width::INTERVAL), 'UTC'))
+  ELSE time_bucket(width::INTERVAL, time::TIMESTAMP, origin::TIMESTAMP) END;
+
+-- Times as text
+CREATE MACRO __try_time(text, zone) AS CASE
+  WHEN zone IN ('Z', 'UTC') OR regexp_matches(text, ':[\d:.]+\s*[-+A-Za-z]|^\s*-?[a-zA-Z]')
+  THEN TRY_CAST(text AS TIMESTAMPTZ)::TIMESTAMP
+  ELSE __from_local(TRY_CAST(text AS TIMESTAMP), zone) END;
+CREATE MACRO __time(text, zone) AS coalesce(__try_time(text, zone), text::TIMESTAMP);
+CREATE MACRO __with_text_nanos(time, text) AS make_timestamp_ns(epoch_us(time) * 1000
+  + rpad(regexp_extract(text, '\.\d{6}(\d{1,3})', 1), 3, '0')::INTEGER);
+CREATE MACRO __nine_digits(local, nanos) AS strftime(local, '%f') || lpad(nanos::VARCHAR, 3, '0');
+CREATE MACRO __offset_text(seconds, colon) AS CASE WHEN seconds < 0 THEN '-' ELSE '+' END
+  || lpad((abs(seconds) // 3600)::VARCHAR, 2, '0') || colon
+  || lpad((abs(seconds) // 60 % 60)::VARCHAR, 2, '0');
+CREATE MACRO __time_to_char(time, nanos, zone, pattern) AS __pg_time_text(__epoch_s(time),
+  (epoch_us(time) - __epoch_s(time) * 1000000) * 1000 + nanos, zone, pattern);
+CREATE MACRO __interval_to_char(span, pattern) AS
+  __pg_interval_text(__months(span), day(span), epoch_us(__below_days(span)), pattern);
+
+-- Numbers as text. DuckDB's casts to an integer round them.
+CREATE MACRO __first_known(x, other) AS coalesce(x, other);
+CREATE MACRO __exact_number(text) AS text::DECIMAL(38, 18);
+CREATE MACRO __has_fraction(text) AS TRY_CAST(text AS DOUBLE) <> trunc(TRY_CAST(text AS DOUBLE));
+CREATE MACRO __whole_or_null(text) AS CASE WHEN __has_fraction(text) THEN NULL ELSE text END;
+CREATE MACRO __whole(text) AS CASE WHEN __has_fraction(text)
+  THEN error('the text ''' || text || ''' is no integer; cast it to DOUBLE first') ELSE text END;
+
+-- Functions of GreptimeDB
 CREATE MACRO date_bin(width, time) AS time_bucket(width::INTERVAL, time, TIMESTAMP '1970-01-01'),
   (width, time, origin) AS time_bucket(width::INTERVAL, time, origin::TIMESTAMP);
 CREATE MACRO date_format(time, format) AS strftime(time, replace(replace(replace(replace(replace(
@@ -12,7 +66,6 @@ CREATE MACRO date_format(time, format) AS strftime(time, replace(replace(replace
 CREATE MACRO to_unixtime(time) AS coalesce(TRY_CAST(time::VARCHAR AS BIGINT),
   floor(epoch(TRY_CAST(time::VARCHAR AS TIMESTAMPTZ)))::BIGINT);
 CREATE MACRO unix_timestamp(time) AS floor(epoch(time::TIMESTAMP))::BIGINT;
-CREATE MACRO __epoch_s(time) AS floor(epoch(time))::BIGINT;
 CREATE MACRO to_timestamp_seconds(x) AS make_timestamp(x::BIGINT * 1000000)::TIMESTAMP_S;
 CREATE MACRO to_timestamp_millis(x) AS make_timestamp_ms(x::BIGINT)::TIMESTAMP_MS;
 CREATE MACRO to_timestamp_micros(x) AS make_timestamp(x::BIGINT);

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
 import java.util.Arrays;
 import java.util.stream.LongStream;
 
@@ -37,7 +38,9 @@ final class TimeFunctions {
         register(connection, "__local_micros", 1, (n, zone) -> toLocal(n[0], zone));
         register(connection, "__instant_micros", 1, (n, zone) -> fromLocal(n[0], zone));
         register(connection, "__window_micros", 2, (n, zone) -> windowStart(n[0], n[1], zone));
-        register(connection, "__add_calendar", 4, (n, zone) -> add(n[0], n[1], n[2], n[3], zone));
+        register(connection, "__add_calendar", 3, (n, zone) -> add(n[0], n[1], n[2], zone));
+        register(connection, "__first_micros", 1, (n, zone) -> firstAt(n[0], zone));
+        register(connection, "__month_bucket", 3, (n, zone) -> monthBucket(n[0], n[1], n[2], zone));
     }
 
     private static long offsetMicros(long micros, ZoneId zone) {
@@ -51,29 +54,44 @@ final class TimeFunctions {
 
     /// A local time that occurs twice is the earlier one; one that is skipped moves on by the gap.
     private static long fromLocal(long local, ZoneId zone) {
-        var time = LocalDateTime.ofEpochSecond(Math.floorDiv(local, MICROS), 0, ZoneOffset.UTC);
-        return Math.multiplyExact(time.atZone(zone).toEpochSecond(), MICROS)
+        return Math.multiplyExact(dateTime(local).atZone(zone).toEpochSecond(), MICROS)
                 + Math.floorMod(local, MICROS);
     }
 
-    /// The instant at which a window begins that has a time in it. If its local start occurs twice,
-    /// that is the one with the time's own offset, so that a repeated hour is a window of its own.
-    private static long windowStart(long local, long micros, ZoneId zone) {
-        long offset = offsetMicros(micros, zone);
-        boolean isMidnight = Math.floorMod(local, 86_400 * MICROS) == 0;
-        return !isMidnight && offsetMicros(local - offset, zone) == offset
-                ? local - offset
+    /// The first instant at which the clocks show a local time or a later one.
+    private static long firstAt(long local, ZoneId zone) {
+        var change = zone.getRules().getTransition(dateTime(local));
+        return change != null && change.isGap()
+                ? change.toEpochSecond() * MICROS
                 : fromLocal(local, zone);
     }
 
-    private static long add(long time, long unitsPerSecond, long months, long days, ZoneId zone) {
-        if (months == 0 && days == 0) {
-            return time;
-        }
-        var start = Instant.ofEpochSecond(Math.floorDiv(time, unitsPerSecond)).atZone(zone);
+    /// When a window of less than a day begins. If its local start occurs twice, that is the one
+    /// with the offset of the time in it, so that a repeated hour is a window of its own.
+    private static long windowStart(long local, long micros, ZoneId zone) {
+        long offset = offsetMicros(micros, zone);
+        return offsetMicros(local - offset, zone) == offset ? local - offset : firstAt(local, zone);
+    }
+
+    private static long add(long micros, long months, long days, ZoneId zone) {
+        var start = Instant.ofEpochSecond(Math.floorDiv(micros, MICROS)).atZone(zone);
         var end = start.with(start.toLocalDate().plusMonths(months).plusDays(days));
         long seconds = end.toEpochSecond() - start.toEpochSecond();
-        return Math.addExact(time, Math.multiplyExact(seconds, unitsPerSecond));
+        return Math.addExact(micros, Math.multiplyExact(seconds, MICROS));
+    }
+
+    /// The last time that is a multiple of some months from the origin, and not after a given one.
+    private static long monthBucket(long micros, long origin, long months, ZoneId zone) {
+        long between =
+                dateTime(micros).getLong(ChronoField.PROLEPTIC_MONTH)
+                        - dateTime(origin).getLong(ChronoField.PROLEPTIC_MONTH);
+        long count = Math.floorDiv(between, months) * months;
+        long start = add(origin, count, 0, zone);
+        return start <= micros ? start : add(origin, count - months, 0, zone);
+    }
+
+    private static LocalDateTime dateTime(long micros) {
+        return LocalDateTime.ofEpochSecond(Math.floorDiv(micros, MICROS), 0, ZoneOffset.UTC);
     }
 
     private static void register(
@@ -130,7 +148,7 @@ final class TimeFunctions {
         try {
             return calculation.apply(numbers, zone);
         } catch (ArithmeticException | DateTimeException e) {
-            throw new IllegalArgumentException("the resulting time is outside of its type", e);
+            throw Arguments.refused("the resulting time is outside of its type");
         }
     }
 
@@ -143,10 +161,10 @@ final class TimeFunctions {
                     .findFirst()
                     .map(ZoneId::of)
                     .orElseThrow(() ->
-                            new IllegalArgumentException(
-                                    "unknown time zone '%s'; write one like Europe/Berlin or +08:00"
-                                            .formatted(name),
-                                    e));
+                            Arguments.refused(
+                                    "unknown time zone '%s'; write one like Europe/Berlin or"
+                                            + " +08:00",
+                                    name));
         }
     }
 }

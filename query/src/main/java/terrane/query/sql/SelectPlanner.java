@@ -16,23 +16,27 @@ import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TableLookup;
 import terrane.query.plan.TableScan;
+import terrane.query.sql.analyze.Analyzer;
+import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.QueryAnalyzer;
 import terrane.query.sql.analyze.TableReference;
-import terrane.query.sql.analyze.TimeLiterals;
 import terrane.query.sql.dialect.QuerySyntax;
 import terrane.query.sql.dialect.SessionVariables;
 import terrane.query.sql.distribute.DistributedSelect;
 import terrane.query.sql.distribute.SelectDistributor;
 import terrane.query.sql.flow.FlowPlanner;
 import terrane.query.sql.flow.FlowQuery;
+import terrane.query.sql.json.JsonFields;
 import terrane.query.sql.parse.TqlQuery;
-import terrane.query.sql.rewrite.FunctionRewriter;
 import terrane.query.sql.rewrite.LogicalScan;
+import terrane.query.sql.rewrite.NumbersTable;
+import terrane.query.sql.rewrite.Rules;
 import terrane.query.sql.rewrite.ViewExpansion;
 import terrane.query.sql.system.CatalogExpansion;
 import terrane.query.sql.system.InformationSchemaTable;
 import terrane.query.sql.system.SystemCatalog;
 import terrane.query.sql.tree.FunctionKinds;
+import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.SqlAst;
 
 import tools.jackson.databind.JsonNode;
@@ -57,6 +61,7 @@ public final class SelectPlanner {
 
     private final SelectDatabase database;
     private final SystemCatalog catalog = new SystemCatalog();
+    private final Binder.Answers answers = new Binder.Answers();
     private volatile @Nullable FunctionKinds functions;
 
     public SelectPlanner(SelectDatabase database) {
@@ -88,28 +93,55 @@ public final class SelectPlanner {
         try (var session = database.session(deadline)) {
             String text = QuerySyntax.toDuck(TqlQuery.replaceAll(sql, SelectPlanner::refuse));
             var tree = SqlAst.parse(session, text);
-            boolean hasViews = ViewExpansion.expand(session, tree, schema, tables);
-            boolean isRewritten =
-                    new FunctionRewriter(tables, schema, zone)
-                            .rewrite(session, tree, this::functions, database.clock().now());
-            var scope = new CatalogExpansion.Scope(schema, tables, variables);
-            boolean isExpanded = CatalogExpansion.expand(catalog, session, tree, scope);
+            boolean isExpanded = expand(session, tree, schema, tables, variables);
+            var _ = walk(tree, schema, tables); // refuses what may not even be bound
+            var binder = new Binder(session, functions(session), answers);
+            var rules = new Rules(session, tables.dialect(), database.clock().now());
+            var analysis =
+                    new Analyzer(binder, tables, schema, rules).analyze(QueryNode.root(tree), zone);
             var walk = walk(tree, schema, tables);
-            var times = TimeLiterals.find(tree, walk.mentions(), zone);
-            if (!times.isEmpty()) {
-                var copy = tree.deepCopy();
-                var relations = replace(walk(copy, schema, tables));
-                session.run(() -> SelectExecutor.makeEmpty(session, relations.plan("", false)));
-                times.convert(session, copy);
-                walk = walk(tree, schema, tables);
+            boolean isUnchanged = !isExpanded && !analysis.isChanged() && walk.mentions().isEmpty();
+            var plan =
+                    isUnchanged
+                            ? new SelectPlan(text, List.of(), List.of(), true)
+                            : replace(walk)
+                                    .plan(SqlAst.print(session, tree), !walk.hasCommonTables());
+            if (analysis.untyped().isPresent()) {
+                session.run(() -> resultColumns(session, plan)); // DuckDB says what is wrong
+                throw untyped(binder.heading(analysis.untyped().get()));
             }
-            boolean isUnchanged = !hasViews && !isRewritten && !isExpanded && times.isEmpty();
-            if (isUnchanged && walk.mentions().isEmpty()) {
-                return new SelectPlan(text, List.of(), List.of(), true); // nothing was replaced
-            }
-            var relations = replace(walk);
-            return relations.plan(SqlAst.print(session, tree), !walk.hasCommonTables());
+            return plan;
+        } catch (Binder.Interrupted e) {
+            throw e.original();
         }
+    }
+
+    /// Puts queries in the places of views and of the tables that Terrane makes up.
+    ///
+    /// @return whether the tree has changed
+    private boolean expand(
+            SelectSession session,
+            JsonNode tree,
+            String schema,
+            TableLookup tables,
+            SessionVariables variables)
+            throws InterruptedException {
+        boolean hasViews = ViewExpansion.expand(session, tree, schema, tables);
+        boolean hasFields = JsonFields.rewrite(tree, tables, schema);
+        boolean hasNumbers = NumbersTable.expand(tree, schema, tables);
+        var scope = new CatalogExpansion.Scope(schema, tables, variables);
+        return CatalogExpansion.expand(catalog, session, tree, scope)
+                || hasViews
+                || hasFields
+                || hasNumbers;
+    }
+
+    private static TerraneException untyped(String expression) {
+        return TerraneException.rejected(
+                ErrorCode.UNSUPPORTED,
+                "the result depends on the type of %s, which has no single one here; name its"
+                        + " columns one by one, or select it in a subquery",
+                TerraneException.quoted(expression));
     }
 
     private static String refuse(TqlQuery query) {

@@ -23,7 +23,14 @@ public final class ConstantEvaluator {
     private static final Pattern LOCAL_TIME = Pattern.compile("[0-9 T:.-]{1,40}");
 
     private static final Set<String> TIME_TYPES =
-            Set.of("TIMESTAMP", "TIMESTAMP_US", "TIMESTAMP_NS", "TIMESTAMP_S", "DATETIME", "DATE");
+            Set.of(
+                    "TIMESTAMP",
+                    "TIMESTAMP_US",
+                    "TIMESTAMP_NS",
+                    "TIMESTAMP_MS",
+                    "TIMESTAMP_S",
+                    "DATETIME",
+                    "DATE");
 
     private ConstantEvaluator() {}
 

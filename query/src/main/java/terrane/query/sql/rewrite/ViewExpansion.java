@@ -8,6 +8,7 @@ import terrane.query.execute.SelectSession;
 import terrane.query.plan.TableLookup;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.dialect.QuerySyntax;
+import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.SqlAst;
 import terrane.query.sql.tree.SqlNodes;
 
@@ -114,6 +115,7 @@ public final class ViewExpansion {
     private void replace(ObjectNode reference, CatalogObject.View view, int depth)
             throws InterruptedException {
         var query = SqlAst.query(session, QuerySyntax.toDuck(view.query().sql()));
+        view.query().zone().ifPresent(QueryNode.of(query)::keepZone);
         expanded.add(view.name());
         joins += 1 + query.findValues("join_type").size() + query.findValues("setop_type").size();
         if (depth > DEPTH_MAX || joins > JOINS_MAX) {

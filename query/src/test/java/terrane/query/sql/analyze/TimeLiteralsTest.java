@@ -74,6 +74,8 @@ class TimeLiteralsTest {
             case when ts > $M then id > 4 else true end|125
             case ts when $M then true else false end|2
             ts = $M::timestamp|2
+            (ts, id) = ($M, 2)|2
+            ts = '2020/1/1 1:00 Asia/Tokyo'|2
             ts = timestamp $M|2
             ts = cast($M as timestamp)|2
             ts = try_cast($M as timestamp_ms)|2
@@ -116,6 +118,7 @@ class TimeLiteralsTest {
             select count(*), ts > $M as late from t group by ts > $M order by late|23
             select id from t order by ts < $M desc, id limit 1|1
             select id from t where ts = $M union all select id from nanos where ts = $M|22
+            with recursive r as (select ts from t union select $M) select count(*) from r|5
             select $M|2020-01-01T00:00:00+08:00
             select $M::timestamptz = '2019-12-31 16:00:00+00'|true
             select count(*) from information_schema.cluster_info where start_time > $M|0
@@ -124,14 +127,11 @@ class TimeLiteralsTest {
 
     private static final String REFUSALS =
             """
-            select 1 from t where ts > '2020-01-01 00:00 Asia/Tokyo'|TYPE_MISMATCH|write '2026-11
-            select id from t where ts > '2020/01/01 00:00:00+08'|TYPE_MISMATCH|write '2026-11
+            select 1 from t where ts > '2020-01-01 00:00 Mars/Base'|TYPE_MISMATCH|write '2026-11
             select 1 from t where ts > '2020-01-01T00:00+25:00'|TYPE_MISMATCH|write '2026-11
-            select timestamp '2020-01-01 00:00:00 CET'|TYPE_MISMATCH|write '2026-11
-            select date_diff('day', ts, '2020-01-01 0:00 CET') from t|TYPE_MISMATCH|write '2026-11
+            select timestamp '2020-01-01 00:00:00 XYZ'|TYPE_MISMATCH|write '2026-11
+            select date_diff('day', ts, '2020-01-01 0:00 XYZ') from t|TYPE_MISMATCH|write '2026-11
             select 1 from days where day > $M|TYPE_MISMATCH|write '2026-11-22'
-            select id from t where (ts, id) = ($M, 2)|TYPE_MISMATCH|write TIMESTAMP '…'
-            with recursive r as (select ts from t union select $M) from r|TYPE_MISMATCH|write TIME
             select id from t where ts > 9223372036854775807|TYPE_MISMATCH|between the years
             select id from t where ts > $M and hots = 1|COLUMN_NOT_FOUND|"hots" not found
             select id from t where id + 'a' > 1 and ts > $M|QUERY_FAILED|

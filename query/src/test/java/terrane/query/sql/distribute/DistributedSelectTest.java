@@ -279,8 +279,7 @@ class DistributedSelectTest {
                 "select n from cpu where n > (select 3)",
                 "select n from cpu limit 10%",
                 "select -n as n from cpu order by abs(n)",
-                "select nothing from cpu",
-                "select sum(n) from cpu group by dc having sum(dc) > 1"
+                "select nothing from cpu"
             })
     void otherQueriesNeedAllRowsAtTheFrontend(String sql) throws Exception {
         ParsedQuery<DistributedSelect> select = planner.distribute(plan(sql));

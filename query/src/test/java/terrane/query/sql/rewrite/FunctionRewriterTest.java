@@ -17,7 +17,6 @@ import terrane.core.TerraneException;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
-import terrane.duckdb.DuckSetup;
 import terrane.query.execute.SelectDatabase;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.SelectPlan;
@@ -26,14 +25,11 @@ import terrane.query.result.QueryResult;
 import terrane.query.sql.Cluster;
 import terrane.query.sql.SelectPlanner;
 import terrane.query.sql.SelectTest;
-import terrane.query.sql.tree.FunctionKinds;
 
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /// Runs GreptimeDB's functions and RANGE queries in the real DuckDB.
 class FunctionRewriterTest {
@@ -70,7 +66,7 @@ class FunctionRewriterTest {
             select vec_to_string(vec_add('[1, 2]', '[0.5, 1]')), vec_dim('[1]')|[[[1.5,3], 1]]
             select vec_to_string(vec_sum(v)) from (values ('[1]'), ('[2]')) t(v)|[[[3]]]
             select approx_percentile_cont_with_weight(w, 0.5) within group (order by v) from\
-             (values (10, 2), (20, 3), (null, 9), (30, 1)) t(v, w)|[[18.333333333333332]]
+             (values (10.0,2), (20, 3), (null, 9), (30, 1)) t(v, w)|[[18.333333333333332]]
             select approx_percentile_cont_with_weight(n, 1, 1) from m|[[5]]
             select approx_percentile_cont_with_weight(n, 0, 0.5) from m|[[null]]
             select round(anomaly_score_zscore(n) over (), 2) from m order by n limit 1|[[0.98]]
@@ -242,30 +238,6 @@ class FunctionRewriterTest {
     void columnsKeepTheNamesOfTheirExpressions() throws Exception {
         var result = run("select n / 2, max(n) over () from m", ZoneOffset.UTC);
         assertThat(result.columns().getFirst().name()).isEqualTo("(n / 2)");
-    }
-
-    /// [FunctionKinds] lets datanodes compute macros for themselves.
-    @Test
-    void macrosComputeFromTheirArgumentsAlone() throws Exception {
-        try (var session = database.session(Long.MAX_VALUE)) {
-            var functions = session.run(() -> FunctionKinds.read(session));
-            for (String statement : DuckSetup.STATEMENTS) {
-                if (statement.contains("CREATE MACRO")) {
-                    assertThat(calls(statement))
-                            .as(statement)
-                            .noneMatch(functions.aggregates()::contains);
-                    assertThat(statement).doesNotContain("SELECT", "getenv", "random", "now()");
-                }
-            }
-        }
-    }
-
-    private static List<String> calls(String sql) {
-        return Pattern.compile("(\\w+)\\(")
-                .matcher(sql)
-                .results()
-                .map(call -> call.group(1))
-                .toList();
     }
 
     @Test

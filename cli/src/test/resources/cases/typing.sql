@@ -1,0 +1,106 @@
+-- Rules that depend on a type hold wherever the value comes from.
+CREATE TABLE whole (k STRING, ts TIMESTAMP(3) TIME INDEX, n INT, d DATE, s STRING, PRIMARY KEY (k))
+PARTITION ON COLUMNS (k) (k < 'm', k >= 'm');
+CREATE TABLE fraction (k STRING, ts TIMESTAMP(0) TIME INDEX, n DOUBLE, d TIMESTAMP, PRIMARY KEY (k));
+INSERT INTO whole VALUES ('a', 2000, 9, '2024-06-30', '8.6'), ('z', 4000, 5, '2024-07-01', '5');
+INSERT INTO fraction VALUES ('a', 7, 9, '2024-06-30T02:00:00Z');
+
+SELECT n / 2, coalesce(n, 0) / 2, CASE WHEN n > 0 THEN n END / 2, n / nullif(2, 0), n / 2.0
+FROM whole WHERE k = 'a';
+columns: (n / 2) | (COALESCE(n, 0) / 2) | (CASE  WHEN ((n > 0)) THEN (n) ELSE NULL END / 2) | (n / "nullif"(2, 0)) | (n / 2.0)
+| 4 | 4 | 4 | 4 | 4.5 |
+
+SELECT row_number() OVER (ORDER BY k) / 2, sum(n) OVER () / 4, avg(n) OVER () / 2 FROM whole ORDER BY k;
+| 0 | 3 | 3.5 |
+| 1 | 3 | 3.5 |
+
+SELECT f.n / 2, w.n / 2, f.ts::BIGINT, w.ts::BIGINT FROM fraction f JOIN whole w ON f.k = w.k;
+| 4.5 | 4 | 7 | 2000 |
+
+SELECT n / 2 FROM (SELECT n FROM whole WHERE k = 'a' UNION ALL SELECT n FROM fraction);
+| 4.5 |
+| 4.5 |
+
+SELECT n / 2 FROM whole JOIN fraction USING (n);
+| 4 |
+
+SELECT n / 2 FROM whole RIGHT JOIN fraction USING (n);
+| 4.5 |
+
+SELECT (SELECT w.n / 2), (SELECT n / 2 FROM fraction), x / 2 FROM whole w, LATERAL (SELECT w.n + 2) l(x) WHERE k = 'a';
+| 4 | 4.5 | 5 |
+
+WITH RECURSIVE halves(n) AS (SELECT 9 UNION ALL SELECT n / 2 FROM halves WHERE n > 1) SELECT sum(n) FROM halves;
+| 16 |
+
+WITH whole AS (SELECT * FROM fraction) SELECT n / 2 FROM whole;
+| 4.5 |
+
+SELECT x / 2, y / 2, i / 2 FROM (VALUES (3, 3.0)) v(x, y), range(5, 6) r(i);
+| 1 | 1.5 | 2 |
+
+SELECT u / 2 FROM whole, unnest([n]) t(u) WHERE k = 'a';
+| 4 |
+
+SELECT n / 2, half / 2 FROM (SELECT * REPLACE (n * 1.0::DOUBLE AS n), n AS half FROM whole WHERE k = 'a');
+| 4.5 | 4 |
+
+SELECT "sum(n)" / 4, n_1 / 2 FROM (SELECT sum(n) FROM whole), (SELECT 1.0 AS n, 3 AS n);
+| 3 | 1 |
+
+SELECT list_transform([n, 3], lambda x: x / 2)[2], {'a': n}.a / 2, n.abs() / 2, COLUMNS('^n$') / 2, whole.n / 2 FROM whole WHERE k = 'a';
+| 1 | 4 | 4 | 4 | 4 |
+
+SELECT a / 2 FROM (SELECT k, n FROM whole) PIVOT (max(n) FOR k IN ('a', 'z'));
+| 4 |
+
+-- An alias comes after a column, except in HAVING.
+SELECT n + 2 AS m, m / 2, n * 1.0::DOUBLE AS n, n / 2 FROM whole WHERE m / 2 = 5;
+| 11 | 5 | 9.0 | 4 |
+
+SELECT k, avg(n) AS n FROM whole GROUP BY k HAVING n / 2 > 4 AND sum(n / 2) = 4;
+| a | 9.0 |
+
+SELECT n / 2, count(*) FROM whole GROUP BY n / 2 ORDER BY n / 2;
+| 2 | 1 |
+| 4 | 1 |
+
+-- Nothing is guessed.
+SELECT COLUMNS(*) / 2 FROM (SELECT 1 AS a, 1.0::DOUBLE AS b);
+error: the result depends on the type of
+
+SELECT nope / 2 FROM whole;
+error: "nope" not found
+
+-- Text and integers
+SELECT k FROM whole WHERE n = '8.6' OR n IN ('4.9', '9.4') OR n = s;
+| z |
+
+SELECT k FROM whole WHERE n > '8.6';
+| a |
+
+SELECT 7.9::INT, '12'::INT, TRY_CAST('7.9' AS INT), TRY_CAST(s AS INT) FROM whole WHERE k = 'a';
+| 8 | 12 | NULL | NULL |
+
+SELECT s::INT FROM whole;
+error: the text '8.6' is no integer
+
+SELECT 'a_b' LIKE p, 'axb' LIKE p, 'A_B' ILIKE p FROM (SELECT 'a\_b' AS p);
+| true | false | true |
+
+-- An integer beside a time is in its unit, unless the time was computed from another unit.
+SELECT k FROM whole GROUP BY k HAVING max(ts) > 3000;
+| z |
+
+SELECT k FROM (SELECT k, coalesce(ts, ts) AS t FROM whole) WHERE t < 1000 * 3;
+| a |
+
+SELECT k FROM whole WHERE date_trunc('second', ts) > 3000;
+error: explicit cast
+
+-- A day is a day wherever it comes from.
+SET time_zone = '-07:00';
+
+SELECT date_format(w.d, '%F %H'), date_format(coalesce(w.d, w.d) + 1, '%F'), date_format(f.d, '%F %H')
+FROM whole w JOIN fraction f ON w.k = f.k;
+| 2024-06-30 00 | 2024-07-01 | 2024-06-29 19 |

@@ -1,0 +1,174 @@
+package terrane.query.sql.rewrite;
+
+import terrane.query.sql.analyze.Site;
+import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.tree.Expr;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The functions and operators that a macro cannot make: aggregates, those with any number of
+/// arguments, and those that depend on a type or on the session's zone. All others are DuckDB's, or
+/// macros beside `DuckSetup`.
+final class FunctionTable {
+    /// @param calls separated by blanks: a name with its number of arguments, or `*` for any number
+    private record Row(String calls, Rule rule) {}
+
+    private static final List<Row> OPERATORS =
+            List.of(
+                    new Row("/:2", Division::divide),
+                    new Row("//:2", Division::divideWhole),
+                    new Row("+:2 add:2", TimeArithmetic.operator("+")),
+                    new Row("-:2 subtract:2", TimeArithmetic.operator("-")),
+                    new Row("~~:2", new LikeEscape("like_escape")),
+                    new Row("!~~:2", new LikeEscape("not_like_escape")),
+                    new Row("~~*:2", new LikeEscape("ilike_escape")),
+                    new Row("!~~*:2", new LikeEscape("not_ilike_escape")),
+                    new Row("@@:2", renamed("matches_term")),
+                    new Row("arrow_cast:2", Casts::arrowCast));
+
+    private static final List<Row> TIMES =
+            List.of(
+                    new Row(
+                            """
+                            century:1 day:1 dayname:1 dayofmonth:1 dayofweek:1 dayofyear:1
+                            days_in_month:1 decade:1 era:1 hour:1 isodow:1 isoyear:1 julian:1
+                            last_day:1 microsecond:1 millennium:1 millisecond:1 minute:1 month:1
+                            monthname:1 quarter:1 second:1 week:1 weekday:1 weekofyear:1 year:1
+                            yearweek:1
+                            """,
+                            LocalTimes.takesLocal(0)),
+                    new Row("age:1", LocalTimes::age),
+                    new Row("age:2", LocalTimes.takesLocal(0, 1)),
+                    new Row("date_part:2 datepart:2", LocalTimes::part),
+                    new Row("date_diff:3 datediff:3 date_sub:3 datesub:3", LocalTimes::difference),
+                    new Row("timezone:1 timezone_hour:1 timezone_minute:1", LocalTimes::offset),
+                    new Row("timezone:2", LocalTimes::atTimeZone),
+                    new Row("epoch:1 epoch_us:1", LocalTimes.takesInstants(0)),
+                    new Row("epoch_ms:1", LocalTimes::epochMillis),
+                    new Row("to_unixtime:1 unix_timestamp:1", LocalTimes::unixTime),
+                    new Row("from_unixtime:1", LocalTimes::fromUnixTime),
+                    new Row("to_timestamp:1", LocalTimes::toTimestamp),
+                    new Row("to_timestamp_seconds:1", Casts.toTimestamp(SqlType.SECONDS)),
+                    new Row("to_timestamp_millis:1", Casts.toTimestamp(SqlType.MILLIS)),
+                    new Row("to_timestamp_micros:1", Casts.toTimestamp(SqlType.MICROS)),
+                    new Row("to_timestamp_nanos:1", Casts.toTimestamp(SqlType.NANOS)),
+                    new Row(
+                            "make_timestamp:6 make_timestamptz:6 strptime:2 try_strptime:2",
+                            LocalTimes::returnsLocal),
+                    new Row("current_date:0 today:0", LocalTimes.ofNow("DATE")),
+                    new Row("current_localtime:0", LocalTimes.ofNow("TIME")),
+                    new Row("current_timestamp:0", renamed("now")),
+                    new Row("current_time:*", renamed("get_current_time")),
+                    new Row("date_add:2", TimeArithmetic.function("+")),
+                    new Row("date_sub:2", TimeArithmetic.function("-")),
+                    new Row("date_trunc:2 date_trunc:3 datetrunc:2", TimeBuckets::truncate),
+                    new Row("date_bin:2 date_bin:3 date_bin:4", TimeBuckets::bin),
+                    new Row("time_bucket:2 time_bucket:3", TimeBuckets::timeBucket),
+                    new Row("generate_series:3 range:3", TimeSeries::inZone),
+                    new Row("date_format:2", TimeFormatting::dateFormat),
+                    new Row("strftime:2", TimeFormatting::strftime),
+                    new Row("to_char:2", TimeFormatting::toChar),
+                    new Row("concat:* concat_ws:* ||:2", LocalTimes::concatenation));
+
+    private static final List<Row> TEXT =
+            List.of(
+                    new Row("octet_length:1", TextRules::octetLength),
+                    new Row("format:2", TextRules::format),
+                    new Row("upper:1", TextRules::upper),
+                    new Row("matches:2", TextRules::matches),
+                    new Row("string_to_array:2", TextRules::split),
+                    new Row("elt:*", TextRules.choice("list_extract($2, $1)")),
+                    new Row("field:*", TextRules.choice("coalesce(list_position($2, $1), 0)")));
+
+    private static final List<Row> AGGREGATES =
+            List.of(
+                    new Row("first_value:1", new FirstLastByTime(true)),
+                    new Row("last_value:1", new FirstLastByTime(false)),
+                    new Row(
+                            "avg:1 mean:1 mad:1 quantile_cont:1 quantile_cont:2 approx_quantile:2",
+                            FunctionTable::withoutNanos),
+                    new Row("approx_distinct:*", renamed("approx_count_distinct")),
+                    new Row("approx_median:*", renamed("median")),
+                    new Row("approx_percentile_cont:*", renamed("quantile_cont")),
+                    new Row("approx_percentile_cont_with_weight:3", FunctionTable::weighted),
+                    new Row("covar:*", renamed("covar_samp")),
+                    new Row("std:*", renamed("stddev_pop")),
+                    new Row("var:* var_sample:*", renamed("var_samp")),
+                    new Row("var_population:*", renamed("var_pop")),
+                    new Row(
+                            "count_hash:1",
+                            (call, _) ->
+                                    Optional.of(
+                                            call.withCall("count", call.arguments()).distinct())),
+                    new Row("vec_sum:1", new Template("__vec_sum(list(parse_vec($1)))")),
+                    new Row("vec_avg:1", new Template("__vec_avg(list(parse_vec($1)))")),
+                    new Row("vec_product:1", new Template("__vec_product(list(parse_vec($1)))")),
+                    new Row(
+                            "anomaly_score_zscore:1",
+                            new Template(
+                                    """
+                                    __anomaly_score_zscore($1::DOUBLE, count($1), avg($1::DOUBLE),
+                                      stddev_pop($1::DOUBLE))
+                                    """)),
+                    new Row(
+                            "anomaly_score_mad:1",
+                            new Template(
+                                    """
+                                    __anomaly_score_mad($1::DOUBLE, count($1), median($1::DOUBLE),
+                                      mad($1::DOUBLE))
+                                    """)),
+                    new Row(
+                            "anomaly_score_iqr:2",
+                            new Template(
+                                    """
+                                    __anomaly_score_iqr($1::DOUBLE, count($1),
+                                      quantile_cont($1::DOUBLE, 0.25),
+                                      quantile_cont($1::DOUBLE, 0.75), $2)
+                                    """)));
+
+    private static final Map<String, Rule> RULES =
+            Stream.of(OPERATORS, TIMES, TEXT, AGGREGATES)
+                    .flatMap(List::stream)
+                    .flatMap(row ->
+                            Stream.of(row.calls().split("\\s+"))
+                                    .map(call -> Map.entry(call, row.rule())))
+                    .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+
+    /// Functions without brackets.
+    private static final Map<String, Rule> KEYWORDS =
+            Map.of("current_date", LocalTimes.ofNow("DATE"), "localtime", LocalTimes.ofNow("TIME"));
+
+    private FunctionTable() {}
+
+    static Optional<Rule> rule(Expr call) {
+        return Optional.ofNullable(RULES.get(call.function() + ":" + call.arguments().size()))
+                .or(() -> Optional.ofNullable(RULES.get(call.function() + ":*")));
+    }
+
+    static Optional<Rule> keyword(String name) {
+        return Optional.ofNullable(KEYWORDS.get(name.toLowerCase(Locale.ROOT)));
+    }
+
+    private static Rule renamed(String function) {
+        return (call, _) -> Optional.of(call.withCall(function, call.arguments()));
+    }
+
+    /// DuckDB computes these aggregates in microseconds, and would round.
+    private static Optional<Expr> withoutNanos(Expr call, Site site) {
+        var times = new Times(site);
+        call.arguments().stream().limit(1).forEach(value -> site.replace(value, times.cut(value)));
+        return Optional.empty();
+    }
+
+    /// The result is an integer if the values are.
+    private static Optional<Expr> weighted(Expr call, Site site) {
+        String sql = "__weighted_quantile(list([$1::DOUBLE, $2::DOUBLE]), $3::DOUBLE)";
+        boolean isWhole = site.type(call.argument(0)).isInteger();
+        return new Template(isWhole ? "trunc(" + sql + ")::BIGINT" : sql).apply(call, site);
+    }
+}

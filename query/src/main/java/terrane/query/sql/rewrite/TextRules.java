@@ -1,0 +1,65 @@
+package terrane.query.sql.rewrite;
+
+import terrane.query.sql.analyze.Site;
+import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+
+import java.util.List;
+import java.util.Optional;
+
+/// The functions of text whose meaning depends on the types or the number of their arguments.
+final class TextRules {
+    private TextRules() {}
+
+    static Optional<Expr> octetLength(Expr call, Site site) {
+        return site.type(call.argument(0)).equals(SqlType.BLOB)
+                ? Optional.empty()
+                : Optional.of(call.withCall("strlen", call.arguments()));
+    }
+
+    /// MySQL's `format(number, digits)`; that of text is DuckDB's.
+    static Optional<Expr> format(Expr call, Site site) {
+        var type = site.type(call.argument(0));
+        return type.isInteger() || type.isFractional()
+                ? Optional.of(call.withCall("format_number", call.arguments()))
+                : Optional.empty();
+    }
+
+    /// Connector/J makes text of numbers by `UPPER(CASE …)`.
+    static Optional<Expr> upper(Expr call, Site site) {
+        return call.argument(0).is(Kind.CASE) && !site.type(call.argument(0)).equals(SqlType.TEXT)
+                ? Optional.of(Expr.call("upper", call.argument(0).cast("VARCHAR")))
+                : Optional.empty();
+    }
+
+    /// An empty separator leaves the text whole; DuckDB would split it into characters.
+    static Optional<Expr> split(Expr call, Site site) {
+        var separator = site.binder().value(call.argument(1));
+        return separator.filter(text -> !text.isEmpty()).isPresent()
+                ? Optional.empty()
+                : Optional.of(call.withCall("__string_to_array", call.arguments()));
+    }
+
+    static Optional<Expr> matches(Expr call, Site site) {
+        var column = call.argument(0);
+        String condition = site.binder().value(call.argument(1)).orElse("");
+        boolean hasIndex = site.typed(column).hasWordIndex();
+        return Optional.of(Expr.of(TextSearchParser.parse(column.unnamed(), condition, hasIndex)));
+    }
+
+    /// `elt(2, a, b)` is `b`, `field('x', a, b)` the position of `'x'`.
+    ///
+    /// @param template over the first argument and the list of the others
+    static Rule choice(String template) {
+        return (call, site) -> {
+            var arguments = call.arguments();
+            if (arguments.size() < 2) {
+                return Optional.empty();
+            }
+            var others = Expr.call("list_value", arguments.stream().skip(1).toArray(Expr[]::new));
+            return Optional.of(
+                    Template.fill(template, List.of(arguments.getFirst(), others), site));
+        };
+    }
+}
