@@ -67,6 +67,17 @@ SELECT t FROM seconds;
 | 1970-01-01T00:02:00Z |
 | 1970-01-01T00:08:00Z |
 
+-- Windows that begin between the times of the source get a finer unit.
+CREATE FLOW shifted SINK TO shifted EVAL INTERVAL '1h' AS
+SELECT date_bin('1 hour', t, '1970-01-01T00:00:00.25Z') AS w, sum(n) AS n FROM seconds GROUP BY w;
+
+ADMIN flush_flow('shifted');
+
+SELECT w, n FROM shifted;
+| 1970-01-01T00:00:00.250Z | 3 |
+
+DROP FLOW shifted;
+
 -- One flow stores states, and another merges them.
 CREATE FLOW states SINK TO states EVAL INTERVAL '1h' AS
 SELECT date_bin('1 hour', ts) AS hour, hll(v::STRING) AS seen FROM s GROUP BY ALL;

@@ -1,6 +1,7 @@
 package terrane.query.sql.flow;
 
 import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.tree.SelectNames;
 
@@ -9,10 +10,17 @@ import tools.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /// Chooses the names, the tags and the time index of a new sink.
 final class SinkColumns {
+    // What a width or an origin has that is no multiple of the unit.
+    private static final Pattern BELOW_SECOND =
+            Pattern.compile("(?i)\\.0*[1-9]|milli|micro|nano|\\d ?[mun]s");
+    private static final Pattern BELOW_MILLISECOND =
+            Pattern.compile("(?i)\\.\\d{3}0*[1-9]|micro|nano|\\d ?[un]s|\\.\\d+ ?(ms|milli)");
+
     private final FlowShape shape;
     private final FlowRelation result;
     private final List<Column> found;
@@ -39,10 +47,7 @@ final class SinkColumns {
             var item = items.size() == found.size() ? items.path(i) : select.path("none");
             boolean isNamed = item.has("alias") || SelectNames.isA(item, "COLUMN_REF");
             var name = heading(item).filter(_ -> !isNamed).orElse(found.get(i).name());
-            var type =
-                    i == time && isWindow(i) && shape.scans.size() == 1
-                            ? shape.scans.getFirst().table().schema().timeIndex().type()
-                            : found.get(i).type();
+            var type = i == time ? timeType(i) : found.get(i).type();
             var semantic =
                     i == time
                             ? Column.Semantic.TIMESTAMP
@@ -50,6 +55,21 @@ final class SinkColumns {
             columns.add(new Column(i + 1, name, type, semantic, i != time));
         }
         return columns;
+    }
+
+    /// Windows have the unit of their source, unless they may begin between two of its times.
+    private ColumnType timeType(int position) {
+        var window = result.terms().get(position).window;
+        var type = found.get(position).type();
+        if (window.isEmpty() || shape.scans.size() != 1) {
+            return type;
+        }
+        var source = shape.scans.getFirst().table().schema().timeIndex().type();
+        var finer = source.equals(ColumnType.TIMESTAMP_SECOND) ? BELOW_SECOND : BELOW_MILLISECOND;
+        boolean isFiner =
+                type.unitsPerSecond() > source.unitsPerSecond()
+                        && finer.matcher(window.get().toString()).find();
+        return isFiner ? type : source;
     }
 
     /// The keys that the query names, and as few further columns as make them a key, if any do.
