@@ -62,6 +62,13 @@ SELECT k, ts, ns, s, d::VARCHAR FROM t WHERE k IN ('zone', 'select', 'driver');
 | select | 2025-03-09T18:15:00Z | 2025-03-09T18:15:00.000000001Z | 2025-03-09T18:15:00Z | 2025-03-10 |
 | driver | 1970-01-01T00:00:00Z | NULL | NULL | 2025-03-10 |
 
+INSERT INTO t (k, ts, ns, s, d) VALUES
+  ('computed', TIMESTAMP '2025-03-01' + INTERVAL '1 month', date_add('2025-03-10 00:00:00.999999999'::TIMESTAMP_NS, '1 hour'),
+   DATE '2025-03-09' + 1, TIMESTAMP '2025-03-10 00:30' + INTERVAL '1 minute');
+
+SELECT ts, ns, s, d::VARCHAR FROM t WHERE k = 'computed';
+| 2025-03-31T18:15:00Z | 2025-03-09T19:15:00.999999999Z | 2025-03-09T18:15:00Z | 2025-03-10 |
+
 -- Defaults and bounds of partitions keep the zone of their creator, who may set it in the same request.
 SELECT 1; SET time_zone = '+14:00'; CREATE TABLE defaults (since TIMESTAMP(0) PRIMARY KEY DEFAULT '2025-01-01 14:00:00.9',
   ts TIMESTAMP(3) TIME INDEX DEFAULT now(), east DATE DEFAULT now(), n INT DEFAULT '5')
