@@ -32,7 +32,7 @@ EXECUTE find ('x'' OR ''1''=''1');
 EXECUTE find (k);
 error: "k"
 
-PREPARE twice AS SELECT $1 = $1, $2::STRING, $3, $4 + $5;
+PREPARE twice AS SELECT $1 = $1 AS same, $2::STRING, $3, $4 + $5;
 
 EXECUTE twice (random(), -1, [1, 2][2], TIMESTAMP '2025-01-01 00:00:00', INTERVAL '1 hour');
 | true | -1 | 2 | 2025-01-01T01:00:00Z |
@@ -64,7 +64,7 @@ PREPARE wrong AS SELECT ?, $1;
 error: all parameters as ?
 
 PREPARE wrong AS SELECT * FROM nowhere WHERE k = $1;
-error: no such table
+error: nowhere
 
 PREPARE wrong AS SELEKT 1;
 error: expected a statement
@@ -86,3 +86,11 @@ DEALLOCATE ALL;
 
 EXECUTE remove (0);
 error: does not exist
+
+-- A time keeps its instant and its nanoseconds, also in the hour that the clocks repeat.
+SET time_zone = 'Europe/Paris';
+
+PREPARE same AS SELECT $1, $2, $3 / 2;
+
+EXECUTE same ('2024-10-27T01:30:00.000000001Z'::TIMESTAMP(9), TIMESTAMP '2024-07-01 12:00:00', 2 + 3);
+| 2024-10-27T01:30:00.000000001Z | 2024-07-01T10:00:00Z | 2 |

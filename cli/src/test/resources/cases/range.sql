@@ -184,3 +184,36 @@ types: TimestampSecond | Int64
 SELECT a.k, b.k, sum(a.v) RANGE '1d' FROM t a JOIN (SELECT k FROM t WHERE v = 16) b ON a.k = 'z'
 ALIGN '1d' BY (a.k, b.k);
 | z | fall | 8 |
+
+-- The time index and the tags pass through views, common table expressions and joins.
+CREATE VIEW renamed AS SELECT k AS host, ts AS at_time, v / 2 AS half FROM t WHERE k IN ('a', 'z');
+
+SELECT at_time, host, sum(half) RANGE '1m' FROM renamed ALIGN '1m' ORDER BY host, at_time;
+| 1969-12-31T23:59:00Z | a | 0 |
+| 1970-01-01T00:00:00Z | a | 3 |
+| 1970-01-01T00:00:00Z | z | 4 |
+
+WITH slots AS (SELECT ts, k, sum(v) RANGE '5s' AS total FROM t WHERE ts >= 0 AND ts < 60000 ALIGN '5s')
+SELECT ts, last_value(total) RANGE '10s' / 3 FROM slots ALIGN '10s' BY () ORDER BY ts;
+| 1970-01-01T00:00:00Z | 2 |
+| 1970-01-01T00:00:10Z | 1 |
+
+SELECT t.ts, t.k, sum(t.v * s.v) RANGE '1m' FROM t JOIN s ON s.v = 2 WHERE t.k = 'z' ALIGN '1m';
+| 1970-01-01T00:00:00Z | z | 16 |
+
+SELECT max(v) RANGE '1m' FROM (SELECT v FROM t) x ALIGN '1m';
+error: time index
+
+-- A view keeps the midnight of its creator.
+SET time_zone = '+05:45';
+
+CREATE VIEW days AS SELECT ts, sum(v) RANGE '1d' AS total FROM t WHERE k = 'z' ALIGN '1d';
+
+SELECT date_format(ts, '%F %T'), hour(ts), sum(v) RANGE '1d' FROM t WHERE k = 'z'
+ALIGN '1d' TO (DATE '2020-01-01' + INTERVAL '2 hours');
+| 1970-01-01 02:00:00 | 2 | 8 |
+
+SET time_zone = 'UTC';
+
+SELECT * FROM days;
+| 1969-12-31T18:15:00Z | 8 |
