@@ -13,3 +13,14 @@ SELECT regexp_count('aAbAa', 'a'), regexp_count('aAbAa', 'a', 2, 'i'), regexp_in
 
 SELECT lower(hex(sha224('abc'))), lower(hex(digest('é', 'sha256'))) = sha256('é');
 | 23097d223405d8228642a477bda255b32aadbce4bda0b3f7e36c9da7 | true |
+
+SELECT make_array(1, 2), cardinality([[1, 2], [3]]), array_to_string([1, NULL], ',', '*'), string_to_array('a,b', ',', 'b'),
+  list_push_front(0, [1]), get_field(named_struct('a b', 1, 'c', 'x'), 'a b'), struct(7, 8).c1;
+| [1,2] | 3 | 1,* | ["a",null] | [0,1] | 1 | 8 |
+
+SELECT lpad('a', 2) || '.', rpad('a', 2) || '.', encode('é', 'hex'), encode('ab', 'base64'), decode(decode('YWI', 'base64')),
+  decode(decode('c3a9', 'hex')), strcmp('a', 'b'), elt(-1, 'a'), space(NULL), clamp(NULL, 0, 1), if(false, 1);
+| ' a.' | a . | c3a9 | YWI | ab | é | -1 | NULL | NULL | NULL | NULL |
+
+SELECT nth_value(i, 2 ORDER BY i DESC), approx_distinct(i), hll_count(hll(i) FILTER (WHERE i > 1995)) FROM range(2000) t(i);
+| 1998 | 2000 | 4 |

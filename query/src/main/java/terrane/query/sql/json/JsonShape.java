@@ -75,12 +75,11 @@ public record JsonShape(List<Hint> hints) {
             return end;
         }
         while (!cursor.token().isSymbol(")")) {
-            var where = cursor.token();
-            var hint = hint(cursor);
-            if (hints.stream().anyMatch(other -> overlap(other.path(), hint.path()))) {
-                throw cursor.rejected(where, "this path, or one within it, has a type already");
+            if (cursor.following().isSymbol("=")) {
+                skipOption(cursor);
+            } else {
+                add(cursor, hints);
             }
-            hints.add(hint);
             if (!cursor.acceptSymbol(",")) {
                 break;
             }
@@ -88,6 +87,25 @@ public record JsonShape(List<Hint> hints) {
         end = cursor.token().end();
         cursor.expectSymbol(")");
         return end;
+    }
+
+    /// GreptimeDB's limit of the paths that get columns of their own. Here none does.
+    private static void skipOption(Cursor cursor) {
+        cursor.expect("MAX_AUTO_EXPANDED_PATHS");
+        cursor.expectSymbol("=");
+        if (!cursor.token().text().matches("[0-9]+")) {
+            throw cursor.expected("a number of paths");
+        }
+        cursor.advance();
+    }
+
+    private static void add(Cursor cursor, List<Hint> hints) {
+        var where = cursor.token();
+        var hint = hint(cursor);
+        if (hints.stream().anyMatch(other -> overlap(other.path(), hint.path()))) {
+            throw cursor.rejected(where, "this path, or one within it, has a type already");
+        }
+        hints.add(hint);
     }
 
     private static boolean overlap(List<String> a, List<String> b) {
