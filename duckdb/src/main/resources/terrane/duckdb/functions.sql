@@ -28,7 +28,6 @@ CREATE MACRO __string_to_array(text, part) AS CASE WHEN part = '' AND text <> ''
 CREATE MACRO btrim(text) AS trim(text), (text, characters) AS trim(text, characters);
 CREATE MACRO regexp_like(text, pattern) AS regexp_matches(text, pattern),
   (text, pattern, flags) AS regexp_matches(text, pattern, flags);
-CREATE MACRO substr_index(text, part, count) AS substring_index(text, part, count);
 CREATE MACRO regexp_count(text, pattern, start := 1, flags := '') AS CASE
   WHEN start < 1 THEN error('regexp_count counts characters from 1')
   ELSE coalesce(len(regexp_extract_all(substr(text, start), pattern, 0, flags)), 0) END;
@@ -54,28 +53,6 @@ CREATE MACRO matches_term(text, term) AS contains(text, term) AND regexp_matches
   || CASE WHEN term = '' THEN '^$' ELSE regexp_escape(term) END
   || CASE WHEN regexp_matches(term, '[\pL\pN]$') THEN '($|' || __term_boundary(term) || ')'
   ELSE '' END);
-
--- Lists
-CREATE MACRO array_ndims(l) AS CASE WHEN l IS NOT NULL
-  THEN length(regexp_extract(typeof(l), '(\[\])*$')) // 2 END;
-CREATE MACRO array_empty(l) AS len(l) = 0;
-CREATE MACRO array_positions(l, x) AS
-  list_filter(range(1, len(l) + 1), lambda i: l[i] IS NOT DISTINCT FROM x);
-CREATE MACRO array_repeat(x, n) AS list_transform(range(n::BIGINT), lambda i: x);
-CREATE MACRO __list_unique(l) AS list_filter(l, lambda e, i: list_position(l, e) = i);
-CREATE MACRO array_union(a, b) AS __list_unique(list_concat(a, b));
-CREATE MACRO array_except(a, b) AS
-  list_filter(__list_unique(a), lambda e: list_position(b, e) IS NULL);
-CREATE MACRO array_remove_n(l, x, n) AS
-  list_filter(l, lambda e, k: NOT list_contains(array_positions(l, x)[:greatest(n, 0)], k));
-CREATE MACRO array_remove(l, x) AS list_filter(l, lambda e, k: k IS DISTINCT FROM list_position(l, x));
-CREATE MACRO array_remove_all(l, x) AS list_filter(l, lambda e: e IS DISTINCT FROM x);
-CREATE MACRO array_replace_n(l, x, y, n) AS list_transform(l, lambda e, k:
-  CASE WHEN list_contains(array_positions(l, x)[:greatest(n, 0)], k) THEN y ELSE e END);
-CREATE MACRO array_replace(l, x, y) AS
-  list_transform(l, lambda e, k: CASE WHEN k = list_position(l, x) THEN y ELSE e END);
-CREATE MACRO array_replace_all(l, x, y) AS
-  list_transform(l, lambda e: CASE WHEN e IS NOT DISTINCT FROM x THEN y ELSE e END);
 
 -- Numbers and nulls
 CREATE MACRO "isnull"(x) AS x IS NULL;

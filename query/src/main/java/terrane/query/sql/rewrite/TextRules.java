@@ -1,5 +1,7 @@
 package terrane.query.sql.rewrite;
 
+import terrane.core.TerraneException;
+import terrane.core.ErrorCode;
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
@@ -39,6 +41,29 @@ final class TextRules {
         return separator.filter(text -> !text.isEmpty()).isPresent()
                 ? Optional.empty()
                 : Optional.of(call.withCall("__string_to_array", call.arguments()));
+    }
+
+    static Optional<Expr> encode(Expr call, Site site) {
+        String sql = switch (encoding(call, site)) {
+            case "hex" -> "lower(hex(__bytes($1)))";
+            case "base64" -> "rtrim(base64(__bytes($1)), '=')";
+            case "base64pad" -> "base64(__bytes($1))";
+            default -> throw TerraneException.rejected(ErrorCode.INVALID_QUERY, "encode needs the constant 'hex', 'base64' or 'base64pad' as its encoding");
+        };
+        return new Template(sql).apply(call, site);
+    }
+
+    /// Any other second argument tells DuckDB what to do with bytes that are not UTF-8.
+    static Optional<Expr> decode(Expr call, Site site) {
+        return switch (encoding(call, site)) {
+            case "hex" -> new Template("unhex($1::VARCHAR)").apply(call, site);
+            case "base64", "base64pad" -> new Template("from_base64($1::VARCHAR || repeat('=', 3 - (length($1::VARCHAR) + 3) % 4))").apply(call, site);
+            default -> Optional.empty();
+        };
+    }
+
+    private static String encoding(Expr call, Site site) {
+        return site.binder().value(call.argument(1)).orElse("");
     }
 
     static Optional<Expr> matches(Expr call, Site site) {

@@ -14,19 +14,9 @@ import java.util.Set;
 /// @param pure scalar functions that have the same result on every datanode
 public record FunctionKinds(Set<String> aggregates, Set<String> pure) {
     /// Macros of DuckDB that it expands to pure functions. Others may hide an aggregate. Ours,
-    /// which are not internal, are pure unless they are aggregates.
+    /// which are not internal, are pure.
     private static final Set<String> PURE_MACROS =
             Set.of("nullif", "if", "split_part", "date_add", "fdiv", "fmod", "days_in_month");
-
-    /// The macros of `aggregates.sql` that hold an aggregate.
-    private static final Set<String> AGGREGATE_MACROS =
-            Set.of(
-                    "hll",
-                    "hll_merge",
-                    "uddsketch_state",
-                    "uddsketch_merge",
-                    "geo_path",
-                    "json_encode_path");
 
     private static final String QUERY =
             """
@@ -44,7 +34,7 @@ public record FunctionKinds(Set<String> aggregates, Set<String> pure) {
                 var rows = statement.executeQuery(QUERY)) {
             while (rows.next()) {
                 String name = TableReference.lower(rows.getString(1));
-                if (rows.getBoolean(2) || AGGREGATE_MACROS.contains(name)) {
+                if (rows.getBoolean(2)) {
                     aggregates.add(name);
                 } else if (rows.getBoolean(3)) {
                     pure.add(name);
