@@ -24,3 +24,7 @@ SELECT lpad('a', 2) || '.', rpad('a', 2) || '.', encode('é', 'hex'), encode('ab
 
 SELECT nth_value(i, 2 ORDER BY i DESC), approx_distinct(i), hll_count(hll(i) FILTER (WHERE i > 1995)) FROM range(2000) t(i);
 | 1998 | 2000 | 4 |
+
+SELECT string_agg(i::STRING, NULL ORDER BY i), approx_percentile_cont(i, 0.5, 100), to_date('2024-02-29')::STRING,
+  to_date(1)::STRING, to_date('29.02.2024', '%d.%m.%Y')::STRING FROM range(3) t(i);
+| 012 | 1.0 | 2024-02-29 | 1970-01-02 | 2024-02-29 |

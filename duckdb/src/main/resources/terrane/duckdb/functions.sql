@@ -1,5 +1,5 @@
 -- Functions of GreptimeDB that DuckDB does not have, as macros. Frontends and datanodes make them
--- when they start; FunctionRewriter does what a macro cannot.
+-- when they start; FunctionTable does what a macro cannot.
 --
 -- A macro here computes a value from its arguments and from nothing else: it calls no aggregate, reads
 -- no table, file or setting, and has the same result on every datanode. Each statement ends with a
@@ -158,7 +158,7 @@ CREATE MACRO __vec_sum(vs) AS list_reduce(vs, lambda v, w: vec_add(v, w));
 CREATE MACRO __vec_product(vs) AS list_reduce(vs, lambda v, w: vec_mul(v, w));
 CREATE MACRO __vec_avg(vs) AS vec_scalar_mul(1.0 / len(vs), __vec_sum(vs));
 
--- Statistics. FunctionRewriter computes the aggregates that these take as arguments.
+-- Statistics. FunctionTable computes the aggregates that these take as arguments.
 CREATE MACRO __anomaly_score(x, distance, spread, n, least_n) AS CASE
   WHEN x IS NULL OR n < least_n THEN NULL WHEN distance <= 0 THEN 0
   WHEN spread = 0 THEN 'infinity'::DOUBLE ELSE distance / spread END::DOUBLE;

@@ -23,7 +23,8 @@ class QuantileSketchTest {
                     + "00100000000000e70000000000000001";
 
     /// The keys come from a macro.
-    private static byte[] state(String select) throws SQLException {
+    private static byte[] state(String relation) throws SQLException {
+String select = "SELECT __uddsketch_state(128, 0.01, histogram(__uddsketch_key(0.01, x))) FROM " + relation;
         try (var connection = DriverManager.getConnection("jdbc:duckdb:")) {
             DuckSetup.apply(connection);
             try (var statement = connection.createStatement();
@@ -37,7 +38,7 @@ class QuantileSketchTest {
     @Test
     void bytesNeverChange() throws SQLException {
         var state =
-                state("SELECT uddsketch_state(128, 0.01, x) FROM unnest([1, 100, -2, 0, 1]) t(x)");
+                state("unnest([1, 100, -2, 0, 1]) t(x)");
         assertThat(HexFormat.of().formatHex(state)).isEqualTo(GOLDEN);
         assertThat(QuantileSketch.decode(state).quantile(0.5))
                 .hasValueCloseTo(1.0, withinPercentage(1.01));
@@ -46,7 +47,7 @@ class QuantileSketchTest {
     /// 1 to 10,000 need 461 buckets at 1 %, so two collapses make the error 4 %.
     @Test
     void quantilesStayWithinTheErrorAfterCollapses() throws SQLException {
-        var state = state("SELECT uddsketch_state(128, 0.01, x) FROM range(1, 10001) t(x)");
+        var state = state("range(1, 10001) t(x)");
         assertThat(state[2]).isEqualTo((byte) 2);
         for (int percent = 0; percent < 100; percent++) {
             assertThat(QuantileSketch.decode(state).quantile(percent / 100.0))

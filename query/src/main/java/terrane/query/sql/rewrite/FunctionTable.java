@@ -52,7 +52,9 @@ final class FunctionTable {
                     new Row("epoch_ms:1", LocalTimes::epochMillis),
                     new Row("to_unixtime:1 unix_timestamp:1", LocalTimes::unixTime),
                     new Row("from_unixtime:1", LocalTimes::fromUnixTime),
-                    new Row("to_timestamp:1", LocalTimes::toTimestamp),
+                    new Row("to_date:1", FunctionTable::toDate),
+new Row("to_date:2", new Template("strptime($1, $2)::DATE")),
+new Row("to_timestamp:1", LocalTimes::toTimestamp),
                     new Row("to_timestamp_seconds:1", Casts.toTimestamp(SqlType.SECONDS)),
                     new Row("to_timestamp_millis:1", Casts.toTimestamp(SqlType.MILLIS)),
                     new Row("to_timestamp_micros:1", Casts.toTimestamp(SqlType.MICROS)),
@@ -171,7 +173,7 @@ new Row("get_field:2", renamed("struct_extract")));
                             "avg:1 mean:1 mad:1 quantile_cont:1 quantile_cont:2 approx_quantile:2",
                             FunctionTable::withoutNanos),
                     new Row("approx_median:*", renamed("median")),
-                    new Row("approx_percentile_cont:*", renamed("quantile_cont")),
+                    new Row("approx_percentile_cont:*", FunctionTable::percentile),
                     new Row("approx_percentile_cont_with_weight:3", FunctionTable::weighted),
                     new Row("hll:1", (call, site) -> new Template("__hll_state(list(__hll_token($1::VARCHAR)))").apply(call.distinct(), site)),
 new Row("hll_merge:1", new Template("__hll_merged(list(__state_text($1)))")),
@@ -182,7 +184,7 @@ new Row("uddsketch_state:3", new Template("""
 new Row("uddsketch_merge:3", new Template("__uddsketch_merged($1, $2, list(__state_text($3)))")),
 new Row("geo_path:3", new Template("__geo_path(list_sort(list(row($3, $1::DOUBLE, $2::DOUBLE))))")),
 new Row("json_encode_path:3", new Template("__json_path_of(list_sort(list(row($3, $1::DOUBLE, $2::DOUBLE))))")),
-new Row("approx_percentile_cont:3", new Template("quantile_cont($1, $2)")),
+new Row("string_agg:2", TextRules::joined),
 new Row("nth_value:2", ListRules::nthValue),
 new Row("covar:*", renamed("covar_samp")),
                     new Row("std:*", renamed("stddev_pop")),
@@ -251,6 +253,21 @@ new Row("covar:*", renamed("covar_samp")),
         var times = new Times(site);
         call.arguments().stream().limit(1).forEach(value -> site.replace(value, times.cut(value)));
         return Optional.empty();
+    }
+
+    /// The result is exact, so it needs no number of centroids.
+    private static Optional<Expr> percentile(Expr call, Site site) {
+        var _ = withoutNanos(call, site);
+        return Optional.of(call.withCall("quantile_cont", call.arguments().stream().limit(2).toList()));
+    }
+
+    /// An integer counts days since 1970.
+    private static Optional<Expr> toDate(Expr call, Site site) {
+        if (site.type(call.argument(0)).isInteger()) {
+            return new Template("DATE '1970-01-01' + $1::INTEGER").apply(call, site);
+        }
+        var cast = call.argument(0).cast("DATE");
+        return Casts.apply(cast, site).or(() -> Optional.of(cast));
     }
 
     /// The result is an integer if the values are.

@@ -43,6 +43,14 @@ final class TextRules {
                 : Optional.of(call.withCall("__string_to_array", call.arguments()));
     }
 
+    /// A separator that is null joins without one; DuckDB would return null.
+    static Optional<Expr> joined(Expr call, Site site) {
+        var separator = call.argument(1);
+        return separator.is(Kind.CONSTANT) && site.binder().value(separator).isEmpty()
+                ? Optional.of(call.withArguments(List.of(call.argument(0), Expr.ofText(""))))
+                : Optional.empty();
+    }
+
     static Optional<Expr> encode(Expr call, Site site) {
         String sql = switch (encoding(call, site)) {
             case "hex" -> "lower(hex(__bytes($1)))";
