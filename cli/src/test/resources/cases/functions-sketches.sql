@@ -64,3 +64,8 @@ error: error rate
 
 SELECT uddsketch_state(0, 0.01, took) FROM visits;
 error: number of buckets
+
+SELECT ts, hll_count(hll(person) RANGE '2s') FROM visits ALIGN '2s' BY () ORDER BY ts;
+| 1970-01-01T00:00:00Z | 50 |
+| 1970-01-01T00:00:02Z | 50 |
+| 1970-01-01T00:00:04Z | 0 |

@@ -24,7 +24,9 @@ class QuantileSketchTest {
 
     /// The keys come from a macro.
     private static byte[] state(String relation) throws SQLException {
-String select = "SELECT __uddsketch_state(128, 0.01, histogram(__uddsketch_key(0.01, x))) FROM " + relation;
+        String select =
+                "SELECT __uddsketch_state(128, 0.01, histogram(__uddsketch_key(0.01, x))) FROM "
+                        + relation;
         try (var connection = DriverManager.getConnection("jdbc:duckdb:")) {
             DuckSetup.apply(connection);
             try (var statement = connection.createStatement();
@@ -37,8 +39,7 @@ String select = "SELECT __uddsketch_state(128, 0.01, histogram(__uddsketch_key(0
 
     @Test
     void bytesNeverChange() throws SQLException {
-        var state =
-                state("unnest([1, 100, -2, 0, 1]) t(x)");
+        var state = state("unnest([1, 100, -2, 0, 1]) t(x)");
         assertThat(HexFormat.of().formatHex(state)).isEqualTo(GOLDEN);
         assertThat(QuantileSketch.decode(state).quantile(0.5))
                 .hasValueCloseTo(1.0, withinPercentage(1.01));

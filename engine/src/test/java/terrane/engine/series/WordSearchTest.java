@@ -28,13 +28,27 @@ import java.util.TreeMap;
 
 class WordSearchTest {
     private static final String LINE = "错误error日志 disk is полный";
-    private static final List<String> FOUND = List.of("error", "日志", "误err", "disk", "полный", "志 disk is");
+    private static final List<String> FOUND =
+            List.of("error", "日志", "误err", "disk", "полный", "志 disk is");
     private static final TableSchema SCHEMA =
             new TableSchema(
                     1,
                     List.of(
-                            new Column(1, "ts", ColumnType.TIMESTAMP_SECOND, Column.Semantic.TIMESTAMP, false),
-                            new Column(2, "line", ColumnType.STRING, Column.Semantic.FIELD, true, Optional.empty(), Optional.empty(), new TreeMap<>(Map.of(Column.FULLTEXT, "")))),
+                            new Column(
+                                    1,
+                                    "ts",
+                                    ColumnType.TIMESTAMP_SECOND,
+                                    Column.Semantic.TIMESTAMP,
+                                    false),
+                            new Column(
+                                    2,
+                                    "line",
+                                    ColumnType.STRING,
+                                    Column.Semantic.FIELD,
+                                    true,
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    new TreeMap<>(Map.of(Column.FULLTEXT, "")))),
                     MergeMode.APPEND);
 
     @TempDir private Path folder;
@@ -44,7 +58,8 @@ class WordSearchTest {
         try (var writer = new ParquetWriter(path, SCHEMA, PageLayout.of(ends, 1))) {
             writer.writeRuns(1, new long[1], new int[1], ends);
             writer.begin(2);
-            writer.append(new byte[][] {LINE.getBytes(StandardCharsets.UTF_8)}, new int[1], null, 0, 1);
+            writer.append(
+                    new byte[][] {LINE.getBytes(StandardCharsets.UTF_8)}, new int[1], null, 0, 1);
             writer.end();
             writer.writeRuns(FileColumn.OFFSET.fieldId(), new long[1], new int[1], ends);
             writer.writeRuns(FileColumn.ROW.fieldId(), new long[1], new int[1], ends);

@@ -53,8 +53,8 @@ final class FunctionTable {
                     new Row("to_unixtime:1 unix_timestamp:1", LocalTimes::unixTime),
                     new Row("from_unixtime:1", LocalTimes::fromUnixTime),
                     new Row("to_date:1", FunctionTable::toDate),
-new Row("to_date:2", new Template("strptime($1, $2)::DATE")),
-new Row("to_timestamp:1", LocalTimes::toTimestamp),
+                    new Row("to_date:2", new Template("strptime($1, $2)::DATE")),
+                    new Row("to_timestamp:1", LocalTimes::toTimestamp),
                     new Row("to_timestamp_seconds:1", Casts.toTimestamp(SqlType.SECONDS)),
                     new Row("to_timestamp_millis:1", Casts.toTimestamp(SqlType.MILLIS)),
                     new Row("to_timestamp_micros:1", Casts.toTimestamp(SqlType.MICROS)),
@@ -80,15 +80,15 @@ new Row("to_timestamp:1", LocalTimes::toTimestamp),
     private static final List<Row> TEXT =
             List.of(
                     new Row("lpad:2", new Template("lpad($1, $2::INTEGER, ' ')")),
-new Row("rpad:2", new Template("rpad($1, $2::INTEGER, ' ')")),
-new Row("mid:3", renamed("substr")),
-new Row("substr_index:3", renamed("substring_index")),
-new Row("strcmp:2", new Template("($1 > $2)::INTEGER - ($1 < $2)::INTEGER")),
-new Row("encode:2", TextRules::encode),
-new Row("decode:2", TextRules::decode),
-new Row("if:2", new Template("CASE WHEN $1 THEN $2 END")),
-new Row("rand:0", renamed("random")),
-new Row("octet_length:1", TextRules::octetLength),
+                    new Row("rpad:2", new Template("rpad($1, $2::INTEGER, ' ')")),
+                    new Row("mid:3", renamed("substr")),
+                    new Row("substr_index:3", renamed("substring_index")),
+                    new Row("strcmp:2", new Template("($1 > $2)::INTEGER - ($1 < $2)::INTEGER")),
+                    new Row("encode:2", TextRules::encode),
+                    new Row("decode:2", TextRules::decode),
+                    new Row("if:2", new Template("CASE WHEN $1 THEN $2 END")),
+                    new Row("rand:0", renamed("random")),
+                    new Row("octet_length:1", TextRules::octetLength),
                     new Row("format:2", TextRules::format),
                     new Row("upper:1", TextRules::upper),
                     new Row("matches:2", TextRules::matches),
@@ -96,74 +96,114 @@ new Row("octet_length:1", TextRules::octetLength),
                     new Row("elt:*", TextRules.choice("list_extract($2, greatest($1::BIGINT, 0))")),
                     new Row("field:*", TextRules.choice("coalesce(list_position($2, $1), 0)")));
 
-    private static final List<Row> LISTS = List.of(
-new Row("make_array:* make_list:*", renamed("list_value")),
-new Row("array_element:2", renamed("list_extract")),
-new Row("array_any_value:1", renamed("list_any_value")),
-new Row("array_max:1", renamed("list_max")),
-new Row("array_min:1", renamed("list_min")),
-new Row("arrays_overlap:2", renamed("list_has_any")),
-new Row("list_length:*", renamed("array_length")),
-new Row("list_pop_back:1", renamed("array_pop_back")),
-new Row("list_pop_front:1", renamed("array_pop_front")),
-new Row("list_push_back:2", renamed("list_append")),
-new Row("list_push_front:2", renamed("list_prepend")),
-new Row("array_join:2 list_join:2 list_to_string:2", renamed("array_to_string")),
-new Row("array_to_string:3 array_join:3 list_join:3 list_to_string:3", new Template("""
+    private static final List<Row> LISTS =
+            List.of(
+                    new Row("make_array:* make_list:*", renamed("list_value")),
+                    new Row("array_element:2", renamed("list_extract")),
+                    new Row("array_any_value:1", renamed("list_any_value")),
+                    new Row("array_max:1", renamed("list_max")),
+                    new Row("array_min:1", renamed("list_min")),
+                    new Row("arrays_overlap:2", renamed("list_has_any")),
+                    new Row("list_length:*", renamed("array_length")),
+                    new Row("list_pop_back:1", renamed("array_pop_back")),
+                    new Row("list_pop_front:1", renamed("array_pop_front")),
+                    new Row("list_push_back:2", renamed("list_append")),
+                    new Row("list_push_front:2", renamed("list_prepend")),
+                    new Row(
+                            "array_join:2 list_join:2 list_to_string:2",
+                            renamed("array_to_string")),
+                    new Row(
+                            "array_to_string:3 array_join:3 list_join:3 list_to_string:3",
+                            new Template(
+                                    """
                                     array_to_string(list_transform($1, lambda __e:
                                     coalesce(__e::VARCHAR, $3)), $2)
                                     """)),
-new Row("string_to_array:3 string_to_list:3", new Template("""
+                    new Row(
+                            "string_to_array:3 string_to_list:3",
+                            new Template(
+                                    """
                                     list_transform(__string_to_array($1, $2), lambda __e:
                                     nullif(__e, $3))
                                     """)),
-new Row("string_to_list:2", renamed("__string_to_array")),
-new Row("empty:1 array_empty:1 list_empty:1", new Template("len($1) = 0")),
-new Row("array_ndims:1 list_ndims:1", new Template("""
+                    new Row("string_to_list:2", renamed("__string_to_array")),
+                    new Row("empty:1 array_empty:1 list_empty:1", new Template("len($1) = 0")),
+                    new Row(
+                            "array_ndims:1 list_ndims:1",
+                            new Template(
+                                    """
                                     CASE WHEN $1 IS NOT NULL THEN
                                     length(regexp_extract(typeof($1), '(\\[\\])*$')) // 2 END
                                     """)),
-new Row("array_positions:2 list_positions:2", new Template("""
+                    new Row(
+                            "array_positions:2 list_positions:2",
+                            new Template(
+                                    """
                                     list_filter(range(1, len($1) + 1), lambda __k: $1[__k] IS NOT
                                     DISTINCT FROM $2)
                                     """)),
-new Row("array_repeat:2 list_repeat:2", new Template("list_transform(range($2::BIGINT), lambda __i: $1)")),
-new Row("array_union:2 list_union:2", new Template("""
+                    new Row(
+                            "array_repeat:2 list_repeat:2",
+                            new Template("list_transform(range($2::BIGINT), lambda __i: $1)")),
+                    new Row(
+                            "array_union:2 list_union:2",
+                            new Template(
+                                    """
                                     list_filter(list_concat($1, $2), lambda __e, __i:
                                     list_position(list_concat($1, $2), __e) = __i)
                                     """)),
-new Row("array_except:2 list_except:2", new Template("""
+                    new Row(
+                            "array_except:2 list_except:2",
+                            new Template(
+                                    """
                                     list_filter($1, lambda __e, __i: list_position($1, __e) = __i
                                     AND list_position($2, __e) IS NULL)
                                     """)),
-new Row("array_remove:2 list_remove:2", new Template("""
+                    new Row(
+                            "array_remove:2 list_remove:2",
+                            new Template(
+                                    """
                                     list_filter($1, lambda __e, __i: __i IS DISTINCT FROM
                                     list_position($1, $2))
                                     """)),
-new Row("array_remove_n:3 list_remove_n:3", new Template("""
+                    new Row(
+                            "array_remove_n:3 list_remove_n:3",
+                            new Template(
+                                    """
                                     list_filter($1, lambda __e, __i: NOT
                                     list_contains(list_filter(range(1, len($1) + 1), lambda __k:
                                     $1[__k] IS NOT DISTINCT FROM $2)[:greatest($3, 0)], __i))
                                     """)),
-new Row("array_remove_all:2 list_remove_all:2", new Template("list_filter($1, lambda __e: __e IS DISTINCT FROM $2)")),
-new Row("array_replace:3 list_replace:3", new Template("""
+                    new Row(
+                            "array_remove_all:2 list_remove_all:2",
+                            new Template("list_filter($1, lambda __e: __e IS DISTINCT FROM $2)")),
+                    new Row(
+                            "array_replace:3 list_replace:3",
+                            new Template(
+                                    """
                                     list_transform($1, lambda __e, __i: CASE WHEN __i =
                                     list_position($1, $2) THEN $3 ELSE __e END)
                                     """)),
-new Row("array_replace_n:4 list_replace_n:4", new Template("""
+                    new Row(
+                            "array_replace_n:4 list_replace_n:4",
+                            new Template(
+                                    """
                                     list_transform($1, lambda __e, __i: CASE WHEN
                                     list_contains(list_filter(range(1, len($1) + 1), lambda __k:
                                     $1[__k] IS NOT DISTINCT FROM $2)[:greatest($4, 0)], __i) THEN
                                     $3 ELSE __e END)
                                     """)),
-new Row("array_replace_all:3 list_replace_all:3", new Template("""
+                    new Row(
+                            "array_replace_all:3 list_replace_all:3",
+                            new Template(
+                                    """
                                     list_transform($1, lambda __e: CASE WHEN __e IS NOT DISTINCT
                                     FROM $2 THEN $3 ELSE __e END)
                                     """)),
-new Row("cardinality:1", ListRules::cardinality),
-new Row("named_struct:*", ListRules::namedStruct),
-new Row("struct:*", ListRules::struct),
-new Row("get_field:2", renamed("struct_extract")));
+                    new Row("cardinality:1", ListRules::cardinality),
+                    new Row("named_struct:*", ListRules::namedStruct),
+                    new Row("struct:*", ListRules::struct),
+                    new Row("get_field:2", renamed("struct_extract")));
 
     private static final List<Row> AGGREGATES =
             List.of(
@@ -172,21 +212,41 @@ new Row("get_field:2", renamed("struct_extract")));
                     new Row(
                             "avg:1 mean:1 mad:1 quantile_cont:1 quantile_cont:2 approx_quantile:2",
                             FunctionTable::withoutNanos),
-                    new Row("approx_median:*", renamed("median")),
+                    new Row(
+                            "approx_median:1",
+                            (call, site) ->
+                                    estimate(call.withCall("median", call.arguments()), site)),
                     new Row("approx_percentile_cont:*", FunctionTable::percentile),
                     new Row("approx_percentile_cont_with_weight:3", FunctionTable::weighted),
-                    new Row("hll:1", (call, site) -> new Template("__hll_state(list(__hll_token($1::VARCHAR)))").apply(call.distinct(), site)),
-new Row("hll_merge:1", new Template("__hll_merged(list(__state_text($1)))")),
-new Row("uddsketch_state:3", new Template("""
+                    new Row(
+                            "hll:1",
+                            (call, site) ->
+                                    new Template("__hll_state(list(__hll_token($1::VARCHAR)))")
+                                            .apply(call.distinct(), site)),
+                    new Row("hll_merge:1", new Template("__hll_merged(list(__state_text($1)))")),
+                    new Row(
+                            "uddsketch_state:3",
+                            new Template(
+                                    """
                                     __uddsketch_state($1, $2, histogram(__uddsketch_key($2,
                                     $3::DOUBLE)))
                                     """)),
-new Row("uddsketch_merge:3", new Template("__uddsketch_merged($1, $2, list(__state_text($3)))")),
-new Row("geo_path:3", new Template("__geo_path(list_sort(list(row($3, $1::DOUBLE, $2::DOUBLE))))")),
-new Row("json_encode_path:3", new Template("__json_path_of(list_sort(list(row($3, $1::DOUBLE, $2::DOUBLE))))")),
-new Row("string_agg:2", TextRules::joined),
-new Row("nth_value:2", ListRules::nthValue),
-new Row("covar:*", renamed("covar_samp")),
+                    new Row(
+                            "uddsketch_merge:3",
+                            new Template("__uddsketch_merged($1, $2, list(__state_text($3)))")),
+                    new Row(
+                            "geo_path:3",
+                            new Template(
+                                    "__geo_path(list_sort(list(row($3, $1::DOUBLE,"
+                                        + " $2::DOUBLE))))")),
+                    new Row(
+                            "json_encode_path:3",
+                            new Template(
+                                    "__json_path_of(list_sort(list(row($3, $1::DOUBLE,"
+                                        + " $2::DOUBLE))))")),
+                    new Row("string_agg:2", TextRules::joined),
+                    new Row("nth_value:2", ListRules::nthValue),
+                    new Row("covar:*", renamed("covar_samp")),
                     new Row("std:*", renamed("stddev_pop")),
                     new Row("var:* var_sample:*", renamed("var_samp")),
                     new Row("var_population:*", renamed("var_pop")),
@@ -258,7 +318,19 @@ new Row("covar:*", renamed("covar_samp")),
     /// The result is exact, so it needs no number of centroids.
     private static Optional<Expr> percentile(Expr call, Site site) {
         var _ = withoutNanos(call, site);
-        return Optional.of(call.withCall("quantile_cont", call.arguments().stream().limit(2).toList()));
+        return estimate(
+                call.withCall("quantile_cont", call.arguments().stream().limit(2).toList()), site);
+    }
+
+    /// The estimate of integers is an integer. With WITHIN GROUP, the one argument is the share.
+    private static Optional<Expr> estimate(Expr call, Site site) {
+        boolean isWhole =
+                !call.arguments().isEmpty()
+                        && !call.isOrdered()
+                        && site.type(call.argument(0)).isInteger()
+                        && !site.type(call.arguments().getLast()).name().endsWith("]");
+        return Optional.of(
+                isWhole ? Expr.call("trunc", call).cast(site.type(call.argument(0)).name()) : call);
     }
 
     /// An integer counts days since 1970.

@@ -36,7 +36,8 @@ final class ListRules {
             var name = site.binder().value(call.argument(i));
             if (name.isEmpty() || i + 1 == call.arguments().size()) {
                 throw TerraneException.rejected(
-                        ErrorCode.INVALID_QUERY, "named_struct takes pairs of a constant name and a value");
+                        ErrorCode.INVALID_QUERY,
+                        "named_struct takes pairs of a constant name and a value");
             }
             names.add(name.get());
             values.add(call.argument(i + 1));
@@ -51,12 +52,17 @@ final class ListRules {
     }
 
     private static Expr pack(List<String> names, List<Expr> values, Site site) {
-        var fields = IntStream.range(0, names.size()).mapToObj(i -> Quoting.name(names.get(i)) + " := $" + (i + 1)).toList();
+        var fields =
+                IntStream.range(0, names.size())
+                        .mapToObj(i -> Quoting.name(names.get(i)) + " := $" + (i + 1))
+                        .toList();
         return Template.fill("struct_pack(" + String.join(", ", fields) + ")", values, site);
     }
 
     /// DuckDB has it only with OVER.
     static Optional<Expr> nthValue(Expr call, Site site) {
-        return call.is(Expr.Kind.WINDOW) ? Optional.empty() : new Template("list($1)[$2]").apply(call, site);
+        return call.is(Expr.Kind.WINDOW)
+                ? Optional.empty()
+                : new Template("list($1)[$2]").apply(call, site);
     }
 }

@@ -1,7 +1,7 @@
 package terrane.query.sql.rewrite;
 
-import terrane.core.TerraneException;
 import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
@@ -52,12 +52,17 @@ final class TextRules {
     }
 
     static Optional<Expr> encode(Expr call, Site site) {
-        String sql = switch (encoding(call, site)) {
-            case "hex" -> "lower(hex(__bytes($1)))";
-            case "base64" -> "rtrim(base64(__bytes($1)), '=')";
-            case "base64pad" -> "base64(__bytes($1))";
-            default -> throw TerraneException.rejected(ErrorCode.INVALID_QUERY, "encode needs the constant 'hex', 'base64' or 'base64pad' as its encoding");
-        };
+        String sql =
+                switch (encoding(call, site)) {
+                    case "hex" -> "lower(hex(__bytes($1)))";
+                    case "base64" -> "rtrim(base64(__bytes($1)), '=')";
+                    case "base64pad" -> "base64(__bytes($1))";
+                    default ->
+                            throw TerraneException.rejected(
+                                    ErrorCode.INVALID_QUERY,
+                                    "encode needs the constant 'hex', 'base64' or 'base64pad' as"
+                                        + " its encoding");
+                };
         return new Template(sql).apply(call, site);
     }
 
@@ -65,7 +70,11 @@ final class TextRules {
     static Optional<Expr> decode(Expr call, Site site) {
         return switch (encoding(call, site)) {
             case "hex" -> new Template("unhex($1::VARCHAR)").apply(call, site);
-            case "base64", "base64pad" -> new Template("from_base64($1::VARCHAR || repeat('=', 3 - (length($1::VARCHAR) + 3) % 4))").apply(call, site);
+            case "base64", "base64pad" ->
+                    new Template(
+                                    "from_base64($1::VARCHAR || repeat('=', 3 -"
+                                        + " (length($1::VARCHAR) + 3) % 4))")
+                            .apply(call, site);
             default -> Optional.empty();
         };
     }
