@@ -104,3 +104,9 @@ SET time_zone = '-07:00';
 SELECT date_format(w.d, '%F %H'), date_format(coalesce(w.d, w.d) + 1, '%F'), date_format(f.d, '%F %H')
 FROM whole w JOIN fraction f ON w.k = f.k;
 | 2024-06-30 00 | 2024-07-01 | 2024-06-29 19 |
+
+SELECT count(*) FROM (SELECT 1 AS a, 2::BIGINT AS b, 0.5 AS c) WHERE COLUMNS(*) > 0 AND COLUMNS('a|b') / 3 = 0;
+| 1 |
+
+SELECT s[1] FROM string_to_array('a,b', ',') s;
+| a |

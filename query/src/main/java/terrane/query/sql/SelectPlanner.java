@@ -106,7 +106,8 @@ public final class SelectPlanner {
                             ? new SelectPlan(text, List.of(), List.of(), true)
                             : replace(walk)
                                     .plan(SqlAst.print(session, tree), !walk.hasCommonTables());
-            if (analysis.untyped().isPresent()) {
+            // A query with parameters is only described, and planned again with their values.
+            if (analysis.untyped().isPresent() && !QueryNode.hasParameters(tree)) {
                 session.run(() -> resultColumns(session, plan)); // DuckDB says what is wrong
                 throw untyped(binder.heading(analysis.untyped().get()));
             }

@@ -60,6 +60,14 @@ public final class Site {
         return typed;
     }
 
+    /// Refuses the query if `COLUMNS(…)` in an expression stands for integers and other numbers.
+    public void refuseMixedNumbers(Expr expression) {
+        if (expression.is(Expr.Kind.STAR) && type(expression).equals(SqlType.MIXED_NUMBERS)) {
+            analysis.lacksType(expression);
+        }
+        expression.operands().forEach(this::refuseMixedNumbers);
+    }
+
     /// Whether DuckDB accepts an expression that a rule has made.
     public boolean binds(Expr expression) {
         return analysis.types().typed(expression, scope).type().isKnown();

@@ -16,6 +16,9 @@ public record SqlType(String name) {
     /// its values.
     public static final SqlType PARAMETER = new SqlType("?");
 
+    /// Of `COLUMNS(…)` over integers and other numbers. DuckDB reads the name as DOUBLE.
+    public static final SqlType MIXED_NUMBERS = new SqlType("FLOAT8");
+
     public static final SqlType BOOLEAN = new SqlType("BOOLEAN");
     public static final SqlType BIGINT = new SqlType("BIGINT");
     public static final SqlType TEXT = new SqlType("VARCHAR");
@@ -58,7 +61,7 @@ public record SqlType(String name) {
 
     /// Whether it is a number that can have a fraction.
     public boolean isFractional() {
-        return name.equals("DOUBLE")
+        return name.equals("DOUBLE") || equals(MIXED_NUMBERS)
                 || name.equals("FLOAT")
                 || (name.startsWith("DECIMAL(") && name.endsWith(")"));
     }

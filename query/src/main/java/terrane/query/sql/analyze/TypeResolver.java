@@ -118,12 +118,19 @@ final class TypeResolver {
                 .orElseGet(() -> binder.type(Expr.column(reference.path()), List.of()));
     }
 
-    /// `COLUMNS(…)` has a type if all of its columns have the same.
+    /// `COLUMNS(…)` has a type if all of its columns have the same, or are numbers.
     private SqlType star(Expr star, NameScope scope) {
         var from = product(scope.sources().relations());
         var query = QueryNode.select(List.of(Expr.of(star.unnamed())), from);
         var found = described(query, NameScope.EMPTY).stream().map(Field::type).distinct().toList();
-        return found.size() == 1 ? found.getFirst() : SqlType.UNKNOWN;
+        if (found.size() < 2) {
+            return found.isEmpty() ? SqlType.UNKNOWN : found.getFirst();
+        }
+        if (found.stream().allMatch(SqlType::isInteger)) {
+            return SqlType.BIGINT;
+        }
+        boolean areNumbers = found.stream().allMatch(type -> type.isInteger() || type.isFractional());
+        return areNumbers ? SqlType.MIXED_NUMBERS : SqlType.UNKNOWN;
     }
 
     private Typed cast(Expr cast, NameScope scope) {

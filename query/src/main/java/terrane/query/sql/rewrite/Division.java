@@ -22,6 +22,7 @@ final class Division {
     }
 
     private static boolean areIntegers(Expr call, Site site) {
+        site.refuseMixedNumbers(call);
         var types = call.arguments().stream().map(site::type).toList();
         return types.stream().allMatch(SqlType::isInteger);
     }

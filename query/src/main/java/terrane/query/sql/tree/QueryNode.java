@@ -38,6 +38,11 @@ public record QueryNode(ObjectNode node) {
         return of(tree.path("statements").path(0).path("node"));
     }
 
+    /// Whether a tree that [SqlAst] has read has `$1` or `?`.
+    public static boolean hasParameters(JsonNode tree) {
+        return tree.path("statements").path(0).has("named_param_map");
+    }
+
     /// All in a part of a tree, also those within others.
     public static List<QueryNode> within(JsonNode part) {
         var inner = part.valueStream().flatMap(child -> within(child).stream());

@@ -1,4 +1,4 @@
-package terrane.query.sql.analyze;
+package terrane.query.sql.rewrite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 
 /// Times in conditions, with zones, fractions and as integers: which rows the real DuckDB finds,
 /// with and without conditions pushed down.
-class TimeLiteralsTest {
+class TimeTextTest {
     /// Rows 1 to 5 of each table; midnight at +08:00 is row 2, midnight in UTC row 4.
     private static final List<String> TIMES =
             List.of(

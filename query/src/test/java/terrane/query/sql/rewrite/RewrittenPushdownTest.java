@@ -1,0 +1,91 @@
+package terrane.query.sql.rewrite;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.scan.TimeRange;
+import terrane.core.table.TableName;
+import terrane.core.time.SystemClock;
+import terrane.query.execute.SelectDatabase;
+import terrane.query.execute.SelectExecutor;
+import terrane.query.plan.SelectPlan;
+import terrane.query.result.CollectedRows;
+import terrane.query.result.QueryResult;
+import terrane.query.sql.Cluster;
+import terrane.query.sql.SelectPlanner;
+import terrane.query.sql.SelectTest;
+
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Optional;
+
+/// Regions still get the conditions that rules have rewritten.
+class RewrittenPushdownTest {
+    @TempDir private static Path folder;
+    private static SelectDatabase database;
+    private final Cluster cluster = new Cluster();
+
+    @BeforeAll
+    static void start() {
+        var limits = new SelectDatabase.Limits(folder, 256L << 20, 2);
+        database = new SelectDatabase(limits, new SystemClock());
+    }
+
+    @AfterAll
+    static void stop() {
+        database.close();
+    }
+
+    @BeforeEach
+    void fill() {
+        cluster.create(
+                "create table m (host string primary key, ts timestamp(3) time index, n bigint)");
+    }
+
+    private SelectPlan plan(String sql, ZoneId zone) throws InterruptedException {
+        return new SelectPlanner(database).plan(sql, TableName.SCHEMA, zone, cluster.tables());
+    }
+
+    @Test
+    void timeBeforeNowLimitsAScanOfNanoseconds() throws Exception {
+        cluster.create("create table ns (ts timestamp(9) time index, n bigint)");
+
+        var plan = plan("select n from ns where ts > now() - interval '1 hour'", ZoneOffset.UTC);
+
+        assertThat(plan.scans().getFirst().spec().times().from()).isPositive();
+    }
+
+    @Test
+    void rangeQueryReadsOnlyTheTimesOfItsCondition() throws Exception {
+        var plan =
+                plan(
+                        "select max(n) range '10s' from m where ts >= 5000 and host = 'a' align"
+                                + " '5s'",
+                        ZoneOffset.UTC);
+        var spec = plan.scans().getFirst().spec();
+        assertThat(spec.times()).isEqualTo(new TimeRange(5_000, Long.MAX_VALUE));
+        assertThat(spec.predicates()).hasSize(1);
+    }
+
+    @Test
+    void rangeOfGrafanaIsPushedDownInAnyZoneAndDespiteAnAlias() throws Exception {
+        var plan =
+                plan(
+                        "select n as ts from m where m.ts between from_unixtime(5) and"
+                                + " from_unixtime(9)",
+                        ZoneOffset.ofHours(8));
+        assertThat(plan.scans().getFirst().spec().times()).isEqualTo(new TimeRange(5_000, 9_000));
+    }
+}
