@@ -261,3 +261,6 @@ select n from ns where coalesce(ts, now()) > to_timestamp_seconds(5);
 
 select n from ns where date_diff('day', ts, now()) > 1;
 | 1 |
+
+select json_get('[true, 3.9]', '[0]')::int8, json_get('[true, 3.9]', '[1]')::bigint;
+| 1 | 3 |

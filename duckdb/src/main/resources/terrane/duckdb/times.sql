@@ -1,5 +1,5 @@
--- Macros for times, under the rules at the top of functions.sql. Every time in DuckDB is an instant,
--- written in UTC. A local time is what the clocks of a zone show at an instant.
+-- Macros for times and casts, under the rules at the top of functions.sql. Every time in DuckDB is an
+-- instant, written in UTC. A local time is what the clocks of a zone show at an instant.
 
 CREATE MACRO __to_local(time, zone) AS make_timestamp(__local_micros(epoch_us(time), zone));
 CREATE MACRO __from_local(local, zone) AS make_timestamp(__instant_micros(epoch_us(local), zone));
@@ -53,11 +53,13 @@ CREATE MACRO __interval_to_char(span, pattern) AS
 CREATE MACRO __first_known(x, other) AS coalesce(x, other);
 CREATE MACRO __exact_number(text) AS text::DECIMAL(38, 18);
 CREATE MACRO __has_fraction(text) AS TRY_CAST(text AS DOUBLE) <> trunc(TRY_CAST(text AS DOUBLE));
+CREATE MACRO __without_fraction(text) AS CASE WHEN __has_fraction(text)
+  THEN trunc(TRY_CAST(text AS DOUBLE))::VARCHAR ELSE text END;
 CREATE MACRO __whole_or_null(text) AS CASE WHEN __has_fraction(text) THEN NULL ELSE text END;
 CREATE MACRO __whole(text) AS CASE WHEN __has_fraction(text)
   THEN error('the text ''' || text || ''' is no integer; cast it to DOUBLE first') ELSE text END;
 
--- Functions of GreptimeDB
+-- Functions of GreptimeDB. Rules have converted their arguments.
 CREATE MACRO date_bin(width, time) AS time_bucket(width::INTERVAL, time, TIMESTAMP '1970-01-01'),
   (width, time, origin) AS time_bucket(width::INTERVAL, time, origin::TIMESTAMP);
 CREATE MACRO date_format(time, format) AS strftime(time, replace(replace(replace(replace(replace(

@@ -4,6 +4,7 @@ import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
 
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -108,6 +109,16 @@ public final class Site {
             expression.become(replacement);
             noteChange();
         }
+    }
+
+    /// Replaces an item of the SELECT list that is at this place.
+    public void replaceItem(QueryNode select, int index, Expr replacement) {
+        var fields = new ArrayList<>(fields(select));
+        var item = select.items().get(index);
+        item.nameAs(fields.get(index).name());
+        replace(item, replacement);
+        fields.set(index, fields.get(index).withTyped(() -> analysis.types().typed(item, scope)));
+        analysis.types().noteColumns(select, () -> fields);
     }
 
     /// @param replacement has columns of the same names

@@ -61,7 +61,8 @@ public record SqlType(String name) {
 
     /// Whether it is a number that can have a fraction.
     public boolean isFractional() {
-        return name.equals("DOUBLE") || equals(MIXED_NUMBERS)
+        return name.equals("DOUBLE")
+                || equals(MIXED_NUMBERS)
                 || name.equals("FLOAT")
                 || (name.startsWith("DECIMAL(") && name.endsWith(")"));
     }

@@ -129,7 +129,8 @@ final class TypeResolver {
         if (found.stream().allMatch(SqlType::isInteger)) {
             return SqlType.BIGINT;
         }
-        boolean areNumbers = found.stream().allMatch(type -> type.isInteger() || type.isFractional());
+        boolean areNumbers =
+                found.stream().allMatch(type -> type.isInteger() || type.isFractional());
         return areNumbers ? SqlType.MIXED_NUMBERS : SqlType.UNKNOWN;
     }
 

@@ -167,6 +167,10 @@ final class Casts {
             boolean isFraction = target.isInteger() && !isWhole(value.text().get());
             return isFraction ? with(wholeText()) : Optional.empty();
         }
+        if (value.function().equals("json_get")) { // true is 1, and a fraction is cut
+            var numeral = Expr.call("__json_numeral", value);
+            return with(target.isInteger() ? Expr.call("__without_fraction", numeral) : numeral);
+        }
         var source = site.type(value);
         if (source.isTimestamp()) {
             return with(times.units(value));

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /// Applies [MixedOperands] to columns of queries: those that a set operation puts together, and the
 /// one with which `IN (SELECT …)` compares a value.
@@ -26,7 +27,7 @@ final class MixedColumns {
             var types = List.of(site.type(value), site.type(fields.get(i)));
             if (!types.getFirst().equals(types.getLast())) {
                 site.replace(value, new MixedOperands(types, true, site).converted(value));
-                convert(comparison.subquery(), i, types, true, site);
+                convert(comparison.subquery(), i, mixed(types, true), site);
             }
         }
     }
@@ -39,14 +40,35 @@ final class MixedColumns {
             var types = new ArrayList<SqlType>();
             positions.forEach((branch, at) ->
                     types.add(site.type(site.fields(branches.get(branch)).get(at))));
-            boolean isText =
-                    types.contains(SqlType.TEXT)
-                            && query.kind() != QueryNode.Kind.RECURSIVE_CTE_NODE;
-            if (!isText && types.stream().distinct().count() > 1) {
-                positions.forEach(
-                        (branch, at) -> convert(branches.get(branch), at, types, false, site));
+            if (types.stream().distinct().count() < 2) {
+                continue;
+            }
+            var conversion = mixed(types, false);
+            if (types.contains(SqlType.TEXT) && !isTextTime(branches, positions, site)) {
+                conversion = (value, place) -> new Times(place).readable(value);
+            }
+            for (var position : positions.entrySet()) {
+                convert(branches.get(position.getKey()), position.getValue(), conversion, site);
             }
         }
+    }
+
+    private static BiFunction<Expr, Site, Expr> mixed(List<SqlType> types, boolean isCompared) {
+        return (value, place) -> new MixedOperands(types, isCompared, place).converted(value);
+    }
+
+    /// Whether all text in a column is constants that name times. Other text makes all of the
+    /// column text.
+    private static boolean isTextTime(
+            List<QueryNode> branches, Map<Integer, Integer> positions, Site site) {
+        return positions.entrySet().stream()
+                .allMatch(position -> {
+                    var branch = branches.get(position.getKey());
+                    var type = site.fields(branch).get(position.getValue()).type();
+                    return !type.equals(SqlType.TEXT)
+                            || (site.itemsOf(branch).isPresent()
+                                    && TimeText.isDated(branch.items().get(position.getValue())));
+                });
     }
 
     /// For each branch that has it, where a column of the first one stands.
@@ -76,21 +98,20 @@ final class MixedColumns {
     }
 
     private static void convert(
-            QueryNode query, int column, List<SqlType> types, boolean isCompared, Site site) {
-        var fields = site.fields(query);
+            QueryNode query, int column, BiFunction<Expr, Site, Expr> conversion, Site site) {
         var items = site.itemsOf(query);
         if (items.isPresent()) {
             var item = query.items().get(column);
-            var converted = new MixedOperands(types, isCompared, items.get()).converted(item);
-            if (!converted.equals(item)) {
-                item.nameAs(fields.get(column).name());
-                site.replace(item, converted);
+            var converted = conversion.apply(item, items.get());
+            if (!converted.isAt(item)) {
+                items.get().replaceItem(query, column, converted);
             }
             return;
         }
+        var fields = site.fields(query);
         var value = reference(fields.get(column));
-        var converted = new MixedOperands(types, isCompared, site.over(fields)).converted(value);
-        if (!converted.equals(value)) {
+        var converted = conversion.apply(value, site.over(fields));
+        if (!converted.isAt(value)) {
             var rows = RelationNode.subquery(query.copy(), "__rows");
             site.replace(query, QueryNode.replacing(fields.get(column).name(), converted, rows));
         }

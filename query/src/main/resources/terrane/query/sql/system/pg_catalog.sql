@@ -100,6 +100,8 @@ CREATE MACRO quote_literal(_text) AS
 CREATE MACRO parse_ident(_name) AS
   list_transform(regexp_extract_all(_name, '"(?:[^"]|"")*"|[^".]+'), lambda part:
     CASE WHEN part LIKE '"%' THEN replace(part[2:-2], '""', '"') ELSE lower(part) END);
+-- As a macro it may stand in FROM.
+CREATE MACRO string_to_array(_text, _separator) AS string_to_array(_text, _separator);
 CREATE MACRO array_lower(_array, _dimension) AS CASE WHEN len(_array) > 0 THEN 1 END;
 CREATE MACRO array_upper(_array, _dimension) AS nullif(len(_array), 0);
 CREATE MACRO _pg_expandarray(_array) AS

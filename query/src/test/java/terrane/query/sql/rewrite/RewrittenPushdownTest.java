@@ -1,35 +1,24 @@
 package terrane.query.sql.rewrite;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-import terrane.core.ErrorCode;
-import terrane.core.TerraneException;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
 import terrane.query.execute.SelectDatabase;
-import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.SelectPlan;
-import terrane.query.result.CollectedRows;
-import terrane.query.result.QueryResult;
 import terrane.query.sql.Cluster;
 import terrane.query.sql.SelectPlanner;
-import terrane.query.sql.SelectTest;
 
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.Optional;
 
 /// Regions still get the conditions that rules have rewritten.
 class RewrittenPushdownTest {
