@@ -78,6 +78,19 @@ SELECT w, n FROM shifted;
 
 DROP FLOW shifted;
 
+-- The sink of nanoseconds has seconds.
+CREATE TABLE coarse (w TIMESTAMP(0) TIME INDEX, n BIGINT);
+
+CREATE FLOW coarse SINK TO coarse EVAL INTERVAL '1h' AS
+SELECT date_trunc('day', ts::TimestampSecond, 'America/New_York') AS day, count(*) FROM s GROUP BY day;
+
+ADMIN flush_flow('coarse');
+
+SELECT w, n FROM coarse;
+| 2024-11-03T04:00:00Z | 3 |
+
+DROP FLOW coarse;
+
 -- One flow stores states, and another merges them.
 CREATE FLOW states SINK TO states EVAL INTERVAL '1h' AS
 SELECT date_bin('1 hour', ts) AS hour, hll(v::STRING) AS seen FROM s GROUP BY ALL;
