@@ -219,10 +219,7 @@ public final class QueryPlanner {
         if (excluded.containsKey(Method.DATANODE) && excluded.containsKey(Method.DISTRIBUTED)) {
             return Optional.empty();
         }
-        if (!select.virtual().isEmpty()
-                || select.scans().isEmpty()
-                || select.scans().stream()
-                        .anyMatch(scan -> TqlTables.query(scan.table()).isPresent())) {
+        if (!select.virtual().isEmpty() || select.scans().isEmpty() || !select.tql().isEmpty()) {
             return notOnDatanodes("it reads something else than stored tables", excluded);
         }
         var leaders = new ArrayList<List<LeaderHint>>();

@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The query of a flow as plain SQL, in which a table stands for each `TQL EVAL`.
+/// The query of a flow as plain SQL, in which a relation stands for each `TQL EVAL`.
 ///
-/// @param tables has these tables too
+/// @param tables has these relations too
 /// @param metrics the stored tables that the PromQL names
 public record StoredSelect(String sql, TableLookup tables, List<Table> metrics) {
     public static StoredSelect of(String sql, String schema, TableLookup stored) {

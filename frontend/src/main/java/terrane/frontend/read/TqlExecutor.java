@@ -4,16 +4,18 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.ipc.ArrowStreamWriter;
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
-import terrane.core.table.TableName;
+import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.frontend.session.Session;
 import terrane.query.execute.Chunk;
 import terrane.query.execute.ChunkStream;
 import terrane.query.execute.TableSource;
 import terrane.query.plan.SelectPlan;
+import terrane.query.plan.TqlRelation;
 import terrane.query.promql.Evaluator;
 import terrane.query.promql.MetricStore;
 import terrane.query.promql.PromExpr;
@@ -42,6 +44,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -56,28 +59,26 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
     /// @param text the value at every step, if the expression is a string
     private record Result(Steps steps, List<StepSeries> series, Optional<String> text) {}
 
-    /// Evaluates the [TqlTables] of a plan, before the plan takes one of DuckDB's sessions.
+    /// Evaluates the TQL of a plan, before the plan takes one of DuckDB's sessions.
     ///
-    /// @param stored has the other tables
+    /// @param stored has the tables
     TableSource source(SelectPlan plan, TableSource stored, BufferAllocator allocator)
             throws InterruptedException {
-        var results = new HashMap<TableName, Result>();
-        for (var scan : plan.scans()) {
-            var query = TqlTables.query(scan.table());
-            if (query.isPresent()) {
-                results.put(scan.table().name(), evaluate(query.get(), selects.metrics(session)));
-            }
+        var results = new HashMap<TqlRelation, Result>();
+        for (var scan : plan.tql()) {
+            results.put(scan.source(), evaluate(scan.source().query(), selects.metrics(session)));
         }
-        return (table, spec) -> {
-            var result = results.get(table.name());
-            return result == null
-                    ? stored.scan(table, spec)
-                    : new ResultChunks(
-                            result,
-                            spec.columnIds().stream()
-                                    .map(id -> table.schema().column(id).orElseThrow())
-                                    .toList(),
-                            allocator);
+        return new TableSource() {
+            @Override
+            public ChunkStream scan(Table table, ScanRequest spec) throws InterruptedException {
+                return stored.scan(table, spec);
+            }
+
+            @Override
+            public ChunkStream rows(TqlRelation tql) {
+                return new ResultChunks(
+                        Objects.requireNonNull(results.get(tql)), tql.columns(), allocator);
+            }
         };
     }
 

@@ -74,23 +74,26 @@ public final class SelectExecutor {
         long deadline = database.clock().nanosAfter(atMost);
         try (var session = database.session(deadline)) {
             session.run(() -> makeEmpty(session, plan) && bind(session, select));
-            int views = 0;
-            for (var chunk = results.next(); chunk.isPresent(); chunk = results.next()) {
-                var rows = chunk.get();
-                session.checkTime();
-                if (rows.rowCount() > 0) {
-                    String view = DistributedSelect.RESULTS + "_" + views++;
-                    session.run(() -> add(session, view, rows));
-                }
-            }
+            add(session, DistributedSelect.RESULTS, results);
             Results.read(session, select.frontendSql().orElseThrow(), sink);
         }
     }
 
-    private static boolean add(SelectSession session, String view, Chunk rows)
-            throws SQLException, IOException {
-        ArrowLoad.insert(session, DistributedSelect.RESULTS, view, rows.arrow());
-        return true;
+    /// Adds rows to a relation that exists.
+    private static void add(SelectSession session, String relation, ChunkStream chunks)
+            throws InterruptedException {
+        int views = 0;
+        for (var chunk = chunks.next(); chunk.isPresent(); chunk = chunks.next()) {
+            var rows = chunk.get();
+            session.checkTime();
+            if (rows.rowCount() > 0) {
+                String view = relation + "_" + views++;
+                session.run(() -> {
+                    ArrowLoad.insert(session, relation, view, rows.arrow());
+                    return true;
+                });
+            }
+        }
     }
 
     /// Within a step, after [#makeEmpty]: makes the relation for the results of the datanodes, and
@@ -133,7 +136,7 @@ public final class SelectExecutor {
             TableSource source,
             InformationSchemaSource virtual)
             throws InterruptedException {
-        if (!plan.scans().isEmpty() || !plan.virtual().isEmpty()) {
+        if (!plan.scans().isEmpty() || !plan.virtual().isEmpty() || !plan.tql().isEmpty()) {
             session.run(() -> check(session, plan));
         }
         for (var scan : plan.virtual()) {
@@ -142,6 +145,11 @@ public final class SelectExecutor {
         }
         for (var scan : plan.scans()) {
             load(session, scan, source);
+        }
+        for (var scan : plan.tql()) {
+            try (var chunks = source.rows(scan.source())) {
+                add(session, scan.relation(), chunks);
+            }
         }
     }
 
@@ -232,6 +240,12 @@ public final class SelectExecutor {
         for (var scan : plan.scans()) {
             session.execute(
                     scan.table().schema().columns().stream()
+                            .map(c -> definition(c.name(), c.type()))
+                            .collect(columns(scan.relation())));
+        }
+        for (var scan : plan.tql()) {
+            session.execute(
+                    scan.source().columns().stream()
                             .map(c -> definition(c.name(), c.type()))
                             .collect(columns(scan.relation())));
         }

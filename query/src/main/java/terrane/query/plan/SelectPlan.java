@@ -9,13 +9,28 @@ import java.util.List;
 /// @param sql the query with every table replaced by the relation of its scan
 /// @param scans of tables, each under a relation of its own
 /// @param virtual of `information_schema`
+/// @param tql the results of PromQL, which only a frontend can compute
 /// @param isReadOnce whether the query reads each relation at most once
 public record SelectPlan(
-        String sql, List<TableScan> scans, List<VirtualScan> virtual, boolean isReadOnce) {
+        String sql,
+        List<TableScan> scans,
+        List<VirtualScan> virtual,
+        List<TqlScan> tql,
+        boolean isReadOnce) {
     public SelectPlan {
         scans = List.copyOf(scans);
         virtual = List.copyOf(virtual);
+        tql = List.copyOf(tql);
     }
+
+    /// A plan without TQL.
+    public SelectPlan(
+            String sql, List<TableScan> scans, List<VirtualScan> virtual, boolean isReadOnce) {
+        this(sql, scans, virtual, List.of(), isReadOnce);
+    }
+
+    /// One result of PromQL, all of it.
+    public record TqlScan(TqlRelation source, String relation) {}
 
     /// One table of `information_schema`, all of it.
     public record VirtualScan(InformationSchemaTable table, String relation) {}

@@ -47,6 +47,11 @@ public interface TableLookup {
         return object(ObjectKey.view(name)).map(CatalogObject.View.class::cast);
     }
 
+    /// The `TQL EVAL` of the query at hand that has got this name.
+    default Optional<TqlRelation> tql(TableName name) {
+        return Optional.empty();
+    }
+
     /// The rules of SQL that the cluster has chosen.
     default Dialect dialect() {
         return object(CatalogObject.PUBLIC.key()).orElse(null)

@@ -16,6 +16,7 @@ import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TableLookup;
 import terrane.query.plan.TableScan;
+import terrane.query.plan.TqlRelation;
 import terrane.query.sql.analyze.Analyzer;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.QueryAnalyzer;
@@ -268,6 +269,7 @@ public final class SelectPlanner {
         private final Map<Object, String> names = new LinkedHashMap<>();
         private final List<TableScan> scans = new ArrayList<>();
         private final List<SelectPlan.VirtualScan> virtual = new ArrayList<>();
+        private final List<SelectPlan.TqlScan> tql = new ArrayList<>();
 
         private int mentionCount;
 
@@ -288,6 +290,8 @@ public final class SelectPlanner {
                                 stored(table, mention.spec(table, walk.names()));
                         case TableReference.Source.Virtual(var table) ->
                                 names.computeIfAbsent(table, _ -> virtual(table));
+                        case TableReference.Source.Tql(var source) ->
+                                names.computeIfAbsent(source, _ -> tql(source));
                     };
             refer(mention, relation);
         }
@@ -317,15 +321,25 @@ public final class SelectPlanner {
             return scan.relation();
         }
 
+        private String tql(TqlRelation source) {
+            var scan = new SelectPlan.TqlScan(source, next());
+            tql.add(scan);
+            return scan.relation();
+        }
+
+        private int count() {
+            return scans.size() + virtual.size() + tql.size();
+        }
+
         private String next() {
-            return "__terrane_" + (scans.size() + virtual.size());
+            return "__terrane_" + count();
         }
 
         /// @param isPlain whether the query has no common table expression, which it could read
         ///   twice
         SelectPlan plan(String sql, boolean isPlain) {
-            boolean isReadOnce = isPlain && mentionCount == scans.size() + virtual.size();
-            return new SelectPlan(sql, scans, virtual, isReadOnce);
+            boolean isReadOnce = isPlain && mentionCount == count();
+            return new SelectPlan(sql, scans, virtual, tql, isReadOnce);
         }
     }
 }

@@ -3,6 +3,7 @@ package terrane.query.sql.analyze;
 import terrane.core.table.Column;
 import terrane.core.table.TableName;
 import terrane.query.plan.TableLookup;
+import terrane.query.plan.TqlRelation;
 import terrane.query.sql.analyze.NameScope.Relation;
 import terrane.query.sql.analyze.NameScope.Sources;
 import terrane.query.sql.analyze.Typed.Role;
@@ -303,8 +304,12 @@ public final class Analyzer {
                             Field.named(each.name(), () -> Typed.plain(SqlType.of(each.type()))))
                     .toList();
         }
-        return tables.table(name).stream()
-                .flatMap(table -> table.schema().columns().stream())
+        return tables
+                .tql(name)
+                .map(TqlRelation::columns)
+                .or(() -> tables.table(name).map(table -> table.schema().columns()))
+                .orElse(List.of())
+                .stream()
                 .map(column -> Field.named(column.name(), () -> typed(column)))
                 .toList();
     }

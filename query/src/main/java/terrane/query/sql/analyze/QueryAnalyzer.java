@@ -265,8 +265,9 @@ public final class QueryAnalyzer {
                     .map(TableReference.Source.Virtual::new)
                     .orElseThrow(() -> notFound(name));
         }
-        return tables.table(name)
-                .map(TableReference.Source.Stored::new)
+        return tables.tql(name)
+                .<TableReference.Source>map(TableReference.Source.Tql::new)
+                .or(() -> tables.table(name).map(TableReference.Source.Stored::new))
                 .orElseThrow(() -> notFound(name));
     }
 

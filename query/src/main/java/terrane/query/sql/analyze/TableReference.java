@@ -7,6 +7,7 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
+import terrane.query.plan.TqlRelation;
 import terrane.query.sql.system.InformationSchemaTable;
 
 import tools.jackson.databind.JsonNode;
@@ -42,6 +43,8 @@ public final class TableReference {
         record Stored(Table table) implements Source {}
 
         record Virtual(InformationSchemaTable table) implements Source {}
+
+        record Tql(TqlRelation relation) implements Source {}
     }
 
     TableReference(ObjectNode node, List<String> path, Source source) {
@@ -61,7 +64,7 @@ public final class TableReference {
                     table.schema().columns().stream()
                             .filter(column -> column.name().equalsIgnoreCase(name))
                             .findFirst();
-            case Source.Stored _, Source.Virtual _ -> Optional.empty();
+            case Source.Stored _, Source.Virtual _, Source.Tql _ -> Optional.empty();
         };
     }
 
@@ -72,6 +75,8 @@ public final class TableReference {
                     case Source.Stored(var table) ->
                             table.schema().columns().stream()
                                     .map(c -> Map.entry(lower(c.name()), c.type()));
+                    case Source.Tql(var tql) ->
+                            tql.columns().stream().map(c -> Map.entry(lower(c.name()), c.type()));
                     case Source.Virtual(var table) ->
                             table.columns().stream().map(c -> Map.entry(lower(c.name()), c.type()));
                 };
@@ -88,6 +93,10 @@ public final class TableReference {
     public boolean hasColumn(String name) {
         return switch (source) {
             case Source.Stored _ -> node.has("column_name_alias") || column(name).isPresent();
+            case Source.Tql(var tql) ->
+                    node.has("column_name_alias")
+                            || tql.columns().stream()
+                                    .anyMatch(c -> c.name().equalsIgnoreCase(name));
             case Source.Virtual(var table) ->
                     table.columns().stream().anyMatch(c -> c.name().equalsIgnoreCase(name));
         };

@@ -52,28 +52,29 @@ public final class FlowPlanner {
         var select = parse(input.sql());
         var result = analyze(select, found);
         var sources = sources(plan);
+        shape.hasTql |= !plan.tql().isEmpty();
         sources.forEach(table ->
                 shape.definitions.add(
                         table.id() + table.storage().map(Table.Storage::dataId).orElse("")));
         return new FlowQuery(
                 new SinkColumns(shape, result, found).choose(select),
-                sources.stream().filter(table -> !FromAnalyzer.isComputed(table)).toList(),
+                sources,
                 positions -> result.isKey(positions, shape.facts),
                 windows(select, result),
                 IntStream.range(0, found.size())
                         .filter(i -> result.terms().get(i).hasClock)
                         .boxed()
                         .collect(Collectors.toSet()),
-                traits(sources),
+                traits(),
                 String.join("\n", shape.definitions));
     }
 
-    private Set<FlowQuery.Trait> traits(List<Table> sources) {
+    private Set<FlowQuery.Trait> traits() {
         var traits = EnumSet.allOf(FlowQuery.Trait.class);
         traits.removeIf(trait ->
                 !switch (trait) {
                     case SLIDING -> shape.isSliding;
-                    case TQL -> sources.stream().anyMatch(FromAnalyzer::isComputed);
+                    case TQL -> shape.hasTql;
                     case GROUPED -> shape.hasGroups;
                     case STAR -> shape.hasStar;
                 });

@@ -34,6 +34,7 @@ final class FlowShape {
     /// Whether the clock decides which rows there are.
     boolean isSliding;
 
+    boolean hasTql;
     boolean hasGroups;
     boolean hasStar;
 

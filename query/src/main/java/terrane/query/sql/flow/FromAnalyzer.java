@@ -1,10 +1,8 @@
 package terrane.query.sql.flow;
 
-import terrane.core.TableId;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
-import terrane.core.table.Table;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.TableLookup;
 import terrane.query.sql.analyze.TableReference;
@@ -60,11 +58,6 @@ final class FromAnalyzer {
         this.functions = functions;
         this.parser = parser;
         this.zone = zone;
-    }
-
-    /// Whether the table stands for the result of TQL.
-    static boolean isComputed(Table table) {
-        return table.id().compareTo(TableId.FIRST) < 0;
     }
 
     /// @throws OtherQueryException if not even the columns of the query can be told
@@ -146,6 +139,12 @@ final class FromAnalyzer {
         if (view.isPresent()) {
             return view(node, alias, view.get().query());
         }
+        var tql = tables.tql(name);
+        if (tql.isPresent()) {
+            shape.hasTql = true;
+            shape.isSliding = true;
+            return rows(tql.get().columns(), true);
+        }
         var table = tables.table(name);
         if (table.isEmpty()) {
             return unknown();
@@ -154,7 +153,8 @@ final class FromAnalyzer {
         node.put("alias", alias);
         shape.isDivisible &= !node.has("column_name_alias");
         shape.scans.add(new FlowShape.Scan(table.get(), alias, select));
-        return table(table.get());
+        var schema = table.get().schema();
+        return rows(schema.columns(), schema.mergeMode() != MergeMode.APPEND);
     }
 
     private FlowRelation view(ObjectNode node, String alias, CatalogObject.Query view)
@@ -167,10 +167,11 @@ final class FromAnalyzer {
         return query(query, new Names(view.schema(), Map.of()));
     }
 
-    private FlowRelation table(Table table) {
+    /// @param hasKey whether no two rows have the same tags and time
+    private FlowRelation rows(List<Column> all, boolean hasKey) {
         var columns = new ArrayList<Named>();
         var keys = new ArrayList<FlowTerm>();
-        for (var column : table.schema().columns()) {
+        for (var column : all) {
             boolean isTime = column.semantic() == Column.Semantic.TIMESTAMP;
             Optional<JsonNode> window =
                     isTime ? Optional.of(SqlNodes.column(FlowWindow.TIME)) : Optional.empty();
@@ -185,10 +186,9 @@ final class FromAnalyzer {
         }
         var relation = new FlowRelation(columns, false, FlowTerm.unknown(), keys);
         facts.addDependency(List.of(relation.row()), relation.terms());
-        if (table.schema().mergeMode() != MergeMode.APPEND || isComputed(table)) {
+        if (hasKey) {
             facts.addDependency(keys, List.of(relation.row()));
         }
-        shape.isSliding |= isComputed(table);
         return relation;
     }
 

@@ -61,7 +61,7 @@ final class SinkColumns {
     private ColumnType timeType(int position) {
         var window = result.terms().get(position).window;
         var type = found.get(position).type();
-        if (window.isEmpty() || shape.scans.size() != 1) {
+        if (window.isEmpty() || shape.scans.size() != 1 || shape.hasTql) {
             return type;
         }
         var source = shape.scans.getFirst().table().schema().timeIndex().type();
