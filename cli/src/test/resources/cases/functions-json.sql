@@ -6,7 +6,7 @@ CREATE TABLE calls (
 ) PARTITION ON COLUMNS (app) (app < 'm', app >= 'm');
 
 INSERT INTO calls VALUES
-  ('a', 1, '{"k": {"n": 1}}', '{"took": 9, "code": 200, "ok": true, "items": [{"id": 9007199254740993}], "a.b": 7}'),
+  ('a', 1, '{"k": {"n": 1}, "n": 3.14}', '{"took": 9, "code": 200, "ok": true, "items": [{"id": 9007199254740993}], "a.b": 7}'),
   ('n', 2, '[1]', '{"took": 10.5, "code": "500", "ok": 0, "user": {"Name": "Ann"}}'),
   ('z', 3, NULL, '{"code": {"x": 1}, "app": "inner"}');
 
@@ -24,6 +24,9 @@ SELECT attrs.code::INT, attrs.ok::BOOLEAN, json_get(attrs, 'ok')::BIGINT, arrow_
 | 200 | true | 1 | 200.0 |
 | 500 | false | 0 | 500.0 |
 | NULL | NULL | NULL | NULL |
+
+SELECT plain.n::BIGINT, attrs.items[0].id::BIGINT, arrow_cast(attrs.ok, 'Int64') FROM calls WHERE app = 'a';
+| 3 | 9007199254740993 | 1 |
 
 SELECT app FROM calls WHERE attrs.code > 300 OR attrs.ok;
 | a |

@@ -159,9 +159,12 @@ public final class JsonFields {
         if (!NUMBER_TYPE.matcher(type).matches()) {
             return typed(field, type.startsWith("BOOL") ? "BOOLEAN" : "");
         }
-        return isStrict
-                ? typed(field, type.contains("INT") ? "HUGEINT" : "DOUBLE")
-                : numeral(field);
+        var numeral =
+                type.contains("INT")
+                        ? SqlNodes.call("__without_fraction", numeral(field))
+                        : numeral(field);
+        String widest = type.contains("INT") ? "HUGEINT" : "DOUBLE";
+        return isStrict ? SqlNodes.cast(numeral, widest).put("try_cast", true) : numeral;
     }
 
     private static JsonNode numeral(Field field) {
