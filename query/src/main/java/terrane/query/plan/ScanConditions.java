@@ -22,6 +22,8 @@ public final class ScanConditions {
     /// With more digits, DuckDB could round a decimal to another double than Java does.
     private static final Pattern DECIMAL = Pattern.compile("-?(?=.{1,15}$)\\d+(\\.\\d+)?");
 
+    private static final Instant END_OF_TIME = Instant.MAX.minusSeconds(1);
+
     private final List<Predicate> predicates = new ArrayList<>();
     private TimeRange times = TimeRange.ALL;
 
@@ -35,6 +37,8 @@ public final class ScanConditions {
         record Bool(boolean value) implements Constant {}
 
         /// If the two differ, the conditions keep every row that may meet the comparison.
+        ///
+        /// @param latest [Instant#MAX] if it is not known
         record Time(Instant earliest, Instant latest) implements Constant {
             public static Time exactly(Instant time) {
                 return new Time(time, time);
@@ -115,30 +119,26 @@ public final class ScanConditions {
 
     /// A constant that is finer than the column is not rounded: no row equals it.
     private boolean narrow(ColumnType type, Operator operator, Constant.Time time) {
-        // The last value that lies before the constant, and the last that is not after it.
-        boolean isLower = operator == Operator.GT || operator == Operator.GT_EQ;
-        var before =
-                floor(
-                        (operator == Operator.LT ? time.latest() : time.earliest()).minusNanos(1),
-                        type);
-        var upTo = floor(isLower ? time.earliest() : time.latest(), type);
-        if (before.isEmpty() || upTo.isEmpty()) {
-            return false;
-        }
-        switch (operator) {
-            case GT_EQ -> narrow(before.get() + 1, Long.MAX_VALUE);
-            case GT -> narrow(upTo.get() + 1, Long.MAX_VALUE);
-            case LT_EQ -> narrow(Long.MIN_VALUE, upTo.get());
-            case LT -> narrow(Long.MIN_VALUE, before.get());
-            case EQ -> narrow(before.get() + 1, upTo.get());
-            case NOT_EQ -> {}
-        }
-        return operator != Operator.NOT_EQ;
+        return switch (operator) {
+            case GT_EQ -> after(time.earliest().minusNanos(1), type);
+            case GT -> after(time.earliest(), type);
+            case LT_EQ -> upTo(time.latest(), type);
+            case LT -> upTo(time.latest().minusNanos(1), type);
+            case EQ -> upTo(time.latest(), type) && after(time.earliest().minusNanos(1), type);
+            case NOT_EQ -> false;
+        };
     }
 
-    /// @return empty if it, or the next value, does not fit into the type
-    private static Optional<Long> floor(Instant time, ColumnType type) {
-        return TypeCoercion.inUnit(time, type).filter(value -> value < Long.MAX_VALUE);
+    private boolean after(Instant time, ColumnType type) {
+        var last = TypeCoercion.inUnit(time, type).filter(value -> value < Long.MAX_VALUE);
+        last.ifPresent(value -> narrow(value + 1, Long.MAX_VALUE));
+        return last.isPresent();
+    }
+
+    private boolean upTo(Instant time, ColumnType type) {
+        var last = TypeCoercion.inUnit(time, type).filter(_ -> time.isBefore(END_OF_TIME));
+        last.ifPresent(value -> narrow(Long.MIN_VALUE, value));
+        return last.isPresent();
     }
 
     private void narrow(long from, long to) {

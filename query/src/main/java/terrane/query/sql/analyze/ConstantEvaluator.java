@@ -3,15 +3,12 @@ package terrane.query.sql.analyze;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.plan.ScanConditions.Constant;
-import terrane.query.value.IsoTimeParser;
 
 import tools.jackson.databind.JsonNode;
 
 import java.time.Instant;
 import java.time.temporal.ChronoField;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Evaluates constants in the tree of a query, if comparing them with a column has the same result
@@ -19,26 +16,14 @@ import java.util.regex.Pattern;
 public final class ConstantEvaluator {
     private static final Pattern COUNT = Pattern.compile("[0-9]{1,18}");
 
-    /// Where text is a time, it has been converted to this form, in UTC.
-    private static final Pattern LOCAL_TIME = Pattern.compile("[0-9 T:.-]{1,40}");
-
-    private static final Set<String> TIME_TYPES =
-            Set.of(
-                    "TIMESTAMP",
-                    "TIMESTAMP_US",
-                    "TIMESTAMP_NS",
-                    "TIMESTAMP_MS",
-                    "TIMESTAMP_S",
-                    "DATETIME",
-                    "DATE");
-
     private ConstantEvaluator() {}
 
     /// @param column that the node is compared with
+    /// @param now not later than the query will run
     /// @return empty for null, and for what is no constant
-    static Optional<Constant> evaluate(JsonNode node, Column column) {
+    static Optional<Constant> evaluate(JsonNode node, Column column, Instant now) {
         if (column.semantic() == Column.Semantic.TIMESTAMP) {
-            return instant(node).map(instant -> time(instant, column.type()));
+            return ConstantTime.of(node, now).map(time -> bounds(time, column.type()));
         }
         String text = node.path("literal").path("text").asString("");
         return switch (constant(node) ? node.path("literal").path("kind").asString("") : "") {
@@ -54,40 +39,15 @@ public final class ConstantEvaluator {
     }
 
     /// DuckDB may round a time to the column's unit, or to microseconds first, or not at all.
-    private static Constant time(Instant instant, ColumnType type) {
+    private static Constant bounds(ConstantTime constant, ColumnType type) {
+        var time = constant.time();
         long nanos = 1_000_000_000L / Math.min(type.unitsPerSecond(), 1_000_000L);
-        return instant.get(ChronoField.NANO_OF_SECOND) % nanos == 0
-                ? Constant.Time.exactly(instant)
-                : new Constant.Time(instant.minusNanos(nanos), instant.plusNanos(nanos));
-    }
-
-    private static Optional<Instant> instant(JsonNode node) {
-        if (constant(node)) {
-            return node.path("literal").path("kind").asString("").equals("STRING")
-                    ? instant(node.path("literal").path("text").asString(""))
-                    : Optional.empty();
+        long beyond = time.get(ChronoField.NANO_OF_SECOND) % nanos;
+        var earliest = time.minusNanos(beyond);
+        if (!constant.isExact()) {
+            return new Constant.Time(earliest, Instant.MAX);
         }
-        boolean cast =
-                node.path("class").asString("").equals("CAST")
-                        && !node.has("try_cast")
-                        && constant(node.path("child"));
-        String type = node.path("type_expr").path("type_name").asString("");
-        boolean known = TIME_TYPES.contains(type.toUpperCase(Locale.ROOT));
-        boolean day = type.equalsIgnoreCase("DATE");
-        if (!cast || !known) {
-            return Optional.empty();
-        }
-        return instant(node.path("child"))
-                .filter(instant ->
-                        !type.equalsIgnoreCase("TIMESTAMP_S")
-                                || instant.get(ChronoField.NANO_OF_SECOND) == 0)
-                .filter(instant -> !day || instant.getEpochSecond() % 86_400 == 0);
-    }
-
-    private static Optional<Instant> instant(String text) {
-        return LOCAL_TIME.matcher(text).matches()
-                ? IsoTimeParser.parseInstant(text)
-                : Optional.empty();
+        return new Constant.Time(earliest, beyond == 0 ? time : earliest.plusNanos(nanos));
     }
 
     /// A number of rows.

@@ -13,7 +13,6 @@ import terrane.query.sql.tree.SqlNodes;
 import tools.jackson.databind.JsonNode;
 
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -153,13 +152,8 @@ public final class PredicatePushdown {
         if (place.column().type() == ColumnType.UINT64 && operator != Operator.EQ) {
             return;
         }
-        var constant = ConstantEvaluator.evaluate(node, place.column());
-        if (constant.isEmpty() && (operator == Operator.GT || operator == Operator.GT_EQ)) {
-            RecentTimes.notBefore(node, now)
-                    .map(from -> Constant.Time.exactly(from.truncatedTo(ChronoUnit.MILLIS)))
-                    .ifPresent(from -> add(place, Operator.GT_EQ, from));
-        }
-        constant.ifPresent(value -> add(place, operator, value));
+        ConstantEvaluator.evaluate(node, place.column(), now)
+                .ifPresent(constant -> add(place, operator, constant));
     }
 
     private static void add(Place place, Operator operator, Constant constant) {
@@ -183,10 +177,11 @@ public final class PredicatePushdown {
                 .ifPresent(place -> in(place, children.subList(1, children.size())));
     }
 
-    private static void in(Place place, List<JsonNode> nodes) {
+    private void in(Place place, List<JsonNode> nodes) {
         var constants =
                 nodes.stream()
-                        .flatMap(node -> ConstantEvaluator.evaluate(node, place.column()).stream())
+                        .flatMap(node ->
+                                ConstantEvaluator.evaluate(node, place.column(), now).stream())
                         .toList();
         if (constants.size() < nodes.size() || nodes.isEmpty()) {
             return;

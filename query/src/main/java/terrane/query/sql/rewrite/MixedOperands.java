@@ -7,6 +7,7 @@ import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -101,7 +102,13 @@ final class MixedOperands {
     }
 
     static void convertAll(List<Expr> values, boolean isCompared, Site site) {
-        var mixed = new MixedOperands(values.stream().map(site::type).toList(), isCompared, site);
+        var types = new ArrayList<>(values.stream().map(site::type).toList());
+        if (isCompared
+                && types.stream().anyMatch(SqlType::hasZone)
+                && values.stream().anyMatch(value -> hasNanos(value, site))) {
+            types.add(SqlType.NANOS); // so that the others lose their zones, and it keeps them
+        }
+        var mixed = new MixedOperands(types, isCompared, site);
         if (mixed.types.size() < 2) {
             return;
         }
@@ -114,6 +121,12 @@ final class MixedOperands {
         if (isCompared && values.stream().anyMatch(mixed::isBeyondNanos)) {
             values.forEach(value -> site.replace(value, mixed.times.cut(value)));
         }
+    }
+
+    private static boolean hasNanos(Expr text, Site site) {
+        return TimeText.tryRead(text, site)
+                .filter(time -> !TimeText.cut(time, SqlType.MICROS).equals(time))
+                .isPresent();
     }
 
     /// DuckDB would fail to give such a constant nanoseconds.
@@ -153,9 +166,11 @@ final class MixedOperands {
             return times.parsed(value, time.hasNanos() ? SqlType.NANOS : SqlType.MICROS, false);
         }
         if (isCompared && type.isInteger()) {
+            // In BETWEEN and IN, the unit is that of the tested time, whatever the others have.
+            var tested = types.stream().filter(SqlType::isTimestamp).findFirst().orElse(time);
             return value.digits()
-                    .map(digits -> constant(TimeText.ofUnits(digits, time), time))
-                    .orElseGet(() -> Times.ofUnits(value, time));
+                    .map(digits -> constant(TimeText.ofUnits(digits, tested), time))
+                    .orElseGet(() -> Times.ofUnits(value, tested));
         }
         return time.hasNanos() ? times.withoutZone(value) : value;
     }

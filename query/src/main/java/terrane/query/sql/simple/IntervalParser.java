@@ -7,7 +7,6 @@ import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Token.Kind;
 
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -28,12 +27,7 @@ final class IntervalParser {
 
         /// @param sign 1 to add, -1 to subtract
         Instant addTo(Instant time, int sign, ZoneId zone) {
-            return days == 0
-                    ? time.plusSeconds(sign * seconds)
-                    : LocalDateTime.ofInstant(time, zone)
-                            .plusDays(sign * days)
-                            .atZone(zone)
-                            .toInstant();
+            return time.atZone(zone).plusDays(sign * days).plusSeconds(sign * seconds).toInstant();
         }
     }
 
