@@ -3,10 +3,10 @@ package terrane.frontend;
 import terrane.core.Address;
 import terrane.core.access.Protection;
 import terrane.core.http.BrowserRequestCheck;
+import terrane.duckdb.DuckDatabase;
 import terrane.frontend.protocol.tcp.PortConfig;
 import terrane.frontend.statement.CopyStorage;
 import terrane.frontend.write.WriteLimits;
-import terrane.query.execute.SelectDatabase;
 import terrane.wire.tls.NodeTls;
 
 import java.net.URI;
@@ -37,7 +37,7 @@ public record FrontendConfig(
         Protection protection,
         BrowserRequestCheck browsers,
         List<Address> metasrvs,
-        SelectDatabase.Limits database,
+        DuckDatabase.Limits database,
         Optional<CopyStorage> copyStorage,
         WriteLimits writes,
         Duration queryTimeout,
@@ -67,7 +67,7 @@ public record FrontendConfig(
 
     /// With the default limits.
     public static FrontendConfig of(
-            Address bind, List<Address> metasrvs, SelectDatabase.Limits database) {
+            Address bind, List<Address> metasrvs, DuckDatabase.Limits database) {
         return new FrontendConfig(
                 bind,
                 Map.of(),

@@ -15,6 +15,7 @@ import terrane.core.access.Authenticator;
 import terrane.core.access.Protection;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.duckdb.DuckDatabase;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.catalog.MetasrvClient;
@@ -56,7 +57,6 @@ import terrane.frontend.write.Inserter;
 import terrane.frontend.write.WriteGapReporter;
 import terrane.frontend.write.WriteMeters;
 import terrane.frontend.write.WriteService;
-import terrane.query.execute.SelectDatabase;
 import terrane.wire.Transport;
 import terrane.wire.rpc.Connections;
 import terrane.wire.rpc.RequestHandler;
@@ -89,7 +89,7 @@ public final class FrontendServer implements AutoCloseable {
     private final Runnable closeConnections;
     private final CatalogCache cache;
     private final WriteGapReporter gaps;
-    private final SelectDatabase database;
+    private final DuckDatabase database;
     private final ProcessManager processes;
     private final AuditLog audit;
     private final Services services;
@@ -139,7 +139,7 @@ public final class FrontendServer implements AutoCloseable {
         new JvmMemoryMetrics().bindTo(registry);
         var inserter = new Inserter(cache, rpcClient, clock, config.writes(), budget, meters, gaps);
 
-        database = new SelectDatabase(config.database(), clock);
+        database = DuckDatabase.open(config.database(), clock);
         audit = new AuditLog(clock);
         processes = new ProcessManager(() -> address(), config.slowQuery(), registry, clock);
         var virtual = new ClusterInformationSchema(cache, metasrv, processes, audit);

@@ -21,7 +21,7 @@ import terrane.core.Randomness;
 import terrane.core.access.Audience;
 import terrane.core.access.Privilege;
 import terrane.core.time.SystemClock;
-import terrane.query.execute.SelectDatabase;
+import terrane.duckdb.DuckDatabase;
 import terrane.query.sql.parse.Statement;
 import terrane.query.sql.parse.StatementParser;
 import terrane.wire.tls.CertificateAuthority;
@@ -138,7 +138,7 @@ class AccessControlTest {
         return FrontendConfig.of(
                 new Address("127.0.0.1", 0),
                 List.of(FakeCluster.METASRV),
-                new SelectDatabase.Limits(folder.resolve("spill"), 64 << 20, 2));
+                new DuckDatabase.Limits(folder.resolve("spill"), 64 << 20, 2));
     }
 
     @BeforeEach
@@ -425,7 +425,7 @@ class AccessControlTest {
                         plain.protection(),
                         plain.browsers(),
                         plain.metasrvs(),
-                        new SelectDatabase.Limits(folder.resolve("secure"), 64 << 20, 2),
+                        new DuckDatabase.Limits(folder.resolve("secure"), 64 << 20, 2),
                         Optional.empty(),
                         plain.writes(),
                         plain.queryTimeout(),

@@ -20,7 +20,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.core.time.SystemClock;
 import terrane.core.time.Threads;
-import terrane.query.execute.SelectDatabase;
+import terrane.duckdb.DuckDatabase;
 import terrane.query.result.ArrowCompression;
 import terrane.wire.message.FrontendRequest;
 import terrane.wire.message.FrontendRequest.FlushTable;
@@ -69,7 +69,7 @@ class FrontendServerTest {
                 FrontendConfig.of(
                         new Address("127.0.0.1", 0),
                         List.of(FakeCluster.METASRV),
-                        new SelectDatabase.Limits(folder.resolve("spill"), 64 << 20, 2));
+                        new DuckDatabase.Limits(folder.resolve("spill"), 64 << 20, 2));
         var config =
                 new FrontendConfig(
                         defaults.bind(),

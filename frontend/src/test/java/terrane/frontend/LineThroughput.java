@@ -5,10 +5,10 @@ import terrane.core.Randomness;
 import terrane.core.rows.RowBatchCodec;
 import terrane.core.time.SystemClock;
 import terrane.core.time.Threads;
+import terrane.duckdb.DuckDatabase;
 import terrane.frontend.protocol.influx.LineParser;
 import terrane.frontend.protocol.influx.PointsBinder;
 import terrane.frontend.protocol.influx.Precision;
-import terrane.query.execute.SelectDatabase;
 
 import java.io.IOException;
 import java.net.URI;
@@ -96,7 +96,7 @@ final class LineThroughput {
                 FrontendConfig.of(
                         new Address("127.0.0.1", 0),
                         List.of(FakeCluster.METASRV),
-                        new SelectDatabase.Limits(folder, 64 << 20, 1));
+                        new DuckDatabase.Limits(folder, 64 << 20, 1));
         var cluster = new FakeCluster().forgetful();
         var server = new FrontendServer(config, cluster, () -> {}, CLOCK, Randomness.system());
         server.awaitReady(Duration.ofSeconds(10));

@@ -11,8 +11,8 @@ import terrane.core.Address;
 import terrane.core.Randomness;
 import terrane.core.access.Protection;
 import terrane.core.time.SystemClock;
+import terrane.duckdb.DuckDatabase;
 import terrane.frontend.protocol.tcp.PortConfig;
-import terrane.query.execute.SelectDatabase;
 import terrane.wire.tls.CertificateAuthority;
 import terrane.wire.tls.NodeTls;
 import terrane.wire.tls.TlsContexts;
@@ -46,7 +46,7 @@ class PostgresServerTest {
                 FrontendConfig.of(
                         new Address("127.0.0.1", 0),
                         List.of(FakeCluster.METASRV),
-                        new SelectDatabase.Limits(folder.resolve(name), 64 << 20, 2));
+                        new DuckDatabase.Limits(folder.resolve(name), 64 << 20, 2));
         var config =
                 new FrontendConfig(
                         defaults.bind(),

@@ -7,12 +7,12 @@ import terrane.core.Address;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
+import terrane.duckdb.DuckDatabase;
 import terrane.frontend.FrontendConfig;
 import terrane.frontend.FrontendServer;
 import terrane.frontend.protocol.tcp.PortConfig;
 import terrane.frontend.write.WriteLimits;
 import terrane.metasrv.raft.CatalogStore.Member;
-import terrane.query.execute.SelectDatabase;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -87,7 +87,7 @@ public record FrontendRole(FrontendServer server, Duration drain) implements Ser
                 settings.protection(bind),
                 settings.browsers(bind, advertised.stream().toList()),
                 settings.members().stream().map(Member::rpc).toList(),
-                new SelectDatabase.Limits(
+                new DuckDatabase.Limits(
                         settings.folder(SettingKey.FRONTEND_FOLDER),
                         settings.size(
                                 SettingKey.FRONTEND_DUCKDB,

@@ -17,6 +17,7 @@ import terrane.datanode.Datanode;
 import terrane.datanode.DatanodeConfig;
 import terrane.datanode.DatanodeDependencies;
 import terrane.datanode.HostPlatform;
+import terrane.duckdb.DuckDatabase;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.storage.StorageConfig;
 import terrane.frontend.FrontendConfig;
@@ -25,7 +26,6 @@ import terrane.frontend.FrontendServer;
 import terrane.metasrv.LeaseConfig;
 import terrane.metasrv.MetasrvServer;
 import terrane.metasrv.raft.CatalogStore.Member;
-import terrane.query.execute.SelectDatabase;
 import terrane.wire.LocalTransport;
 import terrane.wire.TcpTransport;
 import terrane.wire.Transport;
@@ -101,7 +101,7 @@ final class CaseCluster implements AutoCloseable {
         for (int id = 1; id <= DATANODES; id++) {
             startDatanode(id, metasrvs, wal, store);
         }
-        var limits = new SelectDatabase.Limits(folder.resolve("frontend"), 512L << 20, 2);
+        var limits = new DuckDatabase.Limits(folder.resolve("frontend"), 512L << 20, 2);
         frontend =
                 new FrontendServer(
                         FrontendConfig.of(ANY_PORT, metasrvs, limits),

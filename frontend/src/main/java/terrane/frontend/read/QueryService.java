@@ -4,13 +4,13 @@ import terrane.core.RegionId;
 import terrane.core.WalOffset;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
+import terrane.duckdb.DuckDatabase;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.session.ClientTask;
 import terrane.frontend.session.ProcessManager;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
-import terrane.query.execute.SelectDatabase;
 import terrane.query.execute.SelectDescription;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.execute.SelectedKeys;
@@ -39,7 +39,7 @@ public final class QueryService {
         void run(RegionMetricStore store, QueryMemory memory) throws InterruptedException;
     }
 
-    private final SelectDatabase database;
+    private final DuckDatabase database;
     private final CatalogCache cache;
     private final QueryPlanner planner;
     private final SelectRunner selects;
@@ -50,7 +50,7 @@ public final class QueryService {
     /// @param hasDirectScan whether datanodes answer simple queries without DuckDB, unless a
     ///   session says otherwise
     public QueryService(
-            SelectDatabase database,
+            DuckDatabase database,
             CatalogCache cache,
             RpcClient rpcClient,
             InformationSchemaSource virtual,

@@ -19,7 +19,7 @@ import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
-import terrane.query.execute.SelectDatabase;
+import terrane.duckdb.DuckDatabase;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.AggregateQuery;
 import terrane.query.plan.TableLookup;
@@ -97,7 +97,7 @@ public final class QueryWarmUp {
     }
 
     /// Blocks for half a second, and for some plans of DuckDB.
-    public static void perform(SelectDatabase database, Clock clock) throws InterruptedException {
+    public static void perform(DuckDatabase database, Clock clock) throws InterruptedException {
         long deadline = clock.nanosAfter(TIMEOUT);
         var executor = new SelectExecutor(database);
         var planner = new SelectPlanner(database);

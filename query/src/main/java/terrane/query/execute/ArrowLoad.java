@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.Quoting;
 import terrane.core.table.Column;
+import terrane.duckdb.DuckSession;
 import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.system.InformationSchemaTable;
@@ -21,15 +22,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// Copies the rows of a scan to a temporary table of DuckDB, one chunk at a time, in steps of a
-/// [SelectSession].
+/// [DuckSession].
 public final class ArrowLoad {
-    private final SelectSession session;
+    private final DuckSession session;
     private final TableScan scan;
     private final List<Column> columns;
     private long counted;
     private int streams;
 
-    ArrowLoad(SelectSession session, TableScan scan) {
+    ArrowLoad(DuckSession session, TableScan scan) {
         this.session = session;
         this.scan = scan;
         this.columns =
@@ -42,7 +43,8 @@ public final class ArrowLoad {
         if (!columns.isEmpty()) {
             session.execute(
                     columns.stream()
-                            .map(column -> quoted(column.name()) + " " + column.type().duckType())
+                            .map(column ->
+                                    Quoting.name(column.name()) + " " + column.type().duckType())
                             .collect(
                                     Collectors.joining(
                                             ", ",
@@ -65,7 +67,7 @@ public final class ArrowLoad {
     /// differ from one region to another after a change of schema.
     ///
     /// @param view a name that this query has not used
-    static void insert(SelectSession session, String relation, String view, byte[] arrow)
+    static void insert(DuckSession session, String relation, String view, byte[] arrow)
             throws SQLException, IOException {
         try (var reader =
                         new ArrowStreamReader(
@@ -90,7 +92,7 @@ public final class ArrowLoad {
 
     /// Replaces the empty relation by one with rows; they are few.
     static boolean virtual(
-            SelectSession session, SelectPlan.VirtualScan scan, List<? extends VirtualRow> rows)
+            DuckSession session, SelectPlan.VirtualScan scan, List<? extends VirtualRow> rows)
             throws SQLException {
         String marks =
                 scan.table().columns().stream().map(_ -> "?").collect(Collectors.joining(", "));
@@ -124,9 +126,5 @@ public final class ArrowLoad {
         long nanos = Math.floorMod(value, unitsPerSecond) * (1_000_000_000L / unitsPerSecond);
         return LocalDateTime.ofEpochSecond(
                 Math.floorDiv(value, unitsPerSecond), (int) nanos, ZoneOffset.UTC);
-    }
-
-    public static String quoted(String name) {
-        return Quoting.name(name);
     }
 }

@@ -15,6 +15,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.duckdb.DuckDatabase;
+import terrane.duckdb.DuckSession;
 import terrane.query.result.ArrowCells;
 import terrane.query.result.CollectedRows;
 import terrane.query.result.RowSink;
@@ -36,7 +37,7 @@ public final class FileConverter implements AutoCloseable {
     /// Enough for a row group of a wide table.
     private static final long MEMORY_BYTES = 256L << 20;
 
-    private final SelectDatabase database;
+    private final DuckDatabase database;
     private final Path folder;
     private final FileFormat format;
     private final long deadlineNanos;
@@ -47,9 +48,8 @@ public final class FileConverter implements AutoCloseable {
         this.format = format;
         this.deadlineNanos = clock.nanosAfter(atMost);
         this.database =
-                new SelectDatabase(
-                        DuckDatabase.openWithFiles(
-                                new DuckDatabase.Limits(this.folder, MEMORY_BYTES, 1), clock));
+                DuckDatabase.openWithFiles(
+                        new DuckDatabase.Limits(this.folder, MEMORY_BYTES, 1), clock);
     }
 
     /// Passes rows on, as a query does.
@@ -80,7 +80,7 @@ public final class FileConverter implements AutoCloseable {
         }
     }
 
-    private long convert(SelectSession session) throws SQLException, IOException {
+    private long convert(DuckSession session) throws SQLException, IOException {
         try (var reader =
                         new ArrowStreamReader(Files.newByteChannel(spool()), session.allocator());
                 var stream = ArrowArrayStream.allocateNew(session.allocator());

@@ -3,12 +3,13 @@ package terrane.query.execute;
 import org.apache.arrow.vector.ipc.ArrowReader;
 import org.duckdb.DuckDBResultSet;
 
+import terrane.duckdb.DuckSession;
 import terrane.query.result.RowSink;
 
 import java.io.IOException;
 import java.sql.SQLException;
 
-/// Runs a query and passes its rows on, in steps of a [SelectSession]: between two steps a slow
+/// Runs a query and passes its rows on, in steps of a [DuckSession]: between two steps a slow
 /// client holds no thread of DuckDB.
 final class Results {
     private static final long BATCH_ROWS = 8_192;
@@ -19,14 +20,14 @@ final class Results {
         this.reader = reader;
     }
 
-    static void read(SelectSession session, String sql, RowSink sink) throws InterruptedException {
+    static void read(DuckSession session, String sql, RowSink sink) throws InterruptedException {
         var results = session.run(() -> open(session, sql, sink));
         while (session.run(() -> results.next(sink))) {
             sink.flush();
         }
     }
 
-    private static Results open(SelectSession session, String sql, RowSink sink)
+    private static Results open(DuckSession session, String sql, RowSink sink)
             throws SQLException, IOException {
         var statement = session.keep(session.statement());
         var result = session.keep(statement.executeQuery(sql).unwrap(DuckDBResultSet.class));

@@ -3,6 +3,8 @@ package terrane.query.execute;
 import org.apache.arrow.vector.types.pojo.Field;
 
 import terrane.core.table.ColumnType;
+import terrane.duckdb.DuckDatabase;
+import terrane.duckdb.DuckSession;
 import terrane.query.plan.SelectPlan;
 import terrane.query.result.QueryResult.ResultColumn;
 import terrane.query.result.ResultVectors;
@@ -25,7 +27,7 @@ public record SelectDescription(Optional<List<ResultColumn>> columns, List<Strin
     /// Asks DuckDB, without running the query.
     ///
     /// @throws terrane.core.TerraneException.Rejected if the query is wrong
-    public static SelectDescription of(SelectDatabase database, SelectPlan plan, Duration atMost)
+    public static SelectDescription of(DuckDatabase database, SelectPlan plan, Duration atMost)
             throws InterruptedException {
         try (var session = database.session(database.clock().nanosAfter(atMost))) {
             return session.run(() -> describe(session, plan));
@@ -56,7 +58,7 @@ public record SelectDescription(Optional<List<ResultColumn>> columns, List<Strin
         };
     }
 
-    private static SelectDescription describe(SelectSession session, SelectPlan plan)
+    private static SelectDescription describe(DuckSession session, SelectPlan plan)
             throws SQLException {
         SelectExecutor.makeEmpty(session, plan);
         try (var statement = session.connection().prepareStatement(plan.sql())) {

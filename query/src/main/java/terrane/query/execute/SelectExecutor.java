@@ -8,6 +8,8 @@ import org.apache.arrow.vector.ipc.ArrowStreamReader;
 import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.core.table.Table;
+import terrane.duckdb.DuckDatabase;
+import terrane.duckdb.DuckSession;
 import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TableLookup;
 import terrane.query.plan.TableScan;
@@ -32,9 +34,9 @@ public final class SelectExecutor {
     /// The default time limit of a query.
     public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final SelectDatabase database;
+    private final DuckDatabase database;
 
-    public SelectExecutor(SelectDatabase database) {
+    public SelectExecutor(DuckDatabase database) {
         this.database = database;
     }
 
@@ -80,7 +82,7 @@ public final class SelectExecutor {
     }
 
     /// Adds rows to a relation that exists.
-    private static void add(SelectSession session, String relation, ChunkStream chunks)
+    private static void add(DuckSession session, String relation, ChunkStream chunks)
             throws InterruptedException {
         int views = 0;
         for (var chunk = chunks.next(); chunk.isPresent(); chunk = chunks.next()) {
@@ -98,8 +100,7 @@ public final class SelectExecutor {
 
     /// Within a step, after [#makeEmpty]: makes the relation for the results of the datanodes, and
     /// finds out whether both statements are possible.
-    public static boolean bind(SelectSession session, DistributedSelect select)
-            throws SQLException {
+    public static boolean bind(DuckSession session, DistributedSelect select) throws SQLException {
         if (select.frontendSql().isPresent()) {
             session.execute(
                     "CREATE TEMP TABLE %s AS SELECT * FROM (%s) LIMIT 0"
@@ -130,7 +131,7 @@ public final class SelectExecutor {
     }
 
     private static void load(
-            SelectSession session,
+            DuckSession session,
             SelectPlan plan,
             TableLookup tables,
             TableSource source,
@@ -224,7 +225,7 @@ public final class SelectExecutor {
     }
 
     /// Finds mistakes before anything is fetched: lets DuckDB bind the query to empty relations.
-    private static boolean check(SelectSession session, SelectPlan plan) throws SQLException {
+    private static boolean check(DuckSession session, SelectPlan plan) throws SQLException {
         makeEmpty(session, plan);
         try (var _ = session.connection().prepareStatement(plan.sql())) {
             // Bound; the columns that the query does not use are not made again.
@@ -236,7 +237,7 @@ public final class SelectExecutor {
     }
 
     /// Within a step: makes every relation of a plan, empty and with all of its columns.
-    public static boolean makeEmpty(SelectSession session, SelectPlan plan) throws SQLException {
+    public static boolean makeEmpty(DuckSession session, SelectPlan plan) throws SQLException {
         for (var scan : plan.scans()) {
             session.execute(
                     scan.table().schema().columns().stream()
@@ -266,7 +267,7 @@ public final class SelectExecutor {
         return Quoting.name(name) + " " + type.duckType();
     }
 
-    private static void load(SelectSession session, TableScan scan, TableSource source)
+    private static void load(DuckSession session, TableScan scan, TableSource source)
             throws InterruptedException {
         var load = new ArrowLoad(session, scan);
         session.run(load::begin);

@@ -19,6 +19,7 @@ import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchBuilder;
 import terrane.core.table.Column;
 import terrane.core.table.Table;
+import terrane.duckdb.DuckSession;
 import terrane.query.plan.SelectPlan;
 
 import java.io.IOException;
@@ -34,12 +35,12 @@ public final class SelectedKeys implements AutoCloseable {
     private static final String RELATION = "temp.main.__terrane_keys";
     private static final long BATCH_ROWS = 8_192;
 
-    private final SelectSession session;
+    private final DuckSession session;
     private final Table table;
     private final long count;
     private long read;
 
-    private SelectedKeys(SelectSession session, Table table, long count) {
+    private SelectedKeys(DuckSession session, Table table, long count) {
         this.session = session;
         this.table = table;
         this.count = count;
@@ -71,7 +72,7 @@ public final class SelectedKeys implements AutoCloseable {
         return Stream.concat(schema.tags().stream(), Stream.of(schema.timeIndex())).toList();
     }
 
-    static SelectedKeys of(SelectSession session, SelectPlan plan, Table table)
+    static SelectedKeys of(DuckSession session, SelectPlan plan, Table table)
             throws InterruptedException {
         long count =
                 session.run(() -> {

@@ -7,10 +7,10 @@ import terrane.core.TerraneException;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
 import terrane.core.table.Table;
-import terrane.query.execute.SelectDatabase;
+import terrane.duckdb.DuckDatabase;
+import terrane.duckdb.DuckSession;
 import terrane.query.execute.SelectDescription;
 import terrane.query.execute.SelectExecutor;
-import terrane.query.execute.SelectSession;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.SelectPlan;
@@ -60,12 +60,12 @@ public final class SelectPlanner {
     /// Planning takes about a millisecond; under load it waits for a thread.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private final SelectDatabase database;
+    private final DuckDatabase database;
     private final SystemCatalog catalog = new SystemCatalog();
     private final Binder.Answers answers = new Binder.Answers();
     private volatile @Nullable FunctionKinds functions;
 
-    public SelectPlanner(SelectDatabase database) {
+    public SelectPlanner(DuckDatabase database) {
         this.database = database;
     }
 
@@ -122,7 +122,7 @@ public final class SelectPlanner {
     ///
     /// @return whether the tree has changed
     private boolean expand(
-            SelectSession session,
+            DuckSession session,
             JsonNode tree,
             String schema,
             TableLookup tables,
@@ -203,7 +203,7 @@ public final class SelectPlanner {
         }
     }
 
-    private FunctionKinds functions(SelectSession session) throws InterruptedException {
+    private FunctionKinds functions(DuckSession session) throws InterruptedException {
         var known = functions;
         if (known == null) {
             known = session.run(() -> FunctionKinds.read(session));
@@ -213,7 +213,7 @@ public final class SelectPlanner {
     }
 
     /// Within a step: also makes the relations, empty.
-    private static List<String> resultColumns(SelectSession session, SelectPlan plan)
+    private static List<String> resultColumns(DuckSession session, SelectPlan plan)
             throws SQLException {
         SelectExecutor.makeEmpty(session, plan);
         try (var statement = session.connection().prepareStatement(plan.sql())) {

@@ -12,6 +12,7 @@ import terrane.core.rows.RowBatch;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
+import terrane.duckdb.DuckDatabase;
 import terrane.query.sql.Cluster;
 import terrane.query.sql.SelectPlanner;
 import terrane.query.sql.SelectTest;
@@ -24,13 +25,13 @@ import java.util.Optional;
 
 class SelectedKeysTest {
     @TempDir private Path folder;
-    private SelectDatabase database;
+    private DuckDatabase database;
     private final Cluster cluster = new Cluster();
 
     @BeforeEach
     void start() {
-        var limits = new SelectDatabase.Limits(folder, 256L << 20, 2);
-        database = new SelectDatabase(limits, new SystemClock());
+        var limits = new DuckDatabase.Limits(folder, 256L << 20, 2);
+        database = DuckDatabase.open(limits, new SystemClock());
     }
 
     @AfterEach

@@ -2,7 +2,7 @@ package terrane.query.sql.analyze;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.query.execute.SelectSession;
+import terrane.duckdb.DuckSession;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
@@ -31,7 +31,7 @@ public final class Binder {
                     ErrorCode.TABLE_NOT_FOUND,
                     ErrorCode.QUERY_FAILED);
 
-    private final SelectSession session;
+    private final DuckSession session;
     private final FunctionKinds functions;
     private final Answers answers;
 
@@ -68,7 +68,7 @@ public final class Binder {
         T ask() throws InterruptedException;
     }
 
-    public Binder(SelectSession session, FunctionKinds functions, Answers answers) {
+    public Binder(DuckSession session, FunctionKinds functions, Answers answers) {
         this.session = session;
         this.functions = functions;
         this.answers = answers;

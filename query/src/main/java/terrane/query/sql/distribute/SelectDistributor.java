@@ -2,9 +2,9 @@ package terrane.query.sql.distribute;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.core.Quoting;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
-import terrane.query.execute.ArrowLoad;
 import terrane.query.sql.analyze.ConstantEvaluator;
 import terrane.query.sql.analyze.PredicatePushdown;
 import terrane.query.sql.analyze.TableReference;
@@ -205,7 +205,7 @@ public final class SelectDistributor {
     private String onFrontend(LastClauses last) {
         String items =
                 IntStream.range(0, resultColumns.size())
-                        .mapToObj(i -> column(i) + " AS " + ArrowLoad.quoted(resultColumns.get(i)))
+                        .mapToObj(i -> column(i) + " AS " + Quoting.name(resultColumns.get(i)))
                         .collect(Collectors.joining(", "));
         boolean isDistinct = last.isDistinct && !last.hasTargets;
         return "SELECT %s FROM (%s temp.main.%s) AS r%s%s"

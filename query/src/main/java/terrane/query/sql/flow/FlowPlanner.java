@@ -3,7 +3,7 @@ package terrane.query.sql.flow;
 import terrane.core.Quoting;
 import terrane.core.table.Column;
 import terrane.core.table.Table;
-import terrane.query.execute.SelectSession;
+import terrane.duckdb.DuckSession;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TableLookup;
@@ -35,12 +35,12 @@ public final class FlowPlanner {
     /// @param zone in which the query runs
     public record Input(String sql, String schema, ZoneId zone, TableLookup tables) {}
 
-    private final SelectSession session;
+    private final DuckSession session;
     private final FunctionKinds functions;
     private final Input input;
     private final FlowShape shape = new FlowShape();
 
-    public FlowPlanner(SelectSession session, FunctionKinds functions, Input input) {
+    public FlowPlanner(DuckSession session, FunctionKinds functions, Input input) {
         this.session = session;
         this.functions = functions;
         this.input = input;

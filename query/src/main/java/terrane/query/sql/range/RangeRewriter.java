@@ -3,7 +3,7 @@ package terrane.query.sql.range;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.Table;
-import terrane.query.execute.SelectSession;
+import terrane.duckdb.DuckSession;
 import terrane.query.sql.dialect.QuerySyntax;
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.SelectNames;
@@ -98,7 +98,7 @@ public final class RangeRewriter {
     }
 
     /// @throws TerraneException.Rejected if it is no correct RANGE query
-    public void rewrite(SelectSession session) throws InterruptedException {
+    public void rewrite(DuckSession session) throws InterruptedException {
         for (String clause : List.of("select_list", "having", "qualify", "modifiers")) {
             readRanges(session, select.path(clause));
         }
@@ -120,7 +120,7 @@ public final class RangeRewriter {
         select.set("from_table", SqlNodes.subquery(slots, "__ranges"));
     }
 
-    private void readRanges(SelectSession session, JsonNode node) throws InterruptedException {
+    private void readRanges(DuckSession session, JsonNode node) throws InterruptedException {
         var mark = RangeMark.of(node).filter(found -> !ranges.containsKey(found));
         if (mark.isPresent()) {
             var query = SqlAst.query(session, "SELECT " + mark.get().duration());

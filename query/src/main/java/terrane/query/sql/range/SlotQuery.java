@@ -2,7 +2,7 @@ package terrane.query.sql.range;
 
 import org.jspecify.annotations.NullMarked;
 
-import terrane.query.execute.SelectSession;
+import terrane.duckdb.DuckSession;
 import terrane.query.sql.tree.SelectNames;
 import terrane.query.sql.tree.SqlAst;
 import terrane.query.sql.tree.SqlNodes;
@@ -58,7 +58,7 @@ final class SlotQuery {
 
     /// @param select has the FROM and the WHERE
     /// @param time the column with the time index
-    JsonNode build(SelectSession session, JsonNode select, JsonNode time)
+    JsonNode build(DuckSession session, JsonNode select, JsonNode time)
             throws InterruptedException {
         String rows = rows(part(time), select.path("where_clause"));
         boolean isFilled = aggregates.stream().anyMatch(each -> each.fill().addsSlots());

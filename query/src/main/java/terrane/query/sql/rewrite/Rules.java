@@ -2,7 +2,7 @@ package terrane.query.sql.rewrite;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.query.execute.SelectSession;
+import terrane.duckdb.DuckSession;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.Rewriter;
 import terrane.query.sql.analyze.Site;
@@ -21,11 +21,11 @@ import java.util.Set;
 
 /// Applies the rules of `docs/reference/semantics.md` to the parts of one query.
 public final class Rules implements Rewriter {
-    private final SelectSession session;
+    private final DuckSession session;
     private final Dialect dialect;
     private final Instant now;
 
-    public Rules(SelectSession session, Dialect dialect, Instant now) {
+    public Rules(DuckSession session, Dialect dialect, Instant now) {
         this.session = session;
         this.dialect = dialect;
         this.now = now;

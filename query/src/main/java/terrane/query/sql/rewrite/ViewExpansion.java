@@ -4,7 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.table.TableName;
-import terrane.query.execute.SelectSession;
+import terrane.duckdb.DuckSession;
 import terrane.query.plan.TableLookup;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.dialect.QuerySyntax;
@@ -27,7 +27,7 @@ public final class ViewExpansion {
     /// Each text has a limit on its joins, but DuckDB gets those of all views together.
     private static final int JOINS_MAX = 64;
 
-    private final SelectSession session;
+    private final DuckSession session;
     private final TableLookup tables;
     private final Set<TableName> expanded = new HashSet<>();
     private int joins;
@@ -36,14 +36,14 @@ public final class ViewExpansion {
     /// @param depth in how many views the node stands
     private record Scope(String schema, Set<String> hidden, int depth) {}
 
-    private ViewExpansion(SelectSession session, TableLookup tables) {
+    private ViewExpansion(DuckSession session, TableLookup tables) {
         this.session = session;
         this.tables = tables;
     }
 
     /// @return whether the tree has changed
     public static boolean expand(
-            SelectSession session, JsonNode tree, String schema, TableLookup tables)
+            DuckSession session, JsonNode tree, String schema, TableLookup tables)
             throws InterruptedException {
         var expansion = new ViewExpansion(session, tables);
         expansion.visit(tree, new Scope(schema, Set.of(), 0));

@@ -3,7 +3,7 @@ package terrane.query.sql.system;
 import terrane.core.ErrorCode;
 import terrane.core.Quoting;
 import terrane.core.TerraneException;
-import terrane.query.execute.SelectSession;
+import terrane.duckdb.DuckSession;
 import terrane.query.plan.TableLookup;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.dialect.SessionVariables;
@@ -56,7 +56,7 @@ public final class CatalogExpansion {
     private static final Set<String> LISTS = Set.of("polroles", "conkey", "indkey", "proargtypes");
 
     private final SystemCatalog catalog;
-    private final SelectSession session;
+    private final DuckSession session;
     private final Scope scope;
     private final Set<String> commonTables;
     private boolean isChanged;
@@ -67,7 +67,7 @@ public final class CatalogExpansion {
     public record Scope(String schema, TableLookup tables, SessionVariables variables) {}
 
     private CatalogExpansion(
-            SystemCatalog catalog, SelectSession session, Scope scope, Set<String> commonTables) {
+            SystemCatalog catalog, DuckSession session, Scope scope, Set<String> commonTables) {
         this.catalog = catalog;
         this.session = session;
         this.scope = scope;
@@ -76,7 +76,7 @@ public final class CatalogExpansion {
 
     /// @return whether the tree has changed
     public static boolean expand(
-            SystemCatalog catalog, SelectSession session, JsonNode tree, Scope scope)
+            SystemCatalog catalog, DuckSession session, JsonNode tree, Scope scope)
             throws InterruptedException {
         var commonTables =
                 tree.findValues("cte_map").stream()

@@ -4,7 +4,7 @@ import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
-import terrane.query.execute.SelectSession;
+import terrane.duckdb.DuckSession;
 import terrane.query.plan.TableLookup;
 import terrane.query.sql.analyze.SimilarNames;
 import terrane.query.sql.tree.SqlAst;
@@ -153,7 +153,7 @@ public final class SystemCatalog {
     }
 
     /// A new tree of a query that stands in FROM.
-    ObjectNode relation(SelectSession session, String query) throws InterruptedException {
+    ObjectNode relation(DuckSession session, String query) throws InterruptedException {
         var known = trees.get(query);
         if (known == null) {
             known = parseRelation(session, query);
@@ -163,14 +163,13 @@ public final class SystemCatalog {
     }
 
     /// As [#relation], for a text that is used once.
-    static ObjectNode parseRelation(SelectSession session, String query)
-            throws InterruptedException {
+    static ObjectNode parseRelation(DuckSession session, String query) throws InterruptedException {
         return (ObjectNode)
                 SqlAst.query(session, "SELECT * FROM (" + query + ") AS x").path("from_table");
     }
 
     /// A new tree of an expression.
-    JsonNode expression(SelectSession session, String expression) throws InterruptedException {
+    JsonNode expression(DuckSession session, String expression) throws InterruptedException {
         var known = trees.get(expression);
         if (known == null) {
             known = SqlAst.query(session, "SELECT " + expression).path("select_list").path(0);

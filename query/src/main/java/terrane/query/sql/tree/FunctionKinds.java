@@ -1,6 +1,6 @@
 package terrane.query.sql.tree;
 
-import terrane.query.execute.SelectSession;
+import terrane.duckdb.DuckSession;
 import terrane.query.sql.analyze.TableReference;
 
 import java.sql.SQLException;
@@ -27,7 +27,7 @@ public record FunctionKinds(Set<String> aggregates, Set<String> pure) {
             """;
 
     /// Within a step; takes some milliseconds.
-    public static FunctionKinds read(SelectSession session) throws SQLException {
+    public static FunctionKinds read(DuckSession session) throws SQLException {
         var aggregates = new HashSet<String>();
         var pure = new HashSet<>(PURE_MACROS);
         try (var statement = session.statement();

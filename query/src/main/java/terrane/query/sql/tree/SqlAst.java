@@ -2,8 +2,8 @@ package terrane.query.sql.tree;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.duckdb.DuckSession;
 import terrane.duckdb.DuckSetup;
-import terrane.query.execute.SelectSession;
 import terrane.query.sql.lex.SqlPosition;
 
 import tools.jackson.core.StreamReadConstraints;
@@ -38,13 +38,13 @@ public final class SqlAst {
 
     /// @return the whole document: `statements`, of which there is one
     /// @throws TerraneException.Rejected if the text is not one SELECT
-    public static ObjectNode parse(SelectSession session, String sql) throws InterruptedException {
+    public static ObjectNode parse(DuckSession session, String sql) throws InterruptedException {
         String json = session.run(() -> scalar(session, DuckSetup.SYNTAX_TREE, sql));
         return read(sql, json);
     }
 
     /// As [#parse], but returns the node of the query.
-    public static ObjectNode query(SelectSession session, String sql) throws InterruptedException {
+    public static ObjectNode query(DuckSession session, String sql) throws InterruptedException {
         return (ObjectNode) parse(session, sql).path("statements").path(0).path("node");
     }
 
@@ -76,12 +76,12 @@ public final class SqlAst {
         return SqlPosition.rejected(sql, offset, ErrorCode.INVALID_SQL, message);
     }
 
-    public static String print(SelectSession session, JsonNode tree) throws InterruptedException {
+    public static String print(DuckSession session, JsonNode tree) throws InterruptedException {
         String json = JSON.writeValueAsString(tree);
         return session.run(() -> scalar(session, "SELECT json_deserialize_sql(?::JSON)", json));
     }
 
-    private static String scalar(SelectSession session, String sql, String argument)
+    private static String scalar(DuckSession session, String sql, String argument)
             throws SQLException {
         try (var statement = session.connection().prepareStatement(sql)) {
             statement.setString(1, argument);

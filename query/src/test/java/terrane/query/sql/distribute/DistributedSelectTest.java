@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
+import terrane.duckdb.DuckDatabase;
 import terrane.query.execute.Chunk;
 import terrane.query.execute.ChunkStream;
-import terrane.query.execute.SelectDatabase;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.SelectPlan;
@@ -100,7 +100,7 @@ class DistributedSelectTest {
             """;
 
     @TempDir private static Path folder;
-    private static SelectDatabase database;
+    private static DuckDatabase database;
     private static SelectPlanner planner;
     private static final Cluster WHOLE_TABLE = new Cluster();
     private static final List<Cluster> PARTS =
@@ -108,8 +108,8 @@ class DistributedSelectTest {
 
     @BeforeAll
     static void fill() {
-        var limits = new SelectDatabase.Limits(folder, 512L << 20, 2);
-        database = new SelectDatabase(limits, new SystemClock());
+        var limits = new DuckDatabase.Limits(folder, 512L << 20, 2);
+        database = DuckDatabase.open(limits, new SystemClock());
         planner = new SelectPlanner(database);
         WHOLE_TABLE.create(TABLE);
         PARTS.forEach(part -> part.create(TABLE));

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import terrane.core.table.Column;
 import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
-import terrane.query.execute.SelectDatabase;
+import terrane.duckdb.DuckDatabase;
 import terrane.query.sql.Cluster;
 import terrane.query.sql.SelectPlanner;
 
@@ -24,13 +24,13 @@ import java.util.stream.IntStream;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FlowPlannerTest {
     private final Cluster cluster = new Cluster();
-    private SelectDatabase database;
+    private DuckDatabase database;
     private SelectPlanner planner;
 
     @BeforeAll
     void start(@TempDir Path folder) {
-        var limits = new SelectDatabase.Limits(folder, 256L << 20, 2);
-        database = new SelectDatabase(limits, new SystemClock());
+        var limits = new DuckDatabase.Limits(folder, 256L << 20, 2);
+        database = DuckDatabase.open(limits, new SystemClock());
         planner = new SelectPlanner(database);
         cluster.create("create table s (k string primary key, ts timestamp time index, v int)");
         cluster.create(

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import terrane.core.table.ColumnType;
 import terrane.core.time.SystemClock;
-import terrane.query.execute.SelectDatabase;
+import terrane.duckdb.DuckDatabase;
 import terrane.query.sql.tree.SqlNodes;
 
 import java.nio.file.Path;
@@ -43,13 +43,13 @@ class SlotGridTest {
                     Duration.ofDays(7));
 
     @TempDir private static Path folder;
-    private static SelectDatabase database;
+    private static DuckDatabase database;
 
     @BeforeAll
     static void start() {
         database =
-                new SelectDatabase(
-                        new SelectDatabase.Limits(folder, 256L << 20, 2), new SystemClock());
+                DuckDatabase.open(
+                        new DuckDatabase.Limits(folder, 256L << 20, 2), new SystemClock());
     }
 
     @AfterAll

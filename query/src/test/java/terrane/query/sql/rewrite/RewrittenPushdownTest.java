@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
-import terrane.query.execute.SelectDatabase;
+import terrane.duckdb.DuckDatabase;
 import terrane.query.plan.SelectPlan;
 import terrane.query.sql.Cluster;
 import terrane.query.sql.SelectPlanner;
@@ -23,13 +23,13 @@ import java.time.ZoneOffset;
 /// Regions still get the conditions that rules have rewritten.
 class RewrittenPushdownTest {
     @TempDir private static Path folder;
-    private static SelectDatabase database;
+    private static DuckDatabase database;
     private final Cluster cluster = new Cluster();
 
     @BeforeAll
     static void start() {
-        var limits = new SelectDatabase.Limits(folder, 256L << 20, 2);
-        database = new SelectDatabase(limits, new SystemClock());
+        var limits = new DuckDatabase.Limits(folder, 256L << 20, 2);
+        database = DuckDatabase.open(limits, new SystemClock());
     }
 
     @AfterAll

@@ -15,7 +15,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
-import terrane.query.execute.SelectDatabase;
+import terrane.duckdb.DuckDatabase;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.SelectPlan;
 import terrane.query.result.CollectedRows;
@@ -139,13 +139,13 @@ class TimeTextTest {
             """;
 
     @TempDir private static Path folder;
-    private static SelectDatabase database;
+    private static DuckDatabase database;
     private final Cluster cluster = new Cluster();
 
     @BeforeAll
     static void start() {
-        var limits = new SelectDatabase.Limits(folder, 256L << 20, 2);
-        database = new SelectDatabase(limits, new SystemClock());
+        var limits = new DuckDatabase.Limits(folder, 256L << 20, 2);
+        database = DuckDatabase.open(limits, new SystemClock());
     }
 
     @AfterAll

@@ -14,7 +14,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
-import terrane.query.execute.SelectDatabase;
+import terrane.duckdb.DuckDatabase;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.result.CollectedRows;
 import terrane.query.result.QueryResult;
@@ -98,13 +98,13 @@ class SystemCatalogTest {
             """;
 
     @TempDir private static Path folder;
-    private static SelectDatabase database;
+    private static DuckDatabase database;
     private static final Cluster CLUSTER = new Cluster();
 
     @BeforeAll
     static void start() {
-        var limits = new SelectDatabase.Limits(folder, 256L << 20, 2);
-        database = new SelectDatabase(limits, new SystemClock());
+        var limits = new DuckDatabase.Limits(folder, 256L << 20, 2);
+        database = DuckDatabase.open(limits, new SystemClock());
         CLUSTER.create(
                 "create table cpu (host string comment 'the machine' primary key, ts timestamp(3)"
                         + " time index, load double default 0.5, price decimal(9, 2))");
