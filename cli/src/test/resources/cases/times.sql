@@ -79,6 +79,18 @@ SELECT generate_series FROM generate_series(DATE '2024-03-10', DATE '2024-03-11'
 SELECT hour(ts::TIMESTAMPTZ AT TIME ZONE 'Asia/Tokyo'), hour(ts AT TIME ZONE 'UTC' AT TIME ZONE 'Asia/Tokyo') FROM edge WHERE v = 2;
 | 8 | 8 |
 
+SELECT to_timestamp('10.03.2024 00:00', '%F', '%d.%m.%Y %R'), to_timestamp_nanos('2024-03-10 00:00:00.000000001', '%F %T%.f'),
+  to_timestamp_millis('2024-03-10T00:00:00+01:00', '%FT%T%.f%:z'), from_unixtime(5, 'Asia/Tokyo');
+| 2024-03-10T05:00:00Z | 2024-03-10T05:00:00.000000001Z | 2024-03-09T23:00:00Z | 1970-01-01T00:00:05Z |
+
+SELECT to_timestamp('noon', '%F');
+error: Could not parse string "noon"
+
+SELECT date_format(t, '%+') FROM (VALUES (TIMESTAMP '2024-07-01 10:00:00.5'), ('2024-07-01 10:00:00'), ('2024-07-01 10:00:00.0001')) v(t);
+| 2024-07-01T10:00:00.500-04:00 |
+| 2024-07-01T10:00:00-04:00 |
+| 2024-07-01T10:00:00.000100-04:00 |
+
 SELECT current_date = now()::DATE, today() = current_date;
 | true | true |
 

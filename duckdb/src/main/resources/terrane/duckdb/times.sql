@@ -41,6 +41,8 @@ CREATE MACRO __time(text, zone) AS coalesce(__try_time(text, zone), text::TIMEST
 CREATE MACRO __with_text_nanos(time, text) AS make_timestamp_ns(epoch_us(time) * 1000
   + rpad(regexp_extract(text, '\.\d{6}(\d{1,3})', 1), 3, '0')::INTEGER);
 CREATE MACRO __nine_digits(local, nanos) AS strftime(local, '%f') || lpad(nanos::VARCHAR, 3, '0');
+CREATE MACRO __fraction(local, nanos) AS
+  regexp_replace('.' || __nine_digits(local, nanos), '\.000000000$|(000){1,2}$', '');
 CREATE MACRO __offset_text(seconds, colon) AS CASE WHEN seconds < 0 THEN '-' ELSE '+' END
   || lpad((abs(seconds) // 3600)::VARCHAR, 2, '0') || colon
   || lpad((abs(seconds) // 60 % 60)::VARCHAR, 2, '0');

@@ -54,6 +54,13 @@ final class FunctionTable {
                     new Row("from_unixtime:1", LocalTimes::fromUnixTime),
                     new Row("to_date:1", FunctionTable::toDate),
                     new Row("to_date:2", new Template("strptime($1, $2)::DATE")),
+                    new Row("from_unixtime:2", LocalTimes::fromUnixTime),
+                    new Row(
+                            "to_timestamp:* to_timestamp_micros:*",
+                            new TimeParsing(SqlType.MICROS)),
+                    new Row("to_timestamp_seconds:*", new TimeParsing(SqlType.SECONDS)),
+                    new Row("to_timestamp_millis:*", new TimeParsing(SqlType.MILLIS)),
+                    new Row("to_timestamp_nanos:*", new TimeParsing(SqlType.NANOS)),
                     new Row("to_timestamp:1", LocalTimes::toTimestamp),
                     new Row("to_timestamp_seconds:1", Casts.toTimestamp(SqlType.SECONDS)),
                     new Row("to_timestamp_millis:1", Casts.toTimestamp(SqlType.MILLIS)),
@@ -238,12 +245,12 @@ final class FunctionTable {
                             "geo_path:3",
                             new Template(
                                     "__geo_path(list_sort(list(row($3, $1::DOUBLE,"
-                                        + " $2::DOUBLE))))")),
+                                            + " $2::DOUBLE))))")),
                     new Row(
                             "json_encode_path:3",
                             new Template(
                                     "__json_path_of(list_sort(list(row($3, $1::DOUBLE,"
-                                        + " $2::DOUBLE))))")),
+                                            + " $2::DOUBLE))))")),
                     new Row("string_agg:2", TextRules::joined),
                     new Row("nth_value:2", ListRules::nthValue),
                     new Row("covar:*", renamed("covar_samp")),

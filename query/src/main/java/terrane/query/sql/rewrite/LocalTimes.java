@@ -163,13 +163,15 @@ final class LocalTimes {
     }
 
     /// `from_unixtime`. Grafana writes its range of time so, and regions can only apply a constant.
+    /// A zone as second argument does not change the instant.
     static Optional<Expr> fromUnixTime(Expr call, Site site) {
         return call.argument(0)
                 .digits()
                 .filter(digits -> digits.length() <= 10)
                 .map(digits ->
                         TimeText.typed(TimeText.ofUnits(digits, SqlType.SECONDS), SqlType.SECONDS))
-                .or(() -> Casts.toTimestamp(SqlType.SECONDS).apply(call, site));
+                .or(() -> Casts.toTimestamp(SqlType.SECONDS).apply(call, site))
+                .or(() -> Optional.of(Expr.call("from_unixtime", call.argument(0))));
     }
 
     /// `to_timestamp` of a number is DuckDB's.

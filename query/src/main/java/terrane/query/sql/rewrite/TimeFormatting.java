@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// `date_format`, `to_char` and `strftime`, which write a time as the session's clocks show it.
@@ -38,10 +39,12 @@ final class TimeFormatting {
                     Map.entry("%n", "__nine_digits($1, $2)"),
                     Map.entry("%9f", "__nine_digits($1, $2)"),
                     Map.entry("%.9f", "'.' || __nine_digits($1, $2)"),
-                    Map.entry(
-                            "%.f",
-                            "regexp_replace('.' || __nine_digits($1, $2), '\\.?(000)+$', '')"),
+                    Map.entry("%.f", "__fraction($1, $2)"),
                     Map.entry("%z", "__offset_text($3, '')"),
+                    Map.entry(
+                            "%+",
+                            "strftime($1, '%Y-%m-%dT%H:%M:%S') || __fraction($1, $2)"
+                                    + " || __offset_text($3, ':')"),
                     Map.entry("%:z", "__offset_text($3, ':')"),
                     Map.entry("%Z", "CASE WHEN $3 = 0 THEN 'UTC' ELSE __offset_text($3, ':') END"),
                     Map.entry("%s", "(__epoch_s($1) - $3)::VARCHAR"),
@@ -88,6 +91,13 @@ final class TimeFormatting {
         var micros = times.cut(time).cast("TIMESTAMP");
         return Optional.of(
                 Expr.call("__time_to_char", micros, nanos(time, site), times.zone(), pattern));
+    }
+
+    static String inDuckSpelling(String pattern) {
+        return FIELD.matcher(pattern)
+                .replaceAll(field ->
+                        Matcher.quoteReplacement(
+                                SPELLINGS.getOrDefault(field.group(), field.group())));
     }
 
     /// DuckDB refuses an empty pattern.
