@@ -27,7 +27,7 @@ SELECT nth_value(i, 2 ORDER BY i DESC), approx_distinct(i), hll_count(hll(i) FIL
 
 SELECT string_agg(i::STRING, NULL ORDER BY i), approx_percentile_cont(i, 0.5, 100), to_date('2024-02-29')::STRING,
   to_date(1)::STRING, to_date('29.02.2024', '%d.%m.%Y')::STRING FROM range(3) t(i);
-| 012 | 1 | 2024-02-29 | 1970-01-02 | 2024-02-29 |
+| 012 | 1.0 | 2024-02-29 | 1970-01-02 | 2024-02-29 |
 
 SELECT approx_median(i) AS m, approx_median(i::DOUBLE), approx_percentile_cont(0.5) WITHIN GROUP (ORDER BY i::DOUBLE) FROM range(4) t(i);
-| 1 | 1.5 | 1.5 |
+| 1.5 | 1.5 | 1.5 |

@@ -76,7 +76,7 @@ select matches('a b c', 'x OR (a AND c)'), matches('a b', 'a -b');
 | true | false |
 
 select approx_distinct(host), count_hash(host), approx_median(n) from m;
-| 2 | 2 | 2 |
+| 2 | 2 | 2.0 |
 
 select approx_percentile_cont(0.5) within group (order by n) from m;
 | 2.0 |

@@ -219,10 +219,7 @@ final class FunctionTable {
                     new Row(
                             "avg:1 mean:1 mad:1 quantile_cont:1 quantile_cont:2 approx_quantile:2",
                             FunctionTable::withoutNanos),
-                    new Row(
-                            "approx_median:1",
-                            (call, site) ->
-                                    estimate(call.withCall("median", call.arguments()), site)),
+                    new Row("approx_median:1", renamed("median")),
                     new Row("approx_percentile_cont:*", FunctionTable::percentile),
                     new Row("approx_percentile_cont_with_weight:3", FunctionTable::weighted),
                     new Row(
@@ -325,19 +322,7 @@ final class FunctionTable {
     /// The result is exact, so it needs no number of centroids.
     private static Optional<Expr> percentile(Expr call, Site site) {
         var _ = withoutNanos(call, site);
-        return estimate(
-                call.withCall("quantile_cont", call.arguments().stream().limit(2).toList()), site);
-    }
-
-    /// The estimate of integers is an integer. With WITHIN GROUP, the one argument is the share.
-    private static Optional<Expr> estimate(Expr call, Site site) {
-        boolean isWhole =
-                !call.arguments().isEmpty()
-                        && !call.isOrdered()
-                        && site.type(call.argument(0)).isInteger()
-                        && !site.type(call.arguments().getLast()).name().endsWith("]");
-        return Optional.of(
-                isWhole ? Expr.call("trunc", call).cast(site.type(call.argument(0)).name()) : call);
+        return Optional.of(call.withCall("quantile_cont", call.arguments().stream().limit(2).toList()));
     }
 
     /// An integer counts days since 1970.
