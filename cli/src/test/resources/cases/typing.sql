@@ -79,6 +79,9 @@ SELECT k FROM whole WHERE n = '8.6' OR n IN ('4.9', '9.4') OR n = s;
 SELECT k FROM whole WHERE n > '8.6';
 | a |
 
+SELECT m = '8.604', m < '8.604', m = '8.6' FROM (SELECT 8.6::DECIMAL(4, 2) AS m);
+| false | true | true |
+
 SELECT 7.9::INT, '12'::INT, TRY_CAST('7.9' AS INT), TRY_CAST(s AS INT) FROM whole WHERE k = 'a';
 | 8 | 12 | NULL | NULL |
 

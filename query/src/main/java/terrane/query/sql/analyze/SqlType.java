@@ -64,7 +64,11 @@ public record SqlType(String name) {
         return name.equals("DOUBLE")
                 || equals(MIXED_NUMBERS)
                 || name.equals("FLOAT")
-                || (name.startsWith("DECIMAL(") && name.endsWith(")"));
+                || isDecimal();
+    }
+
+    public boolean isDecimal() {
+        return name.startsWith("DECIMAL(") && name.endsWith(")");
     }
 
     public boolean isTimestamp() {

@@ -322,7 +322,8 @@ final class FunctionTable {
     /// The result is exact, so it needs no number of centroids.
     private static Optional<Expr> percentile(Expr call, Site site) {
         var _ = withoutNanos(call, site);
-        return Optional.of(call.withCall("quantile_cont", call.arguments().stream().limit(2).toList()));
+        return Optional.of(
+                call.withCall("quantile_cont", call.arguments().stream().limit(2).toList()));
     }
 
     /// An integer counts days since 1970.

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /// Converts values of different types that an expression compares, or of which it picks one. Beside
 /// a time, text and days go by the session's zone, and an integer is in the time's unit. Beside an
-/// integer, text keeps its fraction.
+/// integer or a decimal, text keeps its fraction.
 final class MixedOperands {
     /// Their result is one of their arguments, or a list of them.
     private static final Set<String> CHOICES =
@@ -151,6 +151,9 @@ final class MixedOperands {
             TimeText.refuseAsInsertDoes(value, ColumnType.DATE);
         }
         boolean isText = site.type(value).equals(SqlType.TEXT);
+        if (isCompared && isFraction(value) && types.stream().anyMatch(SqlType::isDecimal)) {
+            return Expr.ofNumber(plain(value.text().orElseThrow()));
+        }
         return isText && types.stream().anyMatch(SqlType::isInteger) ? besideInteger(value) : value;
     }
 

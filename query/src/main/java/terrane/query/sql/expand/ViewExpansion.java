@@ -1,4 +1,4 @@
-package terrane.query.sql.rewrite;
+package terrane.query.sql.expand;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
