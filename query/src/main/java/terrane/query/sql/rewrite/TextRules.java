@@ -61,7 +61,7 @@ final class TextRules {
                             throw TerraneException.rejected(
                                     ErrorCode.INVALID_QUERY,
                                     "encode needs the constant 'hex', 'base64' or 'base64pad' as"
-                                        + " its encoding");
+                                            + " its encoding");
                 };
         return new Template(sql).apply(call, site);
     }
@@ -73,7 +73,7 @@ final class TextRules {
             case "base64", "base64pad" ->
                     new Template(
                                     "from_base64($1::VARCHAR || repeat('=', 3 -"
-                                        + " (length($1::VARCHAR) + 3) % 4))")
+                                            + " (length($1::VARCHAR) + 3) % 4))")
                             .apply(call, site);
             default -> Optional.empty();
         };

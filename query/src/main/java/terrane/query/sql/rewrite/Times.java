@@ -15,6 +15,8 @@ import java.util.Optional;
 /// UTC. DuckDB's own conversions round nanoseconds and know no session's zone, so no rule leaves
 /// one to it.
 final class Times {
+    private static final String WITH_NANOS = "__with_nanos";
+
     private final Site site;
 
     Times(Site site) {
@@ -31,6 +33,9 @@ final class Times {
 
     /// A time without its nanoseconds; any other value as it is.
     Expr cut(Expr value) {
+        if (value.function().equals(WITH_NANOS)) { // a chain of sums would grow by powers
+            return value.argument(0);
+        }
         return site.type(value).hasNanos() ? Expr.call("__cut_nanos", withoutZone(value)) : value;
     }
 
@@ -42,8 +47,11 @@ final class Times {
 
     /// Gives a time that was computed from the [#cut] of another one that one's nanoseconds.
     Expr withNanosOf(Expr original, Expr computed) {
+        if (original.function().equals(WITH_NANOS)) {
+            return Expr.call(WITH_NANOS, computed, original.argument(1));
+        }
         return site.type(original).hasNanos()
-                ? Expr.call("__with_nanos", computed, withoutZone(original))
+                ? Expr.call(WITH_NANOS, computed, withoutZone(original))
                 : computed;
     }
 
