@@ -100,8 +100,8 @@
     <snappy.version>1.1.10.7</snappy.version>
     <zstd.version>1.5.7-17</zstd.version>
 
-    <!-- Arrow and DuckDB need the first three wherever our code runs; bin/terrane passes the same. -->
-    <terrane.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED</terrane.jvm>
+    <!-- Arrow and DuckDB need the first four wherever our code runs; bin/terrane passes the same. -->
+    <terrane.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED -Xss8m</terrane.jvm>
     <!-- Most tests end before the optimizing compiler has earned what it costs. -->
     <terrane.test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</terrane.test.jvm>
     <!-- Minutes of broken brokers, storage and networks, and long searches: only with terrane.soak. -->

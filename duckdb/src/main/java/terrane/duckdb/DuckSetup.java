@@ -19,7 +19,7 @@ public final class DuckSetup {
                     "SET TimeZone = 'UTC'",
                     "SET default_null_order = 'nulls_last_on_asc_first_on_desc'",
                     "SET order_by_non_integer_literal = true",
-                    // 990 levels ended the process on a stack of 1 MiB, which Java's threads have.
+                    // DuckDB ends the process if its stack is full; bin/terrane gives it 8 MiB.
                     "SET max_expression_depth = 250");
 
     /// A macro can call only those before it.

@@ -39,7 +39,7 @@ public record ChildJvm(
     /// metasrv with 100,000 regions for a second, and the others elected a new leader.
     private static final List<String> FLAGS =
             List.of(
-                    "-Xss512k",
+                    "-Xss8m", // for deep queries; only the pages in use take memory
                     "-XX:+UseSerialGC",
                     "-XX:MinHeapFreeRatio=20",
                     "-XX:MaxHeapFreeRatio=40",
