@@ -64,8 +64,9 @@ public final class MemtableSnapshot {
     }
 
     /// Whether no two rows have the same tags and time. It may say no although there are none.
+    /// A delete counts as a second row: readers of unique rows take each as it is.
     public boolean isUnique() {
-        return ascends;
+        return ascends && !hasDeletes;
     }
 
     /// Whether some rows delete what has their tags and time.
