@@ -65,8 +65,24 @@ SELECT n / 2, count(*) FROM whole GROUP BY n / 2 ORDER BY n / 2;
 | 2 | 1 |
 | 4 | 1 |
 
--- Nothing is guessed.
+-- Each of several columns goes by its own type.
 SELECT COLUMNS(*) / 2 FROM (SELECT 1 AS a, 1.0::DOUBLE AS b);
+columns: a | b
+| 0 | 0.5 |
+
+SELECT max(COLUMNS('(a|b)x') / 2) AS 'half_\1', 7 AS c FROM (SELECT 3 AS ax, 3.0::DOUBLE AS bx, 'x' AS y);
+columns: half_a | half_b | c
+| 1 | 1.5 | 7 |
+
+SELECT COLUMNS(s.* EXCLUDE (y))::VARCHAR FROM (SELECT 1 AS a, DATE '2025-03-01' AS d, 2 AS y) s, (SELECT 5 AS a) t ORDER BY ALL;
+columns: a | d
+| 1 | 2025-03-01 |
+
+SELECT a FROM (VALUES (1, 1.0::DOUBLE), (3, 2.0), (2, 2.0)) v(a, b) WHERE COLUMNS(*) / 2 + COLUMNS(*) - COLUMNS(*) = 1 AND a > 2;
+| 3 |
+
+-- Nothing is guessed.
+SELECT 1 FROM (SELECT 1 AS a, 1.0::DOUBLE AS b) ORDER BY COLUMNS(*) / 2;
 error: the result depends on the type of
 
 SELECT nope / 2 FROM whole;

@@ -63,8 +63,8 @@ public final class MemtableSnapshot {
         return rowCount;
     }
 
-    /// Whether no two rows have the same tags and time. It may say no although there are none.
-    /// A delete counts as a second row: readers of unique rows take each as it is.
+    /// Whether no two rows have the same tags and time. It may say no although there are none. A
+    /// delete counts as a second row: readers of unique rows take each as it is.
     public boolean isUnique() {
         return ascends && !hasDeletes;
     }

@@ -107,6 +107,7 @@ public final class Analyzer {
     private Supplier<List<Field>> select(QueryNode select, NameScope outer, ZoneId zone) {
         var scope = outer.inner(from(select.from(), outer, zone));
         var site = new Site(analysis, scope, zone, Optional.of(select));
+        new ColumnsExpansion(analysis, scope.sources()).expand(select);
         var fields = new ArrayList<Field>();
         var aliases = new ArrayList<Field>();
         for (var item : select.items()) { // an item sees the aliases before it

@@ -264,6 +264,11 @@ final class TypeResolver {
                 .toList();
     }
 
+    /// The columns that an item of a SELECT list has over a relation.
+    List<Field> described(Expr item, NameScope.Relation relation) {
+        return described(QueryNode.select(List.of(item), standIn(relation)), NameScope.EMPTY);
+    }
+
     private RelationNode product(List<NameScope.Relation> relations) {
         var names = new HashSet<String>();
         return relations.stream()

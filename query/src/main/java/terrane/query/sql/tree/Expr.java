@@ -410,4 +410,18 @@ public record Expr(ObjectNode node) {
     public List<Expr> starReplacements() {
         return within(node.path("replace_list"));
     }
+
+    /// Whether it is `COLUMNS(…)`.
+    public boolean isColumnsStar() {
+        return is(Kind.STAR) && node.path("columns").asBoolean(false);
+    }
+
+    /// Whether two stars are written alike.
+    public boolean isSameStar(Expr other) {
+        return shape(Expr::shaped).equals(other.shape(Expr::shaped));
+    }
+
+    private Expr shaped() {
+        return shape(Expr::shaped);
+    }
 }

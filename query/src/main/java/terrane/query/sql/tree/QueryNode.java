@@ -141,6 +141,11 @@ public record QueryNode(ObjectNode node) {
         node.withArray("select_list").add(item.node());
     }
 
+    public void replaceItems(List<Expr> items) {
+        var list = node.putArray("select_list");
+        items.forEach(item -> list.add(item.node()));
+    }
+
     public RelationNode from() {
         return RelationNode.of(node.path("from_table"));
     }

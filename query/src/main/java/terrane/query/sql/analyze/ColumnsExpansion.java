@@ -1,0 +1,122 @@
+package terrane.query.sql.analyze;
+
+import terrane.query.sql.analyze.NameScope.Sources;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+import terrane.query.sql.tree.QueryNode;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Writes an expression over `COLUMNS(…)` once for each column, if these have several types. Then
+/// the rules see one type at a time.
+final class ColumnsExpansion {
+    private final Analysis analysis;
+    private final Sources sources;
+
+    ColumnsExpansion(Analysis analysis, Sources sources) {
+        this.analysis = analysis;
+        this.sources = sources;
+    }
+
+    void expand(QueryNode select) {
+        select.conditions().forEach(this::expandCondition);
+        if (select.items().stream().allMatch(item -> stars(item).findAny().isEmpty())) {
+            return;
+        }
+        select.replaceItems(select.items().stream().flatMap(item -> named(item).stream()).toList());
+    }
+
+    /// A condition must hold for all columns.
+    private void expandCondition(Expr condition) {
+        if (condition.isForm("CONJUNCTION_AND")) {
+            condition.operands().forEach(this::expandCondition);
+            return;
+        }
+        var copies = copies(condition);
+        if (!copies.isEmpty()) {
+            String blanks = String.join(" AND ", Collections.nCopies(copies.size(), "a"));
+            var all = analysis.binder().parse(blanks);
+            for (int i = 0; i < copies.size(); i++) {
+                all.operands().get(i).become(copies.get(i));
+            }
+            condition.become(all);
+        }
+    }
+
+    /// The copies have the names that DuckDB would give them.
+    private List<Expr> named(Expr item) {
+        var copies = copies(item);
+        if (copies.isEmpty()) {
+            return List.of(item);
+        }
+        var star = stars(item).findFirst().orElseThrow();
+        var heading = Expr.of(star.unnamed());
+        item.alias().ifPresent(heading::nameAs);
+        var names = described(heading, star);
+        for (int i = 0; i < copies.size(); i++) {
+            copies.get(i).nameAs(names.get(i).name());
+        }
+        return copies;
+    }
+
+    /// @return none if the expression can stay as it is, or must
+    private List<Expr> copies(Expr expression) {
+        var stars = stars(expression).toList();
+        if (stars.isEmpty() || !stars.stream().allMatch(stars.getFirst()::isSameStar)) {
+            return List.of();
+        }
+        var star = stars.getFirst();
+        var fields = described(Expr.of(star.unnamed()), star);
+        if (fields.stream().map(Field::type).distinct().count() < 2) {
+            return List.of();
+        }
+        var copies = new ArrayList<Expr>();
+        for (var field : fields) {
+            var column = reference(star, field);
+            if (column.isEmpty()) {
+                return List.of();
+            }
+            var copy = Expr.of(expression.unnamed().deepCopy());
+            stars(copy).toList().forEach(each -> each.become(column.get()));
+            copies.add(copy);
+        }
+        analysis.noteChange();
+        return copies;
+    }
+
+    private List<Field> described(Expr item, Expr star) {
+        return analysis.types().described(item, visible(star));
+    }
+
+    private NameScope.Relation visible(Expr star) {
+        return sources.relation(star.starRelation())
+                .filter(_ -> !star.starRelation().isEmpty())
+                .orElseGet(() -> new NameScope.Relation("", sources.all()));
+    }
+
+    /// @return empty if the name is not that of exactly one column
+    private Optional<Expr> reference(Expr star, Field field) {
+        long count =
+                visible(star).fields().get().stream()
+                        .filter(each -> each.isCalled(field.name()))
+                        .count();
+        if (count != 1 || !star.starReplacements().isEmpty()) {
+            return Optional.empty();
+        }
+        var path = Stream.of(star.starRelation(), field.name()).filter(part -> !part.isEmpty());
+        return Optional.of(Expr.column(path.toList()));
+    }
+
+    /// Those among the operands, however deep. `*COLUMNS(…)` is one list of arguments.
+    private static Stream<Expr> stars(Expr expression) {
+        if (expression.is(Kind.STAR) || expression.isForm("OPERATOR_UNPACK")) {
+            return Stream.empty();
+        }
+        return expression.operands().stream()
+                .flatMap(each -> each.isColumnsStar() ? Stream.of(each) : stars(each));
+    }
+}
