@@ -54,6 +54,7 @@ import terrane.frontend.statement.StatementDescriber;
 import terrane.frontend.statement.StatementExecutor;
 import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.frontend.write.Inserter;
+import terrane.frontend.write.RefusedRows;
 import terrane.frontend.write.WriteGapReporter;
 import terrane.frontend.write.WriteMeters;
 import terrane.frontend.write.WriteService;
@@ -142,8 +143,9 @@ public final class FrontendServer implements AutoCloseable {
         database = DuckDatabase.open(config.database(), clock);
         audit = new AuditLog(clock);
         processes = new ProcessManager(() -> address(), config.slowQuery(), registry, clock);
-        var virtual = new ClusterInformationSchema(cache, metasrv, processes, audit);
-
+        var refused = new RefusedRows(() -> address(), registry, clock);
+        var virtual =
+                new ClusterInformationSchema(cache, metasrv, processes, audit, refused::latest);
         var queries =
                 new QueryService(
                         database,
@@ -153,9 +155,8 @@ public final class FrontendServer implements AutoCloseable {
                         config.hasDirectScan(),
                         processes,
                         clock);
-        var writes =
-                new WriteService(
-                        cache, ddl, inserter, new IdempotencyKeyFactory(self), audit, clock);
+        var keys = new IdempotencyKeyFactory(self);
+        var writes = new WriteService(cache, ddl, inserter, keys, audit, refused, clock);
         var catalog = new StatementExecutor.Catalog(cache, ddl, metasrv);
         services = services(catalog, queries, writes, randomness);
         requestGate = new RequestGate(clock);

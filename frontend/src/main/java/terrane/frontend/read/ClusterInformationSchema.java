@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// Provides the tables of `information_schema` about nodes, leaders and procedures, as the metasrv
 /// leader knows them at the time of the query, and those about the queries of this frontend.
@@ -51,14 +52,20 @@ public final class ClusterInformationSchema implements InformationSchemaSource {
     private final MetasrvClient metasrv;
     private final ProcessManager processes;
     private final AuditLog audit;
+    private final Supplier<List<VirtualRow.RefusedRow>> refused;
     private final ObjectMapper json = new ObjectMapper();
 
     public ClusterInformationSchema(
-            CatalogCache cache, MetasrvClient metasrv, ProcessManager processes, AuditLog audit) {
+            CatalogCache cache,
+            MetasrvClient metasrv,
+            ProcessManager processes,
+            AuditLog audit,
+            Supplier<List<VirtualRow.RefusedRow>> refused) {
         this.cache = cache;
         this.metasrv = metasrv;
         this.processes = processes;
         this.audit = audit;
+        this.refused = refused;
     }
 
     @Override
@@ -227,6 +234,11 @@ public final class ClusterInformationSchema implements InformationSchemaSource {
     @Override
     public List<VirtualRow.Event> events() {
         return audit.events().stream().map(VirtualRow.Event::new).toList();
+    }
+
+    @Override
+    public List<VirtualRow.RefusedRow> refusedRows() {
+        return refused.get();
     }
 
     @Override

@@ -77,6 +77,18 @@ final class VisibleInformationSchema implements InformationSchemaSource {
     }
 
     @Override
+    public List<VirtualRow.RefusedRow> refusedRows() throws InterruptedException {
+        return all.refusedRows().stream()
+                .filter(row ->
+                        client.allows(
+                                Privilege.READ,
+                                row.table().table().isEmpty()
+                                        ? new AccessScope.OneDatabase(row.table().schema())
+                                        : new AccessScope.OneTable(row.table())))
+                .toList();
+    }
+
+    @Override
     public List<VirtualRow.SlowQuery> slowQueries() {
         return isOperator() ? all.slowQueries() : List.of();
     }

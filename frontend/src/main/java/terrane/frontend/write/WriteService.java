@@ -44,6 +44,7 @@ public final class WriteService {
     private final IdempotencyKeyFactory keys;
     private final AutoSchema tables;
     private final MetricWriter metrics;
+    private final RefusedRows refused;
 
     public WriteService(
             CatalogCache cache,
@@ -51,13 +52,20 @@ public final class WriteService {
             Inserter inserter,
             IdempotencyKeyFactory keys,
             AuditLog audit,
+            RefusedRows refused,
             Clock clock) {
         this.cache = cache;
         this.ddl = ddl;
         this.inserter = inserter;
         this.keys = keys;
+        this.refused = refused;
         this.tables = new AutoSchema(cache, ddl);
         this.metrics = new MetricWriter(cache, ddl, inserter, keys, audit, clock);
+    }
+
+    /// Where protocols note the rows that they refuse.
+    public RefusedRows refused() {
+        return refused;
     }
 
     /// See [DdlClient#database].

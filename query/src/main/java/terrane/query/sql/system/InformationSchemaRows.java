@@ -73,6 +73,7 @@ public final class InformationSchemaRows {
             case REGION_MIGRATIONS -> virtual.regionMigrations();
             case PROCESS_LIST -> virtual.processes();
             case EVENTS -> virtual.events();
+            case REFUSED_ROWS -> virtual.refusedRows();
             case SLOW_QUERIES -> virtual.slowQueries();
         };
     }

@@ -25,4 +25,9 @@ public interface InformationSchemaSource {
     List<VirtualRow.Event> events();
 
     List<VirtualRow.SlowQuery> slowQueries();
+
+    /// Empty for a source that takes no writes.
+    default List<VirtualRow.RefusedRow> refusedRows() throws InterruptedException {
+        return List.of();
+    }
 }

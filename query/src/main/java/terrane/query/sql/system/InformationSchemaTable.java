@@ -198,6 +198,18 @@ public enum InformationSchemaTable {
             column("client", STRING),
             column("action", STRING),
             column("result", STRING)),
+    REFUSED_ROWS(
+            "refused_rows",
+            column("time", TIMESTAMP_MILLISECOND),
+            column("protocol", STRING),
+            column("table_schema", STRING),
+            column("table_name", STRING),
+            column("reason", STRING),
+            column("excerpt", STRING),
+            column("row_count", INT64),
+            column("user", STRING),
+            column("client", STRING),
+            column("frontend", STRING)),
 
     /// The only table of [#PRIVATE_SCHEMA].
     SLOW_QUERIES(

@@ -294,6 +294,38 @@ public sealed interface VirtualRow {
         }
     }
 
+    /// A row of [InformationSchemaTable#REFUSED_ROWS].
+    ///
+    /// @param at when the last of the rows was refused
+    /// @param excerpt the beginning of that row
+    record RefusedRow(
+            Instant at,
+            String protocol,
+            TableName table,
+            String reason,
+            String excerpt,
+            long count,
+            Origin origin)
+            implements VirtualRow {
+        /// Who sent the last of the rows, and to which frontend.
+        public record Origin(String client, Optional<String> user, Address frontend) {}
+
+        @Override
+        public List<@Nullable Object> cells() {
+            return row(
+                    at.toEpochMilli(),
+                    protocol,
+                    table.schema(),
+                    table.table().isEmpty() ? null : table.table(),
+                    reason,
+                    excerpt,
+                    count,
+                    origin.user().orElse(null),
+                    origin.client(),
+                    origin.frontend().toString());
+        }
+    }
+
     /// A row of a table that follows from the catalog alone.
     record OfCatalog(List<@Nullable Object> cells) implements VirtualRow {}
 
