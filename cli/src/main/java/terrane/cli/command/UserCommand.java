@@ -14,10 +14,10 @@ import terrane.core.Quoting;
 import terrane.core.Secret;
 import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
+import terrane.query.text.TextInput;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -166,7 +166,7 @@ public final class UserCommand {
 
     private static String text(Path file) {
         try {
-            return Files.readString(file);
+            return TextInput.read(file);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the file with users " + file, e);
         }

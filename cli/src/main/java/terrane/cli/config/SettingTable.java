@@ -39,7 +39,7 @@ public final class SettingTable {
         for (var setting : settings) {
             text.append("  ").append(setting.key());
             if (!setting.fallback().isEmpty()) {
-                text.append(" = ").append(setting.fallback());
+                text.append(" = ").append(setting.fallback().replace("%", "%%"));
             }
             text.append("%n");
             for (var line : wrapped(setting.description())) {

@@ -15,13 +15,14 @@ import terrane.datanode.AckMode;
 import terrane.engine.wal.KafkaWalConfig;
 import terrane.metasrv.LeaseConfig;
 import terrane.metasrv.raft.CatalogStore.Member;
+import terrane.query.text.TextInput;
 import terrane.wire.tls.ClusterTls;
 import terrane.wire.tls.NodeTls;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,7 +129,7 @@ public final class Settings {
 
     private static Map<String, String> read(Path file) {
         var properties = new Properties();
-        try (var in = Files.newBufferedReader(file)) {
+        try (var in = new StringReader(TextInput.read(file))) {
             properties.load(in);
         } catch (IOException e) {
             throw new TerraneException.Rejected(
@@ -160,7 +161,7 @@ public final class Settings {
         }
         var file = Path.of(value.substring(1));
         try {
-            return Files.readString(file).strip();
+            return TextInput.read(file).strip();
         } catch (IOException e) {
             throw new TerraneException.Rejected(
                     ErrorCode.INVALID_ARGUMENT,

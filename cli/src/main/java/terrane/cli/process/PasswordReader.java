@@ -3,13 +3,11 @@ package terrane.cli.process;
 import terrane.core.ErrorCode;
 import terrane.core.Secret;
 import terrane.core.TerraneException;
+import terrane.query.text.TextInput;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// Reads passwords without showing them.
@@ -19,7 +17,7 @@ public final class PasswordReader {
     /// The first line of a file.
     public static Secret fromFile(Path file) {
         try {
-            return checked(Files.readString(file).lines().findFirst().orElse(""));
+            return checked(TextInput.read(file).lines().findFirst().orElse(""));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the password file " + file, e);
         }
@@ -34,8 +32,7 @@ public final class PasswordReader {
             return checked(typed == null ? "" : new String(typed));
         }
         try {
-            var input =
-                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            var input = new BufferedReader(TextInput.of("the password").reader(System.in));
             var line = input.readLine();
             return checked(line == null ? "" : line);
         } catch (IOException e) {

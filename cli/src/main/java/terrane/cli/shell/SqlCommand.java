@@ -9,12 +9,13 @@ import terrane.cli.output.Screen;
 import terrane.cli.process.ExitCode;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.query.text.TextInput;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /// `terrane sql`.
@@ -51,6 +52,12 @@ public final class SqlCommand implements Callable<Integer> {
             description = "table, or json for the reply of the frontend; default ${DEFAULT-VALUE}")
     private SqlSession.Output output = SqlSession.Output.TABLE;
 
+    @Option(
+            names = "--encoding",
+            paramLabel = "NAME",
+            description = "of standard input, unless it has a byte order mark; default utf-8")
+    private Optional<String> encoding = Optional.empty();
+
     @Mixin private SqlClientOptions options = new SqlClientOptions();
 
     @Override
@@ -67,9 +74,12 @@ public final class SqlCommand implements Callable<Integer> {
         }
     }
 
-    private static String readInput() {
+    private String readInput() {
         try {
-            return new String(System.in.readAllBytes(), StandardCharsets.UTF_8);
+            var advice = "name its encoding, as in --encoding windows-1252";
+            var input = new TextInput("standard input", encoding.map(TextInput::charset), advice);
+            var text = input.readAll(TextInput.unpacked(System.in));
+            return text.indexOf('\n') < 0 ? text.replace('\r', '\n') : text;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read standard input", e);
         }
@@ -89,8 +99,15 @@ public final class SqlCommand implements Callable<Integer> {
                     "no SQL statement, only blanks, comments or semicolons; give one with -e or on"
                             + " standard input (example: terrane sql -e 'SELECT 1')");
         }
+        var place = ScriptPlace.START;
+        int passed = 0;
+        int searched = 0;
         for (var statement : all) {
-            int code = session.run(statement);
+            int begin = Math.max(passed, text.indexOf(statement, searched));
+            place = place.after(text.substring(passed, begin));
+            passed = begin;
+            searched = begin + statement.length();
+            int code = session.run(statement, place);
             if (code != ExitCode.OK) {
                 return code;
             }

@@ -36,6 +36,10 @@ final class SqlSession {
 
     /// @return the exit code of the statement
     int run(String statement) throws InterruptedException {
+        return run(statement, ScriptPlace.START);
+    }
+
+    int run(String statement, ScriptPlace place) throws InterruptedException {
         try {
             if (output == Output.JSON) {
                 out.println(client.runForJson(statement, database));
@@ -47,7 +51,7 @@ final class SqlSession {
             out.flush();
             return ExitCode.OK;
         } catch (TerraneException e) {
-            err.println("ERROR: " + e.text());
+            err.println("ERROR: " + place.locate(e.text()));
             return ExitCode.of(e);
         }
     }

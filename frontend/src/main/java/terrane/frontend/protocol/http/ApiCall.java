@@ -17,6 +17,7 @@ import terrane.core.TerraneException;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.frontend.session.Session;
+import terrane.query.text.TextInput;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -26,7 +27,6 @@ import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -166,11 +166,12 @@ public final class ApiCall {
         if (!contentType().startsWith("application/x-www-form-urlencoded")) {
             return;
         }
-        for (var field :
-                new String(body(false), StandardCharsets.UTF_8).split("&", FORM_FIELDS_MAX)) {
+        byte[] bytes = body(false);
+        var fields = new FormFields(contentType());
+        for (var field : FormFields.undecoded(bytes, bytes.length).split("&", FORM_FIELDS_MAX)) {
             var parts = field.split("=", 2);
-            form.computeIfAbsent(SqlRequest.decoded(parts[0], parts[0]), _ -> new ArrayList<>())
-                    .add(parts.length == 2 ? SqlRequest.decoded(parts[0], parts[1]) : "");
+            form.computeIfAbsent(fields.urlEncoded(parts[0], parts[0]), _ -> new ArrayList<>())
+                    .add(parts.length == 2 ? fields.urlEncoded(parts[0], parts[1]) : "");
         }
     }
 
@@ -206,19 +207,10 @@ public final class ApiCall {
 
     /// The body as text; of a form with a file, as `curl -F` sends it, the first part.
     public String file() throws InterruptedException {
-        var text = new String(body(false), StandardCharsets.UTF_8);
-        if (!contentType().startsWith("multipart/form-data")) {
-            return text;
-        }
-        var boundary = text.lines().findFirst().orElse("");
-        int begin = text.indexOf("\r\n\r\n");
-        int end = text.indexOf("\r\n" + boundary, begin + 4);
-        if (begin < 0 || end < 0) {
-            throw TerraneException.rejected(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "the form has no file; with curl use -F file=@FILE");
-        }
-        return text.substring(begin + 4, end);
+        byte[] bytes = body(false);
+        return contentType().startsWith("multipart/form-data")
+                ? FormFields.firstPart(bytes)
+                : TextInput.ofBody(contentType()).text(bytes);
     }
 
     private byte[] unpack(byte[] packed) throws IOException, InterruptedException {

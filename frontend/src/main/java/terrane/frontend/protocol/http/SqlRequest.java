@@ -21,8 +21,6 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -50,32 +48,22 @@ final class SqlRequest {
             return new SqlRequest(request, Map.of());
         }
         try (var body = Body.read(request, response, budget, clock)) {
-            var text = new String(body.bytes(), 0, body.length(), StandardCharsets.UTF_8);
-            return new SqlRequest(request, fields(text));
+            var text = FormFields.undecoded(body.bytes(), body.length());
+            var type = request.headers().value(HeaderNames.CONTENT_TYPE).orElse("");
+            return new SqlRequest(request, fields(text, new FormFields(type)));
         }
     }
 
-    private static Map<String, String> fields(String form) {
+    private static Map<String, String> fields(String form, FormFields decoder) {
         var fields = new HashMap<String, String>();
         for (var pair : form.split("&", -1)) {
             int equals = pair.indexOf('=');
             if (equals > 0) {
                 String name = pair.substring(0, equals);
-                fields.putIfAbsent(name, decoded(name, pair.substring(equals + 1)));
+                fields.putIfAbsent(name, decoder.urlEncoded(name, pair.substring(equals + 1)));
             }
         }
         return fields;
-    }
-
-    static String decoded(String name, String text) {
-        try {
-            return URLDecoder.decode(text, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
-            throw new TerraneException.Rejected(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "form field %s is not url-encoded".formatted(TerraneException.quoted(name)),
-                    e);
-        }
     }
 
     private Optional<String> parameter(String name) {
@@ -88,7 +76,15 @@ final class SqlRequest {
     }
 
     Optional<String> sql() {
-        return parameter("sql");
+        return parameter("sql").map(sql -> form.isEmpty() ? ofQuery(sql) : sql);
+    }
+
+    /// The server keeps a byte order mark in the query string, and replaces bytes that are not
+    /// UTF-8.
+    private String ofQuery(String sql) {
+        return sql.startsWith("\uFEFF") || sql.contains("\uFFFD")
+                ? new FormFields("").urlEncoded("sql", request.query().getRaw("sql"))
+                : sql;
     }
 
     /// The values of the statement's parameters.
