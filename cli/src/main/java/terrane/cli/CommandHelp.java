@@ -25,7 +25,7 @@ final class CommandHelp {
 
     private static final List<Group> GROUPS =
             List.of(
-                    new Group("To begin", List.of("demo", "up", "sql")),
+                    new Group("To begin", List.of("demo", "up", "sql", "import")),
                     new Group(
                             "To operate a cluster",
                             List.of("node", "region", "balance", "maintenance", "procedure")),

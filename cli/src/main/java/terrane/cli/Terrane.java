@@ -23,6 +23,7 @@ import terrane.cli.command.RegionCommand;
 import terrane.cli.command.UserCommand;
 import terrane.cli.config.SettingKey;
 import terrane.cli.config.SettingTable;
+import terrane.cli.importing.ImportCommand;
 import terrane.cli.local.UpCommand;
 import terrane.cli.process.ExitCode;
 import terrane.cli.process.FileErrors;
@@ -70,6 +71,7 @@ public final class Terrane {
         line.addSubcommand(new UpCommand(shutdownHandler));
         line.addSubcommand(new BenchCommand());
         line.addSubcommand(new SqlCommand());
+        line.addSubcommand(new ImportCommand());
         line.addSubcommand(new RegionCommand());
         line.addSubcommand(new BalanceCommand());
         line.addSubcommand(new ProcedureCommand());

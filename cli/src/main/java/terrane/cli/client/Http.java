@@ -69,6 +69,14 @@ final class Http implements AutoCloseable {
                 timeout);
     }
 
+    /// @param target a path with its query, url-encoded
+    Response post(String target, Map<String, String> headers, byte[] body, Duration timeout)
+            throws InterruptedException {
+        var request = HttpRequest.newBuilder(uri(target, Map.of()));
+        headers.forEach(request::header);
+        return send(request.POST(BodyPublishers.ofByteArray(body)), timeout);
+    }
+
     private URI uri(String path, Map<String, String> query) {
         var suffix = query.isEmpty() ? "" : "?" + encode(query);
         var scheme = security.tls().isPresent() ? "https://" : "http://";

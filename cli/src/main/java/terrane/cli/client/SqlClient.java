@@ -87,6 +87,27 @@ public final class SqlClient implements AutoCloseable {
                 ErrorCode.INVALID_SQL, "this statement returns no rows: %s", sql);
     }
 
+    /// A reply of any status.
+    public record HttpReply(int status, String body) {
+        public boolean isSuccessful() {
+            return status / 100 == 2;
+        }
+    }
+
+    /// Sends a request to another of the frontend's routes.
+    ///
+    /// @param target a path with its query, url-encoded
+    /// @throws TerraneException if there is no reply
+    public HttpReply post(String target, Map<String, String> headers, byte[] body)
+            throws InterruptedException {
+        var response = http.post(target, headers, body, REPLY_TIMEOUT);
+        return new HttpReply(response.status(), response.body());
+    }
+
+    public Address address() {
+        return http.address();
+    }
+
     private JsonNode parse(Http.Response response) {
         try {
             return json.readTree(response.body());

@@ -1,0 +1,169 @@
+package terrane.cli.importing.run;
+
+import terrane.cli.client.SqlClient;
+import terrane.cli.client.SqlResult;
+import terrane.cli.output.Screen;
+import terrane.core.ErrorCode;
+import terrane.core.Invariant;
+import terrane.core.TerraneException;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/// What a source may use while it runs. Thread-safe.
+///
+/// Requests block, and are repeated while the cluster is busy or away.
+public final class ImportRun {
+    /// @param isConfirmed whether questions are answered with yes
+    record Choices(String database, boolean isDryRun, boolean isConfirmed) {}
+
+    private final Choices choices;
+    private final RetryingFrontend frontend;
+    private final ImportState state;
+    private final ImportProgress progress;
+    private final List<String> planned = new ArrayList<>(); // guarded by this
+
+    ImportRun(
+            Choices choices,
+            RetryingFrontend frontend,
+            ImportState state,
+            ImportProgress progress) {
+        this.choices = choices;
+        this.frontend = frontend;
+        this.state = state;
+        this.progress = progress;
+    }
+
+    /// `--db`, or `public`.
+    public String database() {
+        return choices.database();
+    }
+
+    public boolean isDryRun() {
+        return choices.isDryRun();
+    }
+
+    /// Runs a statement that changes nothing.
+    ///
+    /// @throws TerraneException.Rejected if the frontend refuses it
+    public SqlResult.Rows query(String sql, String database) throws InterruptedException {
+        return frontend.query(sql, database);
+    }
+
+    /// Runs a statement that may be repeated, such as `CREATE TABLE IF NOT EXISTS`. A dry run only
+    /// lists it.
+    public void execute(String sql, String database) throws InterruptedException {
+        if (isDryRun()) {
+            plan(sql);
+        } else {
+            frontend.execute(sql, database);
+        }
+    }
+
+    /// Sends a request that writes. It must do no harm twice, by [#key] or by its nature.
+    ///
+    /// @param target a path with its query, url-encoded
+    /// @return a success, or a refusal that no repetition would change
+    public SqlClient.HttpReply post(String target, Map<String, String> headers, byte[] body)
+            throws InterruptedException {
+        Invariant.check(!isDryRun(), "a dry run writes nothing: target=%s", target);
+        return frontend.post(target, headers, body);
+    }
+
+    /// As [#post], for a route that changes nothing.
+    public SqlClient.HttpReply ask(String target) throws InterruptedException {
+        return frontend.post(target, Map.of(), new byte[0]);
+    }
+
+    /// The message in a frontend's refusal.
+    public static String error(SqlClient.HttpReply reply) {
+        return RetryingFrontend.error(reply);
+    }
+
+    /// The `Idempotency-Key` of the request with the data at this position. It is the same when the
+    /// import continues, provided that [#save] was called before the request was sent.
+    public String key(String position) {
+        return state.key(position);
+    }
+
+    /// What the source saved last, in this or an earlier run of the command. It stays after the
+    /// end, so that a repeated command doubles nothing.
+    public Optional<JsonNode> saved() {
+        return state.saved();
+    }
+
+    /// Replaces what was saved, atomically and durably. Does nothing in a dry run.
+    public void save(JsonNode position) {
+        if (!isDryRun()) {
+            state.save(position);
+        }
+    }
+
+    /// Forgets what was saved and takes new keys, for when the target no longer has the rows.
+    public void beginAgain(String reason) {
+        note(reason + "; the import begins again");
+        state.forget();
+    }
+
+    /// The error for a source or a target that no longer fits what was saved.
+    public TerraneException cannotContinue(String reason) {
+        return TerraneException.rejected(
+                ErrorCode.INVALID_ARGUMENT,
+                "cannot continue the earlier import: %s. Add --restart to send everything; empty a"
+                        + " table in append mode before, or it keeps the earlier rows as well",
+                reason);
+    }
+
+    /// Cheap enough for every batch.
+    ///
+    /// @param done of `total`, in any unit, with what earlier runs did
+    /// @param total 0 if unknown
+    /// @param rows that this run has sent, or has checked if it is a dry run
+    public void progress(long done, long total, long rows) {
+        progress.update(done, total, rows);
+    }
+
+    /// Prints a line to standard error.
+    public void note(String text) {
+        progress.note(text);
+    }
+
+    /// Adds a statement or a sentence to what a dry run says that it would do.
+    public synchronized void plan(String text) {
+        planned.add(text);
+    }
+
+    synchronized List<String> planned() {
+        return List.copyOf(planned);
+    }
+
+    /// Shows a proposal and returns if the user agrees, has given `--yes`, or runs dry.
+    ///
+    /// @throws TerraneException.Rejected otherwise
+    @SuppressWarnings("SystemConsoleNull") // as in Screen
+    public void confirm(String proposal, String question) {
+        if (isDryRun()) {
+            return;
+        }
+        progress.print(proposal);
+        if (choices.isConfirmed()) {
+            return;
+        }
+        var console = System.console();
+        if (!Screen.isInteractive() || console == null) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "%s Add --yes to agree; there is no terminal to ask at",
+                    question);
+        }
+        var answer = console.readLine("%s [y/N] ", question);
+        if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).matches("y(es)?")) {
+            throw TerraneException.rejected(ErrorCode.CANCELLED, "stopped at your wish");
+        }
+    }
+}
