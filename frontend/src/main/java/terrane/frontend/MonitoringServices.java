@@ -11,6 +11,7 @@ import terrane.frontend.job.rules.RuleStore;
 import terrane.frontend.pipeline.PipelineStore;
 import terrane.frontend.protocol.elasticsearch.ElasticsearchApi;
 import terrane.frontend.protocol.http.ApiEndpoint;
+import terrane.frontend.protocol.importing.ImportApi;
 import terrane.frontend.protocol.jaeger.JaegerApi;
 import terrane.frontend.protocol.logs.PipelineApi;
 import terrane.frontend.protocol.loki.LokiApi;
@@ -60,6 +61,7 @@ final class MonitoringServices {
                                 .endpoints(),
                         new RemoteStorageApi(queries, writes).endpoints(),
                         new RulesApi(sql, rules).endpoints(),
+                        new ImportApi(writes).endpoints(),
                         otlp().endpoints(),
                         new JaegerApi(queries, catalog.cache()).endpoints(),
                         new PipelineApi(sql, pipelines, logs).endpoints(),

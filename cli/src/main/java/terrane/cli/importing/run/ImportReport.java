@@ -82,7 +82,7 @@ record ImportReport(
         long rest = count.unexplained();
         if (rest < 0) {
             lines.add(
-                    "  %s are MISSING: were they deleted meanwhile? --restart sends everything again"
+                    "  %s are MISSING: were they deleted meanwhile? --restart sends all again"
                             .formatted(number(-rest)));
         } else if (rest > 0) {
             lines.add(
