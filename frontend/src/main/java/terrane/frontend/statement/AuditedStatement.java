@@ -62,6 +62,12 @@ final class AuditedStatement {
             case Statement.CopyTo s -> Optional.of("COPY TO " + s.path());
             case Statement.CopyFrom s ->
                     Optional.of("COPY " + table(s.table()) + " FROM " + s.path());
+            case Statement.CopyDatabase s ->
+                    Optional.of(
+                            "COPY DATABASE "
+                                    + s.schema()
+                                    + (s.isExport() ? " TO " : " FROM ")
+                                    + s.path());
             case Statement.Kill s -> Optional.of("KILL " + s.process());
             case Statement.CreateUser s ->
                     Optional.of("CREATE USER " + AccessScope.quoted(s.name()));

@@ -9,6 +9,9 @@ import terrane.frontend.read.QueryService;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.query.execute.FileConverter;
+import terrane.query.file.FileFormat;
+import terrane.query.file.FileOption;
+import terrane.query.file.FileOptions;
 import terrane.query.sql.parse.Statement;
 
 import java.util.List;
@@ -39,6 +42,15 @@ final class CopyExecutor {
         this.clock = clock;
     }
 
+    static TerraneException unsupported() {
+        return TerraneException.rejected(
+                ErrorCode.UNSUPPORTED, "COPY takes one table or query, and a file");
+    }
+
+    private static FileFormat format(String path, FileOptions options) {
+        return options.format().or(() -> FileFormat.ofFileName(path)).orElse(FileFormat.PARQUET);
+    }
+
     private CopyStorage storage(String path) {
         var storage =
                 files.storage()
@@ -58,7 +70,11 @@ final class CopyExecutor {
         }
         lock.lockInterruptibly();
         try (var converter =
-                new FileConverter(files.folder(), copy.format(), session.timeout(), clock)) {
+                new FileConverter(
+                        files.folder(),
+                        format(copy.path(), copy.options()),
+                        session.timeout(),
+                        clock)) {
             long rows = converter.write(sink -> queries.run(copy.query(), session, sink));
             storage.upload(copy.path(), converter.file());
             return rows;
@@ -78,7 +94,11 @@ final class CopyExecutor {
         var written = new AtomicLong();
         lock.lockInterruptibly();
         try (var converter =
-                new FileConverter(files.folder(), copy.format(), session.timeout(), clock)) {
+                new FileConverter(
+                        files.folder(),
+                        format(copy.path(), copy.options()),
+                        session.timeout(),
+                        clock)) {
             for (var path : paths(copy, storage)) {
                 converter.clear();
                 if (!storage.download(path, converter.file())) {
@@ -113,7 +133,9 @@ final class CopyExecutor {
             return List.of(copy.path());
         }
         try {
-            var matches = Pattern.compile(copy.pattern()).asPredicate();
+            var matches =
+                    Pattern.compile(copy.options().text(FileOption.PATTERN).orElse(""))
+                            .asPredicate();
             var paths =
                     storage.list(copy.path()).stream()
                             .filter(path -> matches.test(path.substring(copy.path().length())))

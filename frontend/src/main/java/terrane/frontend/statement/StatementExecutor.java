@@ -227,6 +227,7 @@ public final class StatementExecutor {
             case Statement.ShowUsers _ -> users.users(session.client());
             case Statement.ShowTokens _ -> users.tokens(session.client());
             case Statement.ShowGrants show -> users.grants(show, session.client());
+            case Statement.CopyDatabase _ -> throw CopyExecutor.unsupported();
             case Statement.Select _,
                     Statement.Explain _,
                     Statement.ExplainTql _,

@@ -75,7 +75,10 @@ final class StatementPrivileges {
                     List.of(
                             new Grant(Privilege.OPERATE, EVERYTHING),
                             on(Privilege.WRITE, s.table()));
-            case Statement.DropSnapshot _, Statement.CopyTo _, Statement.ShowSnapshots _ ->
+            case Statement.DropSnapshot _,
+                    Statement.CopyTo _,
+                    Statement.CopyDatabase _,
+                    Statement.ShowSnapshots _ ->
                     List.of(new Grant(Privilege.OPERATE, EVERYTHING));
             case Statement.Admin s -> ofFunction(s, session);
             case Statement.ShowCreateObject s ->

@@ -16,10 +16,10 @@ import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
+import terrane.query.file.FileFormat;
 import terrane.query.result.ArrowCells;
 import terrane.query.result.CollectedRows;
 import terrane.query.result.RowSink;
-import terrane.query.sql.parse.Statement.FileFormat;
 import terrane.query.value.SqlValue;
 
 import java.io.IOException;
@@ -151,7 +151,7 @@ public final class FileConverter implements AutoCloseable {
     private String relation(String jsonOptions) {
         return switch (format) {
             case PARQUET -> "read_parquet(%s)".formatted(quotedFile());
-            case CSV ->
+            case CSV, TSV, TEXT, MYSQL, BINARY ->
                     "read_csv(%s, header = true, all_varchar = true, allow_quoted_nulls = false)"
                             .formatted(quotedFile());
             case JSON -> "read_json(%s, %s)".formatted(quotedFile(), jsonOptions);

@@ -67,6 +67,7 @@ final class Statements {
                     Statement.OfObject _,
                     Statement.CopyTo _,
                     Statement.CopyFrom _,
+                    Statement.CopyDatabase _,
                     Statement.Admin _,
                     Statement.ShowTables _,
                     Statement.ShowDatabases _,

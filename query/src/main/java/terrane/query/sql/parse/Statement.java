@@ -10,6 +10,7 @@ import terrane.core.table.Table;
 import terrane.core.table.TableAlteration;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
+import terrane.query.file.FileOptions;
 import terrane.query.sql.dialect.Dialect;
 import terrane.query.sql.dialect.SelectExtractor;
 import terrane.query.value.SqlValue;
@@ -216,22 +217,23 @@ public sealed interface Statement {
 
     record ShowCreateObject(ObjectKey key) implements OfObject {}
 
-    /// The forms of files that COPY reads and writes.
-    enum FileFormat {
-        PARQUET,
-        CSV,
-        JSON
-    }
-
     /// Writes the result of a query to a file.
-    record CopyTo(Select query, String path, FileFormat format) implements Statement {}
-
-    /// Inserts the rows of files, by the names of their columns.
     ///
+    /// @param table if the statement names one instead of a query
+    record CopyTo(Select query, Optional<TableName> table, String path, FileOptions options)
+            implements Statement {}
+
+    /// Inserts the rows of files.
+    ///
+    /// @param columns empty if the statement names none
     /// @param path of a file, or of a folder if it ends with a slash
-    /// @param pattern a regular expression that the names of a folder's files must contain
     /// @param limit of rows
-    record CopyFrom(TableName table, String path, FileFormat format, String pattern, long limit)
+    record CopyFrom(
+            TableName table, List<String> columns, String path, FileOptions options, long limit)
+            implements Statement {}
+
+    /// Writes each table of a database to a file in a folder, or reads them from there.
+    record CopyDatabase(String schema, boolean isExport, String path, FileOptions options)
             implements Statement {}
 
     record Describe(TableName table) implements Statement {}
