@@ -29,6 +29,7 @@ import terrane.cli.process.ExitCode;
 import terrane.cli.process.FileErrors;
 import terrane.cli.process.Logs;
 import terrane.cli.process.ShutdownHandler;
+import terrane.cli.process.StandardText;
 import terrane.cli.recover.RecoverCommand;
 import terrane.cli.role.BrokerRole;
 import terrane.cli.role.RoleCommand;
@@ -59,9 +60,13 @@ public final class Terrane {
 
     /// Runs one command and ends the process with its exit code.
     public static void main(String[] arguments) {
+        StandardText.install();
         Logs.disable();
         var shutdownHandler = ShutdownHandler.install(new SystemClock());
-        shutdownHandler.exit(commands(shutdownHandler).execute(arguments));
+        var damage = StandardText.damage(arguments);
+        damage.ifPresent(advice -> System.err.println("terrane: " + advice));
+        shutdownHandler.exit(
+                damage.isPresent() ? ExitCode.USAGE : commands(shutdownHandler).execute(arguments));
     }
 
     static CommandLine commands(ShutdownHandler shutdownHandler) {
