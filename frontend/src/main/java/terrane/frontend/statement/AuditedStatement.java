@@ -39,6 +39,7 @@ final class AuditedStatement {
                     Statement.ShowGrants _ ->
                     Optional.empty();
             case Statement.CreateTable s -> Optional.of("CREATE " + table(s.name()));
+            case Statement.CreateTableAs s -> Optional.of("CREATE " + table(s.name()) + " AS");
             case Statement.CreateTableLike s ->
                     Optional.of("CREATE %s LIKE %s".formatted(table(s.name()), table(s.source())));
             case Statement.DropTable s ->

@@ -76,7 +76,25 @@ public final class InsertExecutor {
     }
 
     private List<RowBatch> bind(Insert insert, Table table, Session session) {
-        return InsertRows.bind(insert, table.schema(), clock.now().atZone(session.timeZone()));
+        var batches =
+                InsertRows.bind(insert, table.schema(), clock.now().atZone(session.timeZone()));
+        insert.conflict()
+                .ifPresent(clause -> {
+                    var named = named(table, insert.columns());
+                    clause.check(table, named, column -> hasNull(insert, named.indexOf(column)));
+                });
+        return batches;
+    }
+
+    private static List<Column> named(Table table, List<String> names) {
+        return columns(table, names).stream().flatMap(Optional::stream).toList();
+    }
+
+    private static boolean hasNull(Insert insert, int column) {
+        return insert.rows().stream()
+                .map(row -> row.get(column))
+                .anyMatch(value ->
+                        value instanceof SqlValue.Null || value instanceof SqlValue.Default);
     }
 
     /// Computes the values that are no constants, then inserts as usual.
@@ -108,6 +126,9 @@ public final class InsertExecutor {
             InsertQuery insert, Session session, RequestKeys keys) throws InterruptedException {
         refuseClientKey(keys, "INSERT … SELECT");
         var table = ddl.existing(insert.table());
+        insert.conflict()
+                .ifPresent(
+                        clause -> clause.check(table, named(table, insert.columns()), _ -> true));
         var written = new AtomicLong();
         try {
             insertAll(

@@ -170,6 +170,12 @@ public final class StatementExecutor {
                                     .formatted(insert.table().table(), insert.query().sql()),
                             session,
                             () -> pass(run(statement, session, keys), sink));
+            case Statement.CreateTableAs create ->
+                    queries.asProcess(
+                            "CREATE TABLE %s AS %s"
+                                    .formatted(create.name().table(), create.query().sql()),
+                            session,
+                            () -> pass(run(statement, session, keys), sink));
             case Statement other -> pass(run(other, session, keys), sink);
         }
     }
@@ -186,6 +192,10 @@ public final class StatementExecutor {
             throws InterruptedException {
         return switch (statement) {
             case Statement.CreateTable create -> tables.create(create);
+            case Statement.CreateTableAs create ->
+                    new StatementResult.AffectedRows(
+                            new TableAsExecutor(tables, inserts, queries)
+                                    .run(create, session, keys));
             case Statement.CreateTableLike like -> tables.create(like);
             case Statement.CloneTable clone -> tables.clone(clone);
             case Statement.DropTable drop -> tables.drop(drop);

@@ -60,6 +60,8 @@ final class StatementPrivileges {
             case Statement.CreateTable s -> List.of(on(Privilege.DEFINE, s.name()));
             case Statement.DropTable s ->
                     s.names().stream().map(name -> on(Privilege.DEFINE, name)).toList();
+            case Statement.CreateTableAs s ->
+                    List.of(on(Privilege.DEFINE, s.name()), on(Privilege.WRITE, s.name()));
             case Statement.CreateTableLike s ->
                     List.of(on(Privilege.READ, s.source()), on(Privilege.DEFINE, s.name()));
             case Statement.AlterTable s -> List.of(on(Privilege.DEFINE, s.table()));

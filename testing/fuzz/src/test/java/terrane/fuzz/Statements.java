@@ -55,6 +55,7 @@ final class Statements {
             case Statement.Select select ->
                     StatementParser.parse(select.sql()).forEach(again -> same(select, again));
             case Statement.Explain explain -> read(explain.select());
+            case Statement.CreateTableAs create -> read(create.query());
             case Statement.InsertQuery insert -> read(insert.query());
             case Statement.InsertComputed insert ->
                     insert.queries(Dialect.DEFAULT).forEach(Statements::read);

@@ -9,6 +9,7 @@ import terrane.query.sql.parse.TqlQuery;
 
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Finds the end of a SELECT without parsing it, and rejects a query that would make DuckDB recurse
 /// too deeply. DuckDB limits the depth of expressions, but not the number of joins: 100,000 joins
@@ -38,6 +39,9 @@ public final class SelectExtractor {
     /// Whether the text will stand in brackets, so that it must not close more than it opens.
     private boolean isCondition;
 
+    /// Says whether the query ends at a token outside of brackets.
+    private Predicate<Cursor> isAtEnd = _ -> false;
+
     private SelectExtractor(Cursor cursor) {
         this.cursor = cursor;
     }
@@ -47,6 +51,13 @@ public final class SelectExtractor {
     /// DuckDB does not say which names had quotes.
     public static String parse(Cursor cursor) {
         return new SelectExtractor(cursor).parse();
+    }
+
+    /// As [#parse], up to a clause of the statement that the query is in.
+    public static String until(Cursor cursor, Predicate<Cursor> isAtClause) {
+        var extractor = new SelectExtractor(cursor);
+        extractor.isAtEnd = isAtClause;
+        return extractor.parse();
     }
 
     /// Returns a query that stands in brackets, without them.
@@ -77,6 +88,7 @@ public final class SelectExtractor {
         int copiedUntil = first.begin();
         while (cursor.token().kind() != Kind.END
                 && !cursor.token().isSymbol(";")
+                && !(depth == 0 && isAtEnd.test(cursor))
                 && !(isBracketed && depth == 0 && cursor.token().isSymbol(")"))) {
             if (TqlQuery.isAt(cursor)) {
                 var _ = TqlQuery.parse(cursor); // its text stays as it is

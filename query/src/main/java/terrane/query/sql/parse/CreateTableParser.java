@@ -52,12 +52,16 @@ final class CreateTableParser {
         if (cursor.accept("LIKE")) {
             return new Statement.CreateTableLike(name, ifNotExists, cursor.tableName());
         }
+        if (TableAsParser.isUndeclared(cursor)) {
+            return new TableAsParser(cursor).undeclared(name, ifNotExists);
+        }
         var parser = new CreateTableParser(cursor);
         parser.definitions();
-        return parser.table(name, ifNotExists);
+        var table = parser.table(name, ifNotExists);
+        return cursor.at("AS") ? new TableAsParser(cursor).query(name, ifNotExists, table) : table;
     }
 
-    private Statement table(terrane.core.table.TableName name, boolean ifNotExists) {
+    private Statement.CreateTable table(terrane.core.table.TableName name, boolean ifNotExists) {
         var columns = columns();
         Optional<PartitionRule> partitions = Optional.empty();
         Optional<SortedMap<String, String>> options = Optional.empty();

@@ -1,5 +1,6 @@
 package terrane.query.sql.parse;
 
+import terrane.query.sql.conflict.ConflictParser;
 import terrane.query.sql.dialect.SelectExtractor;
 import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Lexer;
@@ -24,6 +25,7 @@ final class InsertParser {
 
     static Statement parse(Cursor cursor) {
         cursor.advance();
+        boolean isIgnore = cursor.accept("IGNORE");
         cursor.expect("INTO");
         var following = cursor.following();
         if (following.kind() == Kind.QUOTED
@@ -39,12 +41,20 @@ final class InsertParser {
             if (!cursor.token().isSymbol("(") && !startsRows(cursor.token())) {
                 throw cursor.expected("VALUES or SELECT");
             }
-            var query = new Statement.Select(SelectExtractor.parse(cursor), cursor.schema());
-            return new Statement.InsertQuery(table, columns, query);
+            var query =
+                    new Statement.Select(
+                            SelectExtractor.until(cursor, ConflictParser::isAt), cursor.schema());
+            return new Statement.InsertQuery(
+                    table, columns, query, ConflictParser.parse(cursor, table, isIgnore));
         }
         var parser = new InsertParser(cursor);
         parser.rows(columns.size());
-        var insert = new Statement.Insert(table, columns, List.copyOf(parser.rows));
+        var insert =
+                new Statement.Insert(
+                        table,
+                        columns,
+                        List.copyOf(parser.rows),
+                        ConflictParser.parse(cursor, table, isIgnore));
         return parser.computed.isEmpty()
                 ? insert
                 : new Statement.InsertComputed(

@@ -6,11 +6,13 @@ import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
 import terrane.core.partition.PartitionRule;
 import terrane.core.table.Column;
+import terrane.core.table.MergeMode;
 import terrane.core.table.Table;
 import terrane.core.table.TableAlteration;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.query.file.FileOptions;
+import terrane.query.sql.conflict.ConflictClause;
 import terrane.query.sql.dialect.Dialect;
 import terrane.query.sql.dialect.SelectExtractor;
 import terrane.query.value.SqlValue;
@@ -33,6 +35,26 @@ public sealed interface Statement {
             TableSchema schema,
             PartitionRule partitions,
             SortedMap<String, String> options)
+            implements Statement, TableShape {}
+
+    /// What a statement says about the table for the result of its query.
+    sealed interface TableShape permits CreateTable, ResultShape {}
+
+    /// A table whose columns have the types of a result.
+    ///
+    /// @param names for its first columns
+    /// @param mode as the options say
+    record ResultShape(
+            List<String> names,
+            Optional<String> timeIndex,
+            Optional<List<String>> key,
+            MergeMode mode,
+            SortedMap<String, String> options)
+            implements TableShape {}
+
+    /// @param hasRows false for `WITH NO DATA`
+    record CreateTableAs(
+            TableName name, boolean ifNotExists, TableShape shape, Select query, boolean hasRows)
             implements Statement {}
 
     /// @param snapshot whose rows the new table gets; empty for those that `source` has now
@@ -96,8 +118,16 @@ public sealed interface Statement {
 
     /// @param columns empty for all columns in the table's order
     /// @param rows each has as many values as `columns`; if that is empty, all have the same number
-    record Insert(TableName table, List<String> columns, List<List<SqlValue>> rows)
-            implements Statement {}
+    record Insert(
+            TableName table,
+            List<String> columns,
+            List<List<SqlValue>> rows,
+            Optional<ConflictClause> conflict)
+            implements Statement {
+        public Insert(TableName table, List<String> columns, List<List<SqlValue>> rows) {
+            this(table, columns, rows, Optional.empty());
+        }
+    }
 
     /// A value of an INSERT that is no constant.
     ///
@@ -151,14 +181,20 @@ public sealed interface Statement {
                 row.set(place.column(), values.get(i));
                 rows.set(place.row(), row);
             }
-            return new Insert(constants.table(), constants.columns(), rows);
+            return new Insert(constants.table(), constants.columns(), rows, constants.conflict());
         }
     }
 
     /// Writes the result of a query into a table.
     ///
     /// @param columns empty for all columns in the table's order
-    record InsertQuery(TableName table, List<String> columns, Select query) implements Statement {}
+    record InsertQuery(
+            TableName table, List<String> columns, Select query, Optional<ConflictClause> conflict)
+            implements Statement {
+        public InsertQuery(TableName table, List<String> columns, Select query) {
+            this(table, columns, query, Optional.empty());
+        }
+    }
 
     /// @param condition as in a query; empty for all rows
     /// @param schema of tables without a schema in the condition
