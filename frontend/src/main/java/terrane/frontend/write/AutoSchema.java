@@ -90,6 +90,31 @@ public final class AutoSchema {
         }
     }
 
+    /// Creates the tables and columns that it can.
+    ///
+    /// @return the tables that could not be created or extended, each with the reason
+    /// @throws TerraneException.Unavailable if the tables are not ready in time
+    Map<TableName, TerraneException.Rejected> adaptEach(
+            List<SchemalessRows> all, WriteDeadline deadline) throws InterruptedException {
+        var failures = new ConcurrentHashMap<TableName, TerraneException.Rejected>();
+        changeAll(
+                all,
+                SchemalessRows::table,
+                rows -> {
+                    try {
+                        adapt(rows);
+                    } catch (TerraneException.Rejected e) {
+                        failures.put(rows.table(), e);
+                    }
+                },
+                deadline);
+        if (!failures.isEmpty()) {
+            // Another frontend may have changed a table first.
+            deadline.await(() -> cache.refresh(deadline.remaining()));
+        }
+        return failures;
+    }
+
     private void adapt(SchemalessRows rows) throws InterruptedException {
         var table = cache.table(rows.table());
         if (table.isEmpty()) {

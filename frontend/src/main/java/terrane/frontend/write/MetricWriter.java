@@ -195,21 +195,20 @@ final class MetricWriter {
         }
     }
 
-    /// Creates the session's database if it is missing and the client may do so.
-    private void provideDatabase(Session session) throws InterruptedException {
-        var key = ObjectKey.database(session.schema());
+    /// Creates a database if it is missing and the client may do so.
+    void provideDatabase(Session.Client client, String name) throws InterruptedException {
+        var key = ObjectKey.database(name);
         if (ddl.find(key).isPresent()) {
             return;
         }
         audit.run(
                 Optional.of("CREATE " + key.scope().sql()),
-                session.client(),
+                client,
                 () -> {
-                    session.client().check(Privilege.DEFINE, key.scope());
-                    DatabaseName.check(session.schema());
-                    if (!InformationSchemaTable.isSystem(session.schema())) {
-                        var database =
-                                new CatalogObject.Database(session.schema(), new TreeMap<>());
+                    client.check(Privilege.DEFINE, key.scope());
+                    DatabaseName.check(name);
+                    if (!InformationSchemaTable.isSystem(name)) {
+                        var database = new CatalogObject.Database(name, new TreeMap<>());
                         ddl.change(key, known -> known.or(() -> Optional.of(database)));
                     }
                 });
@@ -220,7 +219,7 @@ final class MetricWriter {
             WriteService.check(session.client(), name);
         }
         if (cache.table(name).isEmpty()) {
-            provideDatabase(session);
+            provideDatabase(session.client(), session.schema());
             // Senders repeat requests, so the table must not inherit append mode.
             ddl.create(
                     new FrontendRequest.CreateTable(

@@ -1,5 +1,7 @@
 package terrane.frontend.write;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
 import terrane.core.rows.RegionBatch;
@@ -14,6 +16,7 @@ import terrane.frontend.session.Session;
 import terrane.wire.message.FrontendRequest;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Writes the rows of every protocol, statement and job: checks the client's privilege, creates
@@ -114,6 +117,33 @@ public final class WriteService {
         return tables.provide(wanted, deadline);
     }
 
+    /// The table as this frontend knows it; empty if it must be created.
+    ///
+    /// @throws terrane.core.TerraneException.Rejected if a view has the name
+    public Optional<Table> table(Session.Client client, TableName name) {
+        check(client, name);
+        if (cache.view(name).isPresent()) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "a view has this name; choose another one: %s",
+                    name);
+        }
+        return cache.table(name);
+    }
+
+    /// See [MetricWriter#provideDatabase].
+    public void provideDatabase(Session.Client client, String name) throws InterruptedException {
+        metrics.provideDatabase(client, name);
+    }
+
+    /// See [AutoSchema#adaptEach].
+    public Map<TableName, TerraneException.Rejected> adaptEach(
+            Session.Client client, List<SchemalessRows> all, WriteDeadline deadline)
+            throws InterruptedException {
+        all.forEach(rows -> check(client, rows.table()));
+        return tables.adaptEach(all, deadline);
+    }
+
     /// Checks all rows, then creates the tables and columns that they need.
     public CheckedBatches prepare(
             Session.Client client, List<SchemalessRows> all, WriteDeadline deadline)
@@ -164,6 +194,12 @@ public final class WriteService {
             WriteDeadline deadline)
             throws InterruptedException {
         return inserter.writeBatches(batches.regions, requestKeys, deadline);
+    }
+
+    /// For a writer that needs the outcome of each batch, and writes only to these tables.
+    public Inserter inserter(Session.Client client, List<TableName> names) {
+        names.forEach(name -> check(client, name));
+        return inserter;
     }
 
     /// See [MetricWriter#write].
