@@ -3,6 +3,7 @@ package terrane.cli.command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import terrane.cli.client.ClientSecurity;
 import terrane.cli.client.SqlClient;
 import terrane.core.Address;
 
@@ -18,6 +19,15 @@ public final class SqlClientOptions {
     @Mixin private ConnectionOptions connection = new ConnectionOptions();
 
     public SqlClient open() {
-        return new SqlClient(Address.parse("--frontend", frontend), connection.security());
+        return new SqlClient(address(), security());
+    }
+
+    public Address address() {
+        return Address.parse("--frontend", frontend);
+    }
+
+    /// May ask for a password.
+    public ClientSecurity security() {
+        return connection.security();
     }
 }

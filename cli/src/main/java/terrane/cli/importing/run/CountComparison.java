@@ -1,6 +1,7 @@
 package terrane.cli.importing.run;
 
 import java.util.List;
+import java.util.Locale;
 
 /// How much the source has for one table, and how much Terrane has.
 ///
@@ -19,6 +20,11 @@ public record CountComparison(
 
     public CountComparison(String name, String unit, long inSource, long inTerrane) {
         this(name, unit, inSource, inTerrane, List.of());
+    }
+
+    /// A count for people: `1,234`.
+    public static String number(long value) {
+        return String.format(Locale.ROOT, "%,d", value);
     }
 
     /// How many more Terrane has than the reasons account for; negative if some are missing.

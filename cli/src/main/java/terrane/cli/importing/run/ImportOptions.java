@@ -6,16 +6,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import terrane.cli.client.SqlClient;
 import terrane.cli.command.SqlClientOptions;
 import terrane.cli.output.OutputOptions;
 import terrane.cli.output.Screen;
 import terrane.cli.process.ExitCode;
-import terrane.core.TerraneException;
-import terrane.core.table.TableName;
 import terrane.core.time.Durations;
 import terrane.core.time.SystemClock;
 
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -24,7 +22,7 @@ public final class ImportOptions {
     /// The last line of the help of each source.
     public static final String EXIT_CODES =
             "Exit codes: 0 imported and the counts agree, 1 failed or they differ, 2 wrong usage or"
-                    + " input, 3 not available now, 130 interrupted.";
+                    + " input and nothing was sent, 3 not available now, 130 interrupted.";
 
     @Option(
             names = {"-d", "--db"},
@@ -51,11 +49,11 @@ public final class ImportOptions {
 
     @Option(
             names = "--state",
-            paramLabel = "FILE",
+            paramLabel = "FOLDER",
             description =
-                    "where to note how far the import is; default: a file in"
-                            + " $XDG_STATE_HOME/terrane or ~/.local/state/terrane")
-    private Optional<Path> stateFile = Optional.empty();
+                    "where to note how far imports are; default terrane/imports in"
+                            + " $XDG_STATE_HOME or ~/.local/state")
+    private Optional<Path> stateFolder = Optional.empty();
 
     @Option(
             names = "--retry-for",
@@ -84,26 +82,23 @@ public final class ImportOptions {
         var patience = Durations.parse("--retry-for", retryFor);
         boolean asJson = isJson || output.json();
         var progress = new ImportProgress(System.err, Screen.isInteractive(), clock);
-        try (var sql = client.open()) {
+        var address = client.address();
+        var security = client.security();
+        try (var sql = new SqlClient(address, security)) {
             var frontend = new RetryingFrontend(sql, patience, progress::note, clock);
-            var target = frontend.cluster() + " " + database.orElse("");
-            var state = ImportState.open(stateFile, source.identity(), target, isRestart);
             var choices =
-                    new ImportRun.Choices(database.orElse(TableName.SCHEMA), isDryRun, isConfirmed);
-            try (state) {
-                var run = new ImportRun(choices, frontend, state, progress);
-                var counts = source.run(run);
+                    new ImportRun.Choices(
+                            database,
+                            isDryRun,
+                            isConfirmed,
+                            isRestart,
+ security,
+                            stateFolder.orElseGet(ImportState::usualFolder));
+            try (var run = ImportRun.open(source.identity(), choices, frontend, progress)) {
+                var report = run.perform(source);
                 progress.erase();
-                var report = new ImportReport(isDryRun, run.planned(), counts, progress.totals());
                 System.out.println(asJson ? report.json().toString() : report.text());
                 return report.isComplete() ? ExitCode.OK : ExitCode.FAILED;
-            } catch (InterruptedException | TerraneException | UncheckedIOException e) {
-                if (state.hasAdvanced()) {
-                    progress.note(
-                            "stopped; what was sent stays. Repeat the command to continue from"
-                                    + " there");
-                }
-                throw e;
             }
         } finally {
             progress.erase();

@@ -1,11 +1,12 @@
 package terrane.cli.importing.run;
 
+import static terrane.cli.importing.run.CountComparison.number;
+
 import terrane.cli.output.Screen;
 import terrane.core.time.Clock;
 
 import java.io.PrintStream;
 import java.time.Duration;
-import java.util.Locale;
 
 /// Shows how far an import is: in one line that changes on a terminal, elsewhere in a plain line
 /// now and then. Thread-safe.
@@ -65,10 +66,6 @@ final class ImportProgress {
         long left = (long) Math.ceil(seconds * Math.max(0, total - done) / (done - firstDone));
         long percent = Math.min(100, (long) (100.0 * done / total));
         return "%s, %d%%, %s left".formatted(text, percent, time(Duration.ofSeconds(left)));
-    }
-
-    static String number(long value) {
-        return String.format(Locale.ROOT, "%,d", value);
     }
 
     static String time(Duration time) {

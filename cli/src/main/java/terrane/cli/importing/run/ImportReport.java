@@ -1,6 +1,6 @@
 package terrane.cli.importing.run;
 
-import static terrane.cli.importing.run.ImportProgress.number;
+import static terrane.cli.importing.run.CountComparison.number;
 
 import terrane.cli.output.OutputOptions;
 
@@ -12,26 +12,36 @@ import java.util.List;
 /// The result of an import, for people and for scripts.
 ///
 /// @param planned what a dry run would have created
+/// @param problems what was left out
 record ImportReport(
         boolean isDryRun,
         List<String> planned,
+        List<String> problems,
         List<CountComparison> counts,
         ImportProgress.Totals totals) {
-    /// Of more tables, the text lists only those with a difference.
+    /// Of more counts, the text lists only those with a difference.
     private static final int LISTED_MAX = 30;
 
     boolean isComplete() {
-        return isDryRun || counts.stream().allMatch(count -> count.unexplained() == 0);
+        return problems.isEmpty() && (isDryRun || doCountsAgree());
+    }
+
+    private boolean doCountsAgree() {
+        return counts.stream().allMatch(count -> count.unexplained() == 0);
     }
 
     String text() {
         var lines = new ArrayList<String>();
+        problems.forEach(problem -> lines.add("NOT IMPORTED: " + problem));
         if (isDryRun) {
             planned.forEach(step -> lines.add("Would do: " + step));
-            for (var count : counts) {
+            for (var count : counts.subList(0, Math.min(counts.size(), LISTED_MAX))) {
                 lines.add(
                         "%s: %s %s in the source"
                                 .formatted(count.name(), number(count.inSource()), count.unit()));
+            }
+            if (counts.size() > LISTED_MAX) {
+                lines.add(number(counts.size() - LISTED_MAX) + " more; --json lists them.");
             }
             lines.add("Dry run: would send %s rows; nothing was changed.".formatted(sent()));
             return String.join("\n", lines);
@@ -46,7 +56,7 @@ record ImportReport(
         listed.forEach(count -> describe(count, lines));
         if (listed.size() < counts.size()) {
             lines.add(
-                    "%s tables have exactly what the source has; --json lists them."
+                    "%s counts are exactly those of the source; --json lists them."
                             .formatted(number(counts.size() - listed.size())));
         }
         lines.add(
@@ -60,8 +70,11 @@ record ImportReport(
     }
 
     private String verdict() {
-        if (!isComplete()) {
+        if (!doCountsAgree()) {
             return "The counts DIFFER.";
+        }
+        if (!problems.isEmpty()) {
+            return "Parts of the source were NOT IMPORTED; see above.";
         }
         return counts.stream().allMatch(count -> count.reasons().isEmpty())
                 ? "The counts agree."
@@ -95,6 +108,7 @@ record ImportReport(
         var json = OutputOptions.object().put("dry_run", isDryRun).put("complete", isComplete());
         json.put("rows", totals.rows()).put("seconds", totals.elapsed().toMillis() / 1e3);
         planned.forEach(json.putArray("planned")::add);
+        problems.forEach(json.putArray("problems")::add);
         var tables = json.putArray("tables");
         for (var count : counts) {
             var table = tables.addObject().put("name", count.name()).put("unit", count.unit());

@@ -3,6 +3,9 @@ package terrane.cli.importing.run;
 import terrane.cli.client.SqlClient;
 import terrane.cli.client.SqlResult;
 import terrane.cli.output.Screen;
+import terrane.core.Address;
+import terrane.cli.client.ClientSecurity;
+import terrane.core.time.Clock;
 import terrane.core.ErrorCode;
 import terrane.core.Invariant;
 import terrane.core.TerraneException;
@@ -10,7 +13,12 @@ import terrane.core.TerraneException;
 import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import terrane.core.table.TableName;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -18,30 +26,101 @@ import java.util.Optional;
 /// What a source may use while it runs. Thread-safe.
 ///
 /// Requests block, and are repeated while the cluster is busy or away.
-public final class ImportRun {
+public final class ImportRun implements AutoCloseable {
     /// @param isConfirmed whether questions are answered with yes
-    record Choices(String database, boolean isDryRun, boolean isConfirmed) {}
+    record Choices(
+            Optional<String> database,
+            boolean isDryRun,
+            boolean isConfirmed,
+            boolean isRestart,
+ ClientSecurity security,
+            Path stateFolder) {}
+
+    /// What a run and its parts have in common. The lists are synchronized.
+    private record Shared(
+            String cluster, List<String> planned, List<String> problems, AtomicBoolean hasSent) {}
 
     private final Choices choices;
     private final RetryingFrontend frontend;
     private final ImportState state;
     private final ImportProgress progress;
-    private final List<String> planned = new ArrayList<>(); // guarded by this
+    private final Shared shared;
 
-    ImportRun(
+    private ImportRun(
             Choices choices,
             RetryingFrontend frontend,
             ImportState state,
-            ImportProgress progress) {
+            ImportProgress progress,
+            Shared shared) {
         this.choices = choices;
         this.frontend = frontend;
         this.state = state;
         this.progress = progress;
+        this.shared = shared;
+    }
+
+    static ImportRun open(
+            String identity, Choices choices, RetryingFrontend frontend, ImportProgress progress)
+            throws InterruptedException {
+        var shared =
+                new Shared(
+                        frontend.cluster(),
+                        Collections.synchronizedList(new ArrayList<>()),
+                        Collections.synchronizedList(new ArrayList<>()),
+                        new AtomicBoolean());
+        var target = shared.cluster() + " " + choices.database().orElse("");
+        var state = ImportState.open(choices.stateFolder(), identity, target, choices.isRestart());
+        if (choices.isRestart()) {
+            state.forget();
+        }
+        return new ImportRun(choices, frontend, state, progress, shared);
+    }
+
+    /// The same run with a state of its own, which all commands for this cluster share that name it.
+    /// The caller closes it, and decides what [#isRestart] forgets of it.
+    public ImportRun part(String identity) {
+        var own = ImportState.open(choices.stateFolder(), identity, shared.cluster(), isRestart());
+        return new ImportRun(choices, frontend, own, progress, shared);
+    }
+
+    ImportReport perform(ImportSource source) throws InterruptedException {
+        try {
+            var counts = source.run(this);
+            return new ImportReport(
+                    isDryRun(), shared.planned(), shared.problems(), counts, progress.totals());
+        } catch (InterruptedException | TerraneException | UncheckedIOException e) {
+            if (!shared.hasSent().get()) {
+                throw e;
+            }
+            note("stopped; what was sent stays. Repeat the command to continue from there");
+            if (e instanceof TerraneException.Rejected wrong
+                    && wrong.code() == ErrorCode.INVALID_ARGUMENT) {
+                // The exit code of a wrong argument promises that the command did nothing.
+                throw new TerraneException.Rejected(ErrorCode.PARTLY_WRITTEN, wrong.text(), e);
+            }
+            throw e;
+        }
     }
 
     /// `--db`, or `public`.
     public String database() {
-        return choices.database();
+        return choices.database().orElse(TableName.SCHEMA);
+    }
+
+    public Address frontendAddress() {
+        return frontend.client().address();
+    }
+
+    public ClientSecurity security() {
+        return choices.security();
+    }
+
+    public Clock clock() {
+        return frontend.clock();
+    }
+
+    public boolean isRestart() {
+        return choices.isRestart();
     }
 
     public boolean isDryRun() {
@@ -72,6 +151,7 @@ public final class ImportRun {
     public SqlClient.HttpReply post(String target, Map<String, String> headers, byte[] body)
             throws InterruptedException {
         Invariant.check(!isDryRun(), "a dry run writes nothing: target=%s", target);
+        shared.hasSent().set(true);
         return frontend.post(target, headers, body);
     }
 
@@ -134,12 +214,13 @@ public final class ImportRun {
     }
 
     /// Adds a statement or a sentence to what a dry run says that it would do.
-    public synchronized void plan(String text) {
-        planned.add(text);
+    public void plan(String text) {
+        shared.planned().add(text);
     }
 
-    synchronized List<String> planned() {
-        return List.copyOf(planned);
+    /// Names something of the source that is left out. The import goes on, and fails at its end.
+    public void problem(String text) {
+        shared.problems().add(text);
     }
 
     /// Shows a proposal and returns if the user agrees, has given `--yes`, or runs dry.
@@ -165,5 +246,10 @@ public final class ImportRun {
         if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).matches("y(es)?")) {
             throw TerraneException.rejected(ErrorCode.CANCELLED, "stopped at your wish");
         }
+    }
+
+    @Override
+    public void close() {
+        state.close();
     }
 }

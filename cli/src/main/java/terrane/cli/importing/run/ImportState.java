@@ -39,7 +39,6 @@ final class ImportState implements AutoCloseable {
 
     private @Nullable JsonNode position;
     private @Nullable FileChannel lock;
-    private boolean hasAdvanced;
 
     private ImportState(Path file, String source, String target) {
         this.file = file.toAbsolutePath();
@@ -49,17 +48,15 @@ final class ImportState implements AutoCloseable {
 
     /// Reads the file if there is one. Writes nothing.
     ///
-    /// @param named empty for the usual place
-    /// @param isRestart whether to disregard how far the import came
-    static ImportState open(Optional<Path> named, String source, String target, boolean isRestart) {
-        var file =
-                named.orElseGet(() -> folder().resolve(digest(source + "\n" + target) + ".json"));
+    /// @param isRestart whether a damaged file is disregarded
+    static ImportState open(Path folder, String source, String target, boolean isRestart) {
+        var file = folder.resolve(digest(source + "\n" + target) + ".json");
         var state = new ImportState(file, source, target);
         try {
             if (Files.exists(state.sibling(".lock"))) {
                 state.lock();
             }
-            state.read(isRestart, named.isPresent());
+            state.read(isRestart);
             return state;
         } catch (IOException e) {
             state.close();
@@ -70,7 +67,7 @@ final class ImportState implements AutoCloseable {
         }
     }
 
-    private static Path folder() {
+    static Path usualFolder() {
         var base =
                 variable("XDG_STATE_HOME")
                         .orElseGet(() ->
@@ -92,7 +89,7 @@ final class ImportState implements AutoCloseable {
         return Randomness.system().nextUuid().toString();
     }
 
-    private synchronized void read(boolean isRestart, boolean isNamed) throws IOException {
+    private synchronized void read(boolean isRestart) throws IOException {
         JsonNode json;
         try {
             json = JsonMapper.shared().readTree(Files.readAllBytes(file));
@@ -101,26 +98,16 @@ final class ImportState implements AutoCloseable {
         } catch (JacksonException e) {
             json = JsonMapper.shared().missingNode();
         }
-        boolean isState = json.path("terrane_import").asInt(0) == FORM;
-        // A file that the user has named by mistake is never replaced.
-        if (isRestart && (isState || !isNamed)) {
-            return;
+        if (json.path("terrane_import").asInt(0) == FORM) {
+            attempt = json.path("attempt").asString();
+            position = json.get("position");
+        } else if (!isRestart) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the state of the earlier import is damaged, or of a newer release; add"
+                            + " --restart to send everything: state=%s",
+                    file);
         }
-        if (!isState) {
-            throw refusal("is not the state of an import; delete it, or name another with --state");
-        }
-        if (!json.path("source").asString("").equals(source)
-                || !json.path("target").asString("").equals(target)) {
-            throw refusal(
-                    "belongs to another source, cluster or database; name another with --state, or"
-                            + " replace it with --restart");
-        }
-        attempt = json.path("attempt").asString();
-        position = json.get("position");
-    }
-
-    private TerraneException refusal(String text) {
-        return TerraneException.rejected(ErrorCode.INVALID_ARGUMENT, "%s %s", file, text);
     }
 
     private Path sibling(String suffix) {
@@ -147,7 +134,7 @@ final class ImportState implements AutoCloseable {
     private TerraneException anotherProcess() {
         return TerraneException.unavailable(
                 ErrorCode.NOT_READY,
-                "another process runs the same import; let it end, then repeat the command:"
+                "another process imports the same source or into the same table; let it end, then repeat the command:"
                         + " state=%s",
                 file);
     }
@@ -158,11 +145,6 @@ final class ImportState implements AutoCloseable {
 
     synchronized Optional<JsonNode> saved() {
         return Optional.ofNullable(position).map(JsonNode::deepCopy);
-    }
-
-    /// Whether this process has saved something.
-    synchronized boolean hasAdvanced() {
-        return hasAdvanced;
     }
 
     synchronized void forget() {
@@ -181,12 +163,11 @@ final class ImportState implements AutoCloseable {
             replace(JsonMapper.shared().writeValueAsBytes(json));
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    "cannot note how far the import is in %s (--state names another file)"
+                    "cannot note how far the import is in %s (--state names another folder)"
                             .formatted(file),
                     e);
         }
         position = reached.deepCopy();
-        hasAdvanced = true;
     }
 
     /// There was no lock file when this process read the state. If there is one now, another

@@ -37,6 +37,14 @@ final class RetryingFrontend {
         this.clock = clock;
     }
 
+    SqlClient client() {
+        return client;
+    }
+
+    Clock clock() {
+        return clock;
+    }
+
     /// Names the cluster, whichever of its frontends answers. A wrong address or login fails at
     /// once.
     String cluster() throws InterruptedException {
