@@ -92,7 +92,7 @@ public final class ImportOptions {
                             isDryRun,
                             isConfirmed,
                             isRestart,
- security,
+                            security,
                             stateFolder.orElseGet(ImportState::usualFolder));
             try (var run = ImportRun.open(source.identity(), choices, frontend, progress)) {
                 var report = run.perform(source);

@@ -1,27 +1,27 @@
 package terrane.cli.importing.run;
 
+import terrane.cli.client.ClientSecurity;
 import terrane.cli.client.SqlClient;
 import terrane.cli.client.SqlResult;
 import terrane.cli.output.Screen;
 import terrane.core.Address;
-import terrane.cli.client.ClientSecurity;
-import terrane.core.time.Clock;
 import terrane.core.ErrorCode;
 import terrane.core.Invariant;
 import terrane.core.TerraneException;
+import terrane.core.table.TableName;
+import terrane.core.time.Clock;
 
 import tools.jackson.databind.JsonNode;
 
-import java.util.ArrayList;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import terrane.core.table.TableName;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// What a source may use while it runs. Thread-safe.
 ///
@@ -33,7 +33,7 @@ public final class ImportRun implements AutoCloseable {
             boolean isDryRun,
             boolean isConfirmed,
             boolean isRestart,
- ClientSecurity security,
+            ClientSecurity security,
             Path stateFolder) {}
 
     /// What a run and its parts have in common. The lists are synchronized.
@@ -76,8 +76,8 @@ public final class ImportRun implements AutoCloseable {
         return new ImportRun(choices, frontend, state, progress, shared);
     }
 
-    /// The same run with a state of its own, which all commands for this cluster share that name it.
-    /// The caller closes it, and decides what [#isRestart] forgets of it.
+    /// The same run with a state of its own, which all commands for this cluster share that name
+    /// it. The caller closes it, and decides what [#isRestart] forgets of it.
     public ImportRun part(String identity) {
         var own = ImportState.open(choices.stateFolder(), identity, shared.cluster(), isRestart());
         return new ImportRun(choices, frontend, own, progress, shared);

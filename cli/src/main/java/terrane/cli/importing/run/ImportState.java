@@ -134,8 +134,8 @@ final class ImportState implements AutoCloseable {
     private TerraneException anotherProcess() {
         return TerraneException.unavailable(
                 ErrorCode.NOT_READY,
-                "another process imports the same source or into the same table; let it end, then repeat the command:"
-                        + " state=%s",
+                "another process imports the same source or into the same table; let it end, then"
+                        + " repeat the command: state=%s",
                 file);
     }
 
