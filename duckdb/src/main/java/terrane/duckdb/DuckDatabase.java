@@ -113,6 +113,11 @@ public final class DuckDatabase implements AutoCloseable {
         return open(limits, List.of(limits.folder()), clock);
     }
 
+    /// As [#openWithFiles(Limits, Clock)], with a second folder.
+    public static DuckDatabase openWithFiles(Limits limits, Path other, Clock clock) {
+        return open(limits, List.of(limits.folder(), other), clock);
+    }
+
     private static DuckDatabase open(Limits limits, List<Path> folders, Clock clock) {
         try {
             Files.createDirectories(limits.folder());

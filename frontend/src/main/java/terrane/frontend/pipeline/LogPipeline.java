@@ -12,6 +12,7 @@ import terrane.frontend.pipeline.Processors.Time;
 import terrane.frontend.write.log.LogRow;
 import terrane.frontend.write.log.LogValues;
 import terrane.query.value.SqlValue;
+import terrane.query.value.TimeFormat;
 
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -12,6 +12,7 @@ import terrane.frontend.catalog.YamlValue;
 import terrane.frontend.write.log.LogValues;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.value.IsoTimeParser;
+import terrane.query.value.TimeFormat;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;

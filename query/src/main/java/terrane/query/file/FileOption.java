@@ -33,7 +33,7 @@ public enum FileOption {
     FORCE_NULL(Use.READ, Scope.DELIMITED),
     FORCE_NOT_NULL(Use.READ, Scope.DELIMITED),
     FORCE_QUOTE(Use.WRITE, Scope.DELIMITED),
-    SPREADSHEET(Use.WRITE, Scope.DELIMITED),
+    SPREADSHEET(Use.BOTH, Scope.DELIMITED),
     PARALLELISM(Use.BOTH, Scope.ANY);
 
     private enum Use {

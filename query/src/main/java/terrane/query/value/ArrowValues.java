@@ -172,7 +172,7 @@ public final class ArrowValues {
         return rows.getFieldVectors().stream().map(vector -> value(vector, row)).toList();
     }
 
-    private static SqlValue value(FieldVector vector, int row) {
+    public static SqlValue value(FieldVector vector, int row) {
         if (vector.isNull(row)) {
             return new SqlValue.Null();
         }

@@ -227,13 +227,13 @@ public final class TypeCoercion {
         return new TypedValue.Whole(whole.value().longValue());
     }
 
-    static BigInteger minValue(ColumnType type) {
+    public static BigInteger minValue(ColumnType type) {
         return isUnsigned(type)
                 ? BigInteger.ZERO
                 : BigInteger.ONE.shiftLeft(bits(type) - 1).negate();
     }
 
-    static BigInteger maxValue(ColumnType type) {
+    public static BigInteger maxValue(ColumnType type) {
         if (type == ColumnType.UINT64) {
             return UINT64_MAX;
         }

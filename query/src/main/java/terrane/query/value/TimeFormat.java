@@ -1,6 +1,7 @@
-package terrane.frontend.pipeline;
+package terrane.query.value;
 
-import terrane.frontend.write.log.LogValues;
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -9,6 +10,7 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.time.format.SignStyle;
 import java.time.format.TextStyle;
 import java.time.temporal.ChronoField;
@@ -19,7 +21,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Reads times by a format of `strftime`, as Rust's library chrono writes them.
-final class TimeFormat {
+public final class TimeFormat {
     private static final Pattern PART =
             Pattern.compile("(?s)%[-_0]?(\\.?[369]?f|[:#]?z|.)|[^%]+|%");
 
@@ -34,10 +36,19 @@ final class TimeFormat {
     private final DateTimeFormatter formatter;
 
     /// @throws TerraneException.Rejected if the format has an unknown part
-    TimeFormat(String format) {
+    public TimeFormat(String format) {
+        this(format, ResolverStyle.SMART);
+    }
+
+    /// A format that refuses the 31st of February, and a time of day that it cannot complete.
+    public static TimeFormat strict(String format) {
+        return new TimeFormat(format, ResolverStyle.STRICT);
+    }
+
+    private TimeFormat(String format, ResolverStyle style) {
         var builder = new DateTimeFormatterBuilder().parseCaseInsensitive();
         append(builder, format);
-        formatter = builder.toFormatter(Locale.ENGLISH);
+        formatter = builder.toFormatter(Locale.ENGLISH).withResolverStyle(style);
     }
 
     private static void append(DateTimeFormatterBuilder builder, String format) {
@@ -77,7 +88,11 @@ final class TimeFormat {
             case "z", ":z", "#z" -> builder.appendPattern("[XXX][XX][X]");
             case "Z" -> builder.appendZoneText(TextStyle.SHORT);
             case "%" -> builder.appendLiteral('%');
-            default -> throw LogValues.invalid("a format of times has the unknown part %%%s", code);
+            default ->
+                    throw TerraneException.rejected(
+                            ErrorCode.INVALID_ARGUMENT,
+                            "a format of times has the unknown part %%%s",
+                            code);
         }
     }
 
@@ -89,13 +104,21 @@ final class TimeFormat {
 
     /// @param zone of a time without an offset
     /// @return empty if the text has another form
-    Optional<Instant> parse(String text, ZoneId zone) {
+    public Optional<Instant> parse(String text, ZoneId zone) {
         try {
             var parsed = formatter.parse(text);
             if (parsed.isSupported(ChronoField.INSTANT_SECONDS)) {
                 return Optional.of(Instant.from(parsed));
             }
             var time = Optional.ofNullable(parsed.query(TemporalQueries.localTime()));
+            if (time.isEmpty() && formatter.getResolverStyle() == ResolverStyle.STRICT) {
+                if (parsed.isSupported(ChronoField.HOUR_OF_AMPM)) {
+                    return Optional.empty();
+                }
+                if (parsed.isSupported(ChronoField.HOUR_OF_DAY)) {
+                    time = Optional.of(LocalTime.of(parsed.get(ChronoField.HOUR_OF_DAY), 0));
+                }
+            }
             return Optional.of(
                     LocalDate.from(parsed)
                             .atTime(time.orElse(LocalTime.MIDNIGHT))
