@@ -132,6 +132,12 @@ public final class IdempotencyWindow {
         return floor;
     }
 
+    /// Forgets the keys that stand for rows, because the rows are gone.
+    public void forgetContent() {
+        order.stream().map(Entry::key).filter(IdempotencyKey::isOfContent).forEach(offsets::remove);
+        order.removeIf(entry -> entry.key().isOfContent());
+    }
+
     /// Remembers the key of an applied record; offsets grow from call to call.
     public void add(IdempotencyKey key, WalOffset offset) {
         offsets.put(key, offset);

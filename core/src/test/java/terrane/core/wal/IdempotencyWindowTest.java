@@ -36,6 +36,23 @@ class IdempotencyWindowTest {
     }
 
     @Test
+    void onlyKeysOfContentAreForgottenWithTheRows() {
+        var content = new IdempotencyKey(IdempotencyKey.CONTENT, Long.MAX_VALUE, 0);
+        var window = new IdempotencyWindow(at(0));
+        window.add(content, at(1));
+        window.add(new IdempotencyKey(IdempotencyKey.CONTENT, 0, 0), at(2));
+        window.add(key(1), at(3));
+        var out = new ByteWriter();
+        window.image().encode(out);
+        assertThat(IdempotencyWindow.Image.decode(new ByteReader(out.toBytes())))
+                .isEqualTo(window.image());
+        window.forgetContent();
+        assertThat(window.find(content)).isEmpty();
+        assertThat(window.image().entries())
+                .containsExactly(new IdempotencyWindow.Entry(key(1), at(3)));
+    }
+
+    @Test
     void theOldestKeyIsForgottenAndTheFloorRises() {
         var window = new IdempotencyWindow(at(0));
         for (int i = 0; i < IdempotencyWindow.KEYS_MAX; i++) {

@@ -179,6 +179,7 @@ public final class RegionData implements AutoCloseable {
                 var batch = decoded.orElseGet(() -> decode(rows));
                 if (batch.isTruncate()) {
                     truncated = offset;
+                    keys.forgetContent();
                     deleted = DeletedTimes.NONE;
                     current.memtable.dropBelow(offset);
                 } else {

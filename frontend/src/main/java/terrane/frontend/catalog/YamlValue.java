@@ -146,9 +146,15 @@ public record YamlValue(Node node) {
     }
 
     public boolean flag(String key, boolean otherwise) {
-        return find(key)
-                .map(value -> value.oneOf("true", "false").equals("true"))
-                .orElse(otherwise);
+        return find(key).map(YamlValue::isTrue).orElse(otherwise);
+    }
+
+    /// YAML 1.2 has three spellings of each value, and YAML 1.1 more words.
+    private boolean isTrue() {
+        if (text().matches("(?i)true|yes|on")) {
+            return true;
+        }
+        return !text().matches("(?i)false|no|off") && oneOf("true", "false").equals("true");
     }
 
     /// The items of all these keys.

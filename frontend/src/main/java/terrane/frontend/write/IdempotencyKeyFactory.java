@@ -34,6 +34,13 @@ public final class IdempotencyKeyFactory {
         return new RequestKeys(self, sequence.incrementAndGet(), false);
     }
 
+    /// The key of one batch, derived from a hash of what identifies its rows: the same on every
+    /// frontend. A region forgets it when it is truncated. Of 32,768 remembered keys, another batch
+    /// has the same 63 bits once in 10^14 writes.
+    public static RequestKeys ofContent(long hash) {
+        return new RequestKeys(IdempotencyKey.CONTENT, hash >>> 1, false);
+    }
+
     /// Keys derived from the client's key: the same on every frontend.
     ///
     /// @param statement the number of the statement in its request

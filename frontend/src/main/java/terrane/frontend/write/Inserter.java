@@ -5,6 +5,7 @@ import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.rows.RegionBatch;
+import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchCodec;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
@@ -15,6 +16,7 @@ import terrane.frontend.write.PartialWriteReport.RegionReport;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -111,6 +113,54 @@ public final class Inserter {
         }
     }
 
+    /// A batch with a key of its own.
+    public record KeyedBatch(RegionBatch batch, IdempotencyKeyFactory.RequestKeys keys) {}
+
+    /// What became of the rows of one region: the first `writtenRows` are in the log, the next
+    /// `unknownRows` may be, and the others are not.
+    ///
+    /// @param error empty if all were written
+    public record RegionOutcome(
+            long writtenRows, long unknownRows, Optional<TerraneException> error) {}
+
+    /// @param regions in the order of the request
+    /// @param error what [#write] would throw
+    public record Outcomes(List<RegionOutcome> regions, Optional<TerraneException> error) {}
+
+    /// The number of the region of each row of one batch, which needs only the time, the tags and
+    /// the columns of the partition rule.
+    public int[] locate(Table table, RowBatch batch) {
+        var stored = LogicalRows.toStored(new TableRows(table, List.of(batch)));
+        return prunerOf(stored.table()).locate(stored.batches().getFirst());
+    }
+
+    /// Blocks until each region has written its batches or has failed, and throws no failure.
+    ///
+    /// @param regions for each region its batches in the order in which they must be written
+    public Outcomes writeEach(List<List<KeyedBatch>> regions, WriteDeadline deadline)
+            throws InterruptedException {
+        long bytes = regions.stream().mapToLong(Inserter::sizeBytes).sum();
+        try (var _ = budget.take(bytes)) {
+            var reports = sendKeyed(regions, deadline.nanos());
+            var outcomes =
+                    reports.stream()
+                            .map(each ->
+                                    new RegionOutcome(
+                                            each.writtenRows(), each.unknownRows(), each.error()))
+                            .toList();
+            try {
+                PartialWriteReport.check(reports);
+                return new Outcomes(outcomes, Optional.empty());
+            } catch (TerraneException e) {
+                return new Outcomes(outcomes, Optional.of(e));
+            }
+        }
+    }
+
+    private static long sizeBytes(List<KeyedBatch> batches) {
+        return batches.stream().mapToLong(each -> each.batch().bytes().length).sum();
+    }
+
     /// Deletes all rows that the table has when each region's record reaches its log. Blocks until
     /// all have.
     ///
@@ -132,12 +182,13 @@ public final class Inserter {
         PartialWriteReport.checkTruncate(name, sendAll(regions, keys, deadline().nanos()));
     }
 
-    /// Returns the pruner of this version of the table.
-    private boolean keepsRows(RegionId region) {
+    /// False for a region of a table with `ttl = 'instant'`.
+    public boolean keepsRows(RegionId region) {
         var table = dependencies.cache().table(region.table());
         return table.isEmpty() || !table.get().schema().keepsNoRows();
     }
 
+    /// Returns the pruner of this version of the table.
     private RegionPruner prunerOf(Table table) {
         if (pruners.size() > PRUNERS_MAX) {
             pruners.clear();
@@ -153,15 +204,24 @@ public final class Inserter {
     private List<RegionReport> sendAll(
             List<List<RegionBatch>> regions, IdempotencyKeyFactory.RequestKeys keys, long deadline)
             throws InterruptedException {
+        var keyed = new ArrayList<List<KeyedBatch>>(regions.size());
+        for (var batches : regions) {
+            keyed.add(batches.stream().map(batch -> new KeyedBatch(batch, keys)).toList());
+        }
+        return sendKeyed(keyed, deadline);
+    }
+
+    private List<RegionReport> sendKeyed(List<List<KeyedBatch>> regions, long deadline)
+            throws InterruptedException {
         if (regions.size() == 1) {
-            return List.of(send(regions.getFirst(), keys, deadline));
+            return List.of(send(regions.getFirst(), deadline));
         }
         var reports = new ArrayList<RegionReport>(regions.size());
         try (var tasks = Executors.newVirtualThreadPerTaskExecutor()) {
             var running = new ArrayList<Future<RegionReport>>(regions.size());
             try {
                 for (var batches : regions) {
-                    running.add(tasks.submit(() -> send(batches, keys, deadline)));
+                    running.add(tasks.submit(() -> send(batches, deadline)));
                 }
                 for (var report : running) {
                     reports.add(report.get());
@@ -179,21 +239,21 @@ public final class Inserter {
 
     /// Sends the batches one after the other: rows with the same tags and time must reach the log
     /// in the client's order.
-    private RegionReport send(
-            List<RegionBatch> batches, IdempotencyKeyFactory.RequestKeys keys, long deadline)
-            throws InterruptedException {
-        var first = batches.getFirst();
-        long total = batches.stream().mapToLong(RegionBatch::rowCount).sum();
-        long bytes = batches.stream().mapToLong(batch -> batch.bytes().length).sum();
+    private RegionReport send(List<KeyedBatch> batches, long deadline) throws InterruptedException {
+        var first = batches.getFirst().batch();
+        long total = batches.stream().mapToLong(each -> each.batch().rowCount()).sum();
+        long bytes = sizeBytes(batches);
         var report = new RegionReport(first.region(), first.table(), total);
         var ofRegion = trafficOf(first.region());
         var clock = dependencies.clock();
         try (var _ = ofRegion.budget.reserve(bytes);
                 var _ = ofRegion.sent.reserve(bytes, clock, clock.until(deadline))) {
-            for (var batch : batches) {
+            for (var keyed : batches) {
+                var batch = keyed.batch();
                 report.trying(batch.rowCount());
                 var under =
-                        new RegionBatchSender(dependencies, batch, keys, ofRegion, deadline).send();
+                        new RegionBatchSender(dependencies, batch, keyed.keys(), ofRegion, deadline)
+                                .send();
                 report.written(batch.rowCount(), under);
             }
         } catch (TerraneException e) {

@@ -12,6 +12,7 @@ import terrane.core.TerraneException.Uncertain;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Combines the results of all regions into the error that tells a client which rows were written
 /// and what to do.
@@ -54,6 +55,10 @@ final class PartialWriteReport {
             error = e;
         }
 
+        Optional<TerraneException> error() {
+            return Optional.ofNullable(error);
+        }
+
         long writtenRows() {
             return writtenRows;
         }
@@ -63,7 +68,7 @@ final class PartialWriteReport {
             return new WriteResult.Acknowledged(region, epoch);
         }
 
-        private long unknownRows() {
+        long unknownRows() {
             return error instanceof Uncertain ? triedRows : 0;
         }
 

@@ -163,7 +163,7 @@ class LogPipelineTest {
     }
 
     @Test
-    void newColumnTakesEveryValueAndAnExistingOneRefusesRows() {
+    void newColumnTakesEveryValueAndAnExistingOneGetsSiblings() {
         var first =
                 batch(
                         rows(
@@ -180,8 +180,12 @@ class LogPipelineTest {
                                 "",
                                 "{\"n\": \"7\"} {\"n\": 0.5} {\"n\": \"x\"} {\"n\": 1, \"N\": 2}"
                                         + " {\"\": 1}"));
-        assertThat(shown(second)).containsExactly("n=7");
-        assertThat(second.refused()).hasSize(4);
+        assertThat(shown(second))
+                .containsExactly(
+                        "n=7 n__float=null n__text=null",
+                        "n=null n__float=0.5 n__text=null",
+                        "n=null n__float=null n__text=x");
+        assertThat(second.refused()).hasSize(2);
     }
 
     @ParameterizedTest

@@ -27,6 +27,7 @@ import io.opentelemetry.exporter.otlp.logs.OtlpGrpcLogRecordExporter;
 import io.opentelemetry.exporter.otlp.metrics.OtlpGrpcMetricExporter;
 import io.opentelemetry.exporter.otlp.trace.OtlpGrpcSpanExporter;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.logs.SdkLoggerProvider;
 import io.opentelemetry.sdk.logs.export.BatchLogRecordProcessor;
 import io.opentelemetry.sdk.logs.export.LogRecordExporter;
@@ -34,7 +35,9 @@ import io.opentelemetry.sdk.metrics.SdkMeterProvider;
 import io.opentelemetry.sdk.metrics.export.MetricExporter;
 import io.opentelemetry.sdk.metrics.export.PeriodicMetricReader;
 import io.opentelemetry.sdk.resources.Resource;
+import io.opentelemetry.sdk.trace.ReadableSpan;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 
@@ -52,10 +55,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 /// Real exporters and shippers send metrics, logs and traces, and SQL, PromQL and Jaeger's API
 /// return them.
@@ -249,6 +254,105 @@ class TelemetryE2E {
         checkJaeger(trace);
     }
 
+    /// While the log stands still, the frontend's time for each write ends with an unknown outcome.
+    /// The exporters send again, and the first attempts are written too when the log goes on.
+    @Test
+    void exportersLoseNoSpanAndDoubleNoneWhileTheClusterCannotKeepUp() throws Exception {
+        // An exporter has at most five requests under way.
+        var batches = IntStream.range(0, 4).mapToObj(_ -> spans(1_000)).toList();
+        var count = "SELECT count(*), count(DISTINCT span_id) FROM opentelemetry_traces";
+        try (var patient = exporter(cluster.frontendPort("otlp.grpc"));
+                var added = cluster.addFrontend("frontend-hasty", "frontend.write.timeout=3s");
+                var hasty = exporter(added.otlpGrpc())) {
+            awaitSuccess(List.of(patient.export(spans(1))));
+            awaitSuccess(List.of(hasty.export(spans(1))));
+            double before = writeFailures(added.http());
+            List<CompletableResultCode> sent;
+            cluster.broker().pause();
+            try {
+                sent = batches.stream().map(hasty::export).toList();
+                await().atMost(TIMEOUT).until(() -> writeFailures(added.http()) > before);
+            } finally {
+                cluster.broker().resume();
+            }
+            awaitSuccess(sent);
+            assertThat(rows(count)).isEqualTo("[[4002,4002]]");
+
+            awaitSuccess(batches.stream().map(patient::export).toList());
+            assertThat(rows(count)).as("repeated at another frontend").isEqualTo("[[4002,4002]]");
+
+            cluster.sql("TRUNCATE TABLE " + DATABASE + ".opentelemetry_traces");
+            awaitSuccess(List.of(patient.export(batches.getFirst())));
+            assertThat(rows(count)).as("sent again after TRUNCATE").isEqualTo("[[1000,1000]]");
+            cluster.shutDown(added.process());
+        }
+    }
+
+    private static SpanExporter exporter(String address) {
+        return OtlpGrpcSpanExporter.builder()
+                .setEndpoint("http://" + address)
+                .addHeader(HEADER, DATABASE)
+                .setTimeout(TIMEOUT)
+                .build();
+    }
+
+    private static List<SpanData> spans(int count) {
+        try (var provider = SdkTracerProvider.builder().build()) {
+            var spans = new ArrayList<SpanData>();
+            for (int i = 0; i < count; i++) {
+                var span = provider.get("t").spanBuilder("step").setAttribute("i", i).startSpan();
+                span.end();
+                spans.add(((ReadableSpan) span).toSpanData());
+            }
+            return spans;
+        }
+    }
+
+    private static void awaitSuccess(List<CompletableResultCode> sent) {
+        var all = CompletableResultCode.ofAll(sent).join(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        assertThat(all.isSuccess()).as("%s", all.getFailureThrowable()).isTrue();
+    }
+
+    private double writeFailures(String http) throws Exception {
+        return cluster.calls()
+                .get("http://" + http + "/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("terrane_frontend_write_failures"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
+    }
+
+    private static String pricedSpan(int trace, String kind, String value) {
+        return """
+        {"resourceSpans": [{"scopeSpans": [{"spans": [
+          {"traceId": "%032x", "spanId": "eee19b7ec3c1b174", "startTimeUnixNano": "1000",
+           "attributes": [{"key": "price", "value": {"%s": "%s"}}]}]}]}]}
+        """
+                .formatted(trace, kind, value);
+    }
+
+    @Test
+    void jaegerShowsAndFindsValuesOfEveryKindUnderTheirKey() throws Exception {
+        var kinds = List.of("intValue", "doubleValue", "stringValue");
+        var values = List.of("9007199254740993", "2.5", "free");
+        for (int i = 0; i < kinds.size(); i++) {
+            var reply =
+                    post(
+                            "/v1/traces",
+                            "application/json",
+                            pricedSpan(i + 1, kinds.get(i), values.get(i)));
+            assertThat(reply.body()).doesNotContain("partialSuccess");
+        }
+        for (var value : values) {
+            var found = get("/v1/jaeger/api/traces?service=unknown_service&tag=price:" + value);
+            assertThat(found).hasSize(1);
+            var tags = found.at("/0/spans/0/tags");
+            assertThat(tags.findValuesAsString("key")).containsExactly("price");
+            assertThat(tags.findValuesAsString("value")).containsExactly(value);
+        }
+    }
+
     private String value(String promql) throws Exception {
         return get("/v1/prometheus/api/v1/query?query=" + HttpCalls.encoded(promql))
                 .at("/result/0/value/1")
@@ -382,11 +486,7 @@ class TelemetryE2E {
                                         client.bulk(
                                                         bulk(
                                                                 List.of(
-                                                                        Map.of(
-                                                                                "http",
-                                                                                Map.of(
-                                                                                        "status",
-                                                                                        "bad")),
+                                                                        Map.of("@timestamp", "bad"),
                                                                         first)))
                                                 .items();
                                 assertThat(items)

@@ -1,5 +1,6 @@
 package terrane.frontend.protocol.elasticsearch;
 
+import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.ColumnType;
 import terrane.frontend.pipeline.LogPipeline;
@@ -9,20 +10,23 @@ import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.protocol.http.HttpError;
 import terrane.frontend.protocol.logs.LogBodies;
+import terrane.frontend.protocol.logs.LogText;
+import terrane.frontend.write.RefusedRows;
 import terrane.frontend.write.log.LogRow;
 import terrane.frontend.write.log.LogValues;
 import terrane.frontend.write.log.LogWriter;
 import terrane.query.value.IsoTimeParser;
 
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /// Elasticsearch's bulk API, and what its clients ask before they use it. An index is a table, and
@@ -32,6 +36,9 @@ public record ElasticsearchApi(PipelineStore pipelines, LogWriter writer) {
 
     /// Shippers choose their requests by this.
     private static final String COMPATIBLE_VERSION = "8.16.0";
+
+    private static final String TIMESTAMP = "@timestamp";
+    private static final Pattern SHORT_TIME = Pattern.compile("\\d{4}(-\\d\\d(-\\d\\dT\\d\\d)?)?");
 
     /// One action of a request.
     ///
@@ -68,18 +75,18 @@ public record ElasticsearchApi(PipelineStore pipelines, LogWriter writer) {
                 },
                 (call, e) -> {
                     var error = HttpError.of(e);
+                    int status = e instanceof TerraneException.Uncertain ? 503 : error.status();
                     call.sendJson(
-                            error.status(),
-                            Map.of(
-                                    "status",
-                                    error.status(),
-                                    "error",
-                                    error("exception", error.text())));
+                            status,
+                            Map.of("status", status, "error", error("exception", error.text())));
                 });
     }
 
     private static Map<String, String> error(String type, String reason) {
-        return Map.of("type", type, "reason", reason);
+        var error = new LinkedHashMap<String, String>();
+        error.put("type", type);
+        error.put("reason", reason);
+        return error;
     }
 
     private static void info(ApiCall call) {
@@ -119,55 +126,78 @@ public record ElasticsearchApi(PipelineStore pipelines, LogWriter writer) {
                         .or(() -> PipelineStore.requested(call::header))
                         .orElse(LogPipeline.IDENTITY);
         var run = pipelines.start(name, call.session());
-        var actions = decode(call.body(false), call.pathPart("name"));
+        var source = LogText.of(call.contentType(), call.textBody(), false);
+        var actions = decode(source.text(), call.pathPart("name"));
         var field = call.parameter("msg_field");
-        var failures = new HashMap<Integer, String>();
-        var numbers = new LinkedHashMap<LogRow, Integer>();
-        for (int i = 0; i < actions.size(); i++) {
-            int number = i;
-            try {
-                var log = fields(actions.get(i), field, name.equals(LogPipeline.IDENTITY));
-                run.apply(log, actions.get(i).index()).ifPresent(row -> numbers.put(row, number));
-            } catch (TerraneException.Rejected e) {
-                failures.put(i, e.text());
-            }
+        var request =
+                writer.begin(
+                        RefusedRows.Protocol.ELASTICSEARCH,
+                        call.session(),
+                        call::header,
+                        run.now());
+        for (var action : actions) {
+            request.add(
+                    action.index(),
+                    action::document,
+                    () -> {
+                        List.of(action.index(), action.document()).forEach(source::check);
+                        return row(action, field, name.equals(LogPipeline.IDENTITY), run);
+                    });
         }
         var options = LogWriter.options(call::header);
-        writer.write(List.copyOf(numbers.keySet()), _ -> options, false, call.session())
-                .forEach((row, reason) -> failures.put(numbers.get(row), reason));
+        var result = request.write(_ -> options, false);
+        // Every shipper repeats a whole request, but not every one repeats single items.
+        if (result.incomplete().isPresent() && result.writtenRows() == 0) {
+            throw result.incomplete().get();
+        }
         var items =
                 IntStream.range(0, actions.size())
-                        .mapToObj(i -> item(actions.get(i), Optional.ofNullable(failures.get(i))));
-        call.sendJson(
-                200,
-                Map.of(
-                        "took",
-                        call.elapsedMillis(),
-                        "errors",
-                        !failures.isEmpty(),
-                        "items",
-                        items.toList()));
+                        .mapToObj(i ->
+                                item(
+                                        actions.get(i),
+                                        Optional.ofNullable(result.failures().get(i))));
+        // Fluent Bit looks for `"errors":false,"items":[` in a reply that is too long for it.
+        var reply = new LinkedHashMap<String, Object>();
+        reply.put("took", call.elapsedMillis());
+        reply.put("errors", !result.failures().isEmpty());
+        reply.put("items", items.toList());
+        call.sendJson(200, reply);
     }
 
-    private static Map<String, Object> item(Action action, Optional<String> failure) {
+    private static Map<String, Object> item(Action action, Optional<TerraneException> failure) {
         var result = new LinkedHashMap<String, Object>();
         result.put("_index", action.index());
         result.put("_id", action.id());
-        result.put("status", failure.isPresent() ? 400 : 201);
+        result.put("status", failure.map(ElasticsearchApi::status).orElse(201));
         failure.ifPresentOrElse(
-                reason -> result.put("error", error("document_parsing_exception", reason)),
+                e -> result.put("error", error(type(e), e.text())),
                 () -> result.put("result", "created"));
         return Map.of(action.name(), result);
     }
 
+    /// Logstash gives up an item only after 400, 404 or 409; it would repeat 403 and 413 for ever.
+    private static int status(TerraneException failure) {
+        if (failure instanceof TerraneException.Rejected) {
+            return 400;
+        }
+        return failure.code() == ErrorCode.OVERLOADED ? 429 : 503;
+    }
+
+    private static String type(TerraneException failure) {
+        return switch (status(failure)) {
+            case 429 -> "es_rejected_execution_exception";
+            case 503 -> "unavailable_shards_exception";
+            default ->
+                    failure.code() == ErrorCode.NOT_PERMITTED
+                            ? "security_exception"
+                            : "document_parsing_exception";
+        };
+    }
+
     /// @param index of actions that name none; may be empty
-    public static List<Action> decode(byte[] body, String index) {
+    public static List<Action> decode(String body, String index) {
         var actions = new ArrayList<Action>();
-        var lines =
-                new String(body, StandardCharsets.UTF_8)
-                        .lines()
-                        .filter(line -> !line.isBlank())
-                        .iterator();
+        var lines = body.lines().filter(line -> !line.isBlank()).iterator();
         while (lines.hasNext()) {
             var line = JsonMapper.shared().readTree(lines.next());
             var name =
@@ -185,17 +215,61 @@ public record ElasticsearchApi(PipelineStore pipelines, LogWriter writer) {
             actions.add(
                     new Action(
                             name,
-                            target.path("_index").asString(index),
-                            target.path("_id").asString(""),
+                            text(target.path("_index"), index),
+                            text(target.path("_id"), ""),
                             document));
         }
         return actions;
     }
 
+    private static String text(JsonNode value, String otherwise) {
+        return value.isValueNode() && !value.isNull() ? value.asString() : otherwise;
+    }
+
     /// @param field the only one that is taken: JSON in it is the log
     /// @param takesTime whether `@timestamp` becomes the row's time
-    public static Map<String, Object> fields(
-            Action action, Optional<String> field, boolean takesTime) {
+    /// @return empty if a filter leaves the document out
+    public static Optional<LogRow> row(
+            Action action, Optional<String> field, boolean takesTime, LogPipeline.Run run) {
+        var log = fields(action, field);
+        var given = Optional.ofNullable(takesTime ? log.get(TIMESTAMP) : null);
+        var time = given.flatMap(ElasticsearchApi::time);
+        time.ifPresent(instant ->
+                log.putIfAbsent(
+                        LogRow.TIME,
+                        new Processors.Time(instant, ColumnType.TIMESTAMP_NANOSECOND)));
+        var row = run.apply(log, action.index());
+        if (time.isPresent()) {
+            row = row.map(made -> made.timeFrom(TIMESTAMP));
+        } else if (given.isPresent()) {
+            var reason =
+                    "@timestamp is neither a time such as 2026-03-04T10:00:00Z nor milliseconds"
+                            + " since 1970; mend it, or read it with a pipeline: value="
+                            + TerraneException.quoted(LogValues.text(given.get()));
+            row = row.map(made -> made.distrustTime(reason));
+        }
+        return action.id().isEmpty() ? row : row.map(made -> made.identify(action.id()));
+    }
+
+    /// Elasticsearch's default format: ISO 8601, which may end behind any part, or milliseconds.
+    private static Optional<Instant> time(Object value) {
+        var text = LogValues.text(value);
+        if (value instanceof String && SHORT_TIME.matcher(text).matches()) {
+            text += "0000-01-01T00:00".substring(text.length());
+        }
+        var iso =
+                value instanceof String
+                        ? IsoTimeParser.parseInstant(text)
+                        : Optional.<Instant>empty();
+        try {
+            return iso.or(
+                    () -> Optional.of(LogValues.epoch(value, ColumnType.TIMESTAMP_MILLISECOND)));
+        } catch (TerraneException.Rejected _) {
+            return Optional.empty();
+        }
+    }
+
+    private static Map<String, Object> fields(Action action, Optional<String> field) {
         if (action.name().equals("update") || action.name().equals("delete")) {
             throw LogValues.invalid(
                     "Terrane only adds documents; use index or create, and DELETE in SQL");
@@ -213,14 +287,6 @@ public record ElasticsearchApi(PipelineStore pipelines, LogWriter writer) {
                     text.startsWith("{")
                             ? LogBodies.fields(Processors.parseJson(text))
                             : LogBodies.ofLine(text);
-        }
-        if (takesTime && log.get("@timestamp") instanceof String text) {
-            var time = IsoTimeParser.parseInstant(text);
-            if (time.isPresent()) {
-                log.putIfAbsent(
-                        LogRow.TIME,
-                        new Processors.Time(time.get(), ColumnType.TIMESTAMP_NANOSECOND));
-            }
         }
         return log;
     }

@@ -205,6 +205,26 @@ public final class ApiCall {
         return bytes;
     }
 
+    /// As [#body], for text, which may also be a file in gzip or zstd that no header announces.
+    public byte[] textBody() throws InterruptedException {
+        byte[] bytes = body(false);
+        int head = bytes.length < 4 ? 0 : ByteBuffer.wrap(bytes).getInt();
+        if (head >>> 16 != 0x1F8B && head != 0x28B52FFD && head != 0x502A4D18) {
+            return bytes;
+        }
+        release();
+        try (var counted = TextInput.unpacked(new ByteArrayInputStream(bytes));
+                var in = TextInput.unpacked(new ByteArrayInputStream(bytes))) {
+            reserve(counted.skip(Body.BYTES_MAX + 1L));
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new TerraneException.Rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the body begins like gzip or zstd, but is damaged or cut off",
+                    e);
+        }
+    }
+
     /// The body as text; of a form with a file, as `curl -F` sends it, the first part.
     public String file() throws InterruptedException {
         byte[] bytes = body(false);

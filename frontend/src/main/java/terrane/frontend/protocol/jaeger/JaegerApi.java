@@ -15,6 +15,7 @@ import terrane.frontend.protocol.http.HttpError;
 import terrane.frontend.protocol.otlp.OtlpSpans;
 import terrane.frontend.read.QueryService;
 import terrane.frontend.session.Session;
+import terrane.frontend.write.log.SiblingColumn;
 import terrane.query.promql.PromValues;
 import terrane.query.result.QueryResult;
 import terrane.query.value.SqlValue;
@@ -142,8 +143,12 @@ public record JaegerApi(QueryService queries, CatalogCache cache) {
                                             : "? IS NULL"));
             var schema = cache.table(name).map(Table::schema);
             for (var prefix : List.of(OtlpSpans.SPAN, OtlpSpans.RESOURCE, OtlpSpans.SCOPE)) {
-                schema.flatMap(known -> known.column(prefix + key))
-                        .ifPresent(column ->
+                var siblings =
+                        Stream.of(SiblingColumn.values())
+                                .map(each -> each.nameBeside(prefix + key));
+                Stream.concat(Stream.of(prefix + key), siblings)
+                        .flatMap(each -> schema.flatMap(known -> known.column(each)).stream())
+                        .forEach(column ->
                                 choices.add(Quoting.name(column.name()) + "::VARCHAR = ?"));
             }
             where(
@@ -284,10 +289,13 @@ public record JaegerApi(QueryService queries, CatalogCache cache) {
                         .where("trace_id IN (" + marks + ")", ids)
                         .run("SELECT * FROM %s ORDER BY \"timestamp\"");
         var traces = new HashMap<String, JaegerTrace>();
+        var columns = spans.columns().stream().map(column -> column.name()).toList();
+        var fields =
+                columns.stream().map(column -> SiblingColumn.fieldOf(column, columns)).toList();
         for (var row : spans.rows()) {
             var span = new LinkedHashMap<String, Object>();
             for (int i = 0; i < row.size(); i++) {
-                var column = spans.columns().get(i).name();
+                var column = fields.get(i);
                 Optional.ofNullable(row.get(i)).ifPresent(cell -> span.put(column, cell));
             }
             traces.computeIfAbsent(String.valueOf(span.get("trace_id")), JaegerTrace::new)

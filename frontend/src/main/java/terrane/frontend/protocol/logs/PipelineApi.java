@@ -2,7 +2,6 @@ package terrane.frontend.protocol.logs;
 
 import org.jspecify.annotations.Nullable;
 
-import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
 import terrane.core.catalog.CatalogObject;
@@ -13,6 +12,7 @@ import terrane.frontend.pipeline.PipelineStore;
 import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.statement.StatementExecutor;
+import terrane.frontend.write.RefusedRows;
 import terrane.frontend.write.log.LogBatch;
 import terrane.frontend.write.log.LogRow;
 import terrane.frontend.write.log.LogValues;
@@ -144,26 +144,23 @@ public record PipelineApi(StatementExecutor executor, PipelineStore pipelines, L
                         && !call.header("x-greptime-pipeline-params")
                                 .orElse("")
                                 .contains("skip_error=true");
-        var logs = LogBodies.read(call.contentType(), call.body(false));
-        var rows = new ArrayList<LogRow>();
-        int skipped = 0;
-        for (int i = 0; i < logs.size(); i++) {
-            try {
-                run.apply(logs.get(i), table).ifPresent(rows::add);
-            } catch (TerraneException.Rejected e) {
-                if (isStrict) {
-                    throw TerraneException.rejected(
-                            e.code(), "log %d: %s; nothing was written", i + 1, e.text());
-                }
-                skipped++;
-            }
-        }
+        var logs = LogBodies.split(call.contentType(), call.textBody(), isStrict);
+        var request =
+                writer.begin(RefusedRows.Protocol.INGEST, call.session(), call::header, run.now());
+        logs.forEach(
+                log -> request.add(table, log.text(), () -> run.apply(log.fields().get(), table)));
         var options = LogWriter.options(call::header);
-        int refused = writer.write(rows, _ -> options, isStrict, call.session()).size();
+        var result = request.write(_ -> options, isStrict);
+        var refusals = result.refusalsOrThrow();
         var reply = new LinkedHashMap<String, Object>();
-        reply.put("output", List.of(Map.of("affectedrows", rows.size() - refused)));
+        reply.put("output", List.of(Map.of("affectedrows", result.writtenRows())));
         if (!isStrict) {
-            reply.put("skipped", skipped + refused);
+            reply.put("skipped", refusals.size());
+        }
+        if (!refusals.isEmpty()) {
+            reply.put(
+                    "first_skipped",
+                    "log %d: %s".formatted(result.failures().firstKey() + 1, refusals.getFirst()));
         }
         reply.put("execution_time_ms", call.elapsedMillis());
         call.sendJson(200, reply);
@@ -172,7 +169,7 @@ public record PipelineApi(StatementExecutor executor, PipelineStore pipelines, L
     /// The body has the logs; or an object with them as `data`, and `pipeline` or `pipeline_name`.
     private void dryRun(ApiCall call) throws InterruptedException {
         var session = call.session();
-        var logs = LogBodies.read(call.contentType(), call.body(false));
+        var logs = LogBodies.read(call.contentType(), call.textBody());
         var name = call.parameter("pipeline_name");
         var own = Optional.<LogPipeline>empty();
         if (name.isEmpty() && logs.size() == 1 && logs.getFirst().containsKey("data")) {
@@ -212,7 +209,7 @@ public record PipelineApi(StatementExecutor executor, PipelineStore pipelines, L
         batch.refused().values().stream()
                 .findFirst()
                 .ifPresent(reason -> {
-                    throw LogValues.invalid("%s", reason);
+                    throw LogValues.invalid("%s", reason.text());
                 });
         var columns = batch.columns();
         var schema = new ArrayList<Map<String, Object>>();

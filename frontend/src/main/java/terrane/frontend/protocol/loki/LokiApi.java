@@ -1,12 +1,19 @@
 package terrane.frontend.protocol.loki;
 
+import com.google.protobuf.ByteString;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.frontend.pipeline.LogPipeline;
 import terrane.frontend.pipeline.PipelineStore;
 import terrane.frontend.pipeline.Processors;
 import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
+import terrane.frontend.protocol.logs.LogText;
 import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.RefusedRows;
 import terrane.frontend.write.log.LogRow;
 import terrane.frontend.write.log.LogValues;
 import terrane.frontend.write.log.LogWriter;
@@ -23,7 +30,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Loki's push API, in JSON or as Protocol Buffers packed with Snappy.
 public record LokiApi(PipelineStore pipelines, LogWriter writer) {
@@ -35,41 +45,95 @@ public record LokiApi(PipelineStore pipelines, LogWriter writer) {
     /// Each of them is repeated in every row of the stream.
     private static final int LABELS_MAX = 64;
 
+    /// Before the name of a label that one of the columns above has.
+    private static final String LABEL_PREFIX = "label_";
+
+    private static final List<String> QUERY_PATHS =
+            List.of(
+                    "query",
+                    "query_range",
+                    "labels",
+                    "label",
+                    "label/{name}/values",
+                    "series",
+                    "tail",
+                    "index/stats",
+                    "index/volume",
+                    "index/volume_range",
+                    "patterns",
+                    "detected_labels",
+                    "detected_fields");
+
     record Entry(
             Map<String, String> labels, Instant time, String line, Map<String, String> metadata) {}
 
-    public List<ApiEndpoint> endpoints() {
-        return List.of(
-                new ApiEndpoint("POST", "/v1/loki/api/v1/push", this::push),
-                new ApiEndpoint("POST", "/loki/api/v1/push", this::push));
+    /// One entry of a push.
+    ///
+    /// @param text its line, as far as it can be read
+    /// @param entry throws `Rejected` if it or its stream is malformed
+    public record Pushed(Supplier<String> text, Supplier<Entry> entry) {
+        /// @throws TerraneException.Rejected if it is malformed
+        public void check() {
+            var _ = entry.get();
+        }
     }
 
-    private void push(ApiCall call) throws IOException, InterruptedException {
+    public List<ApiEndpoint> endpoints() {
+        var endpoints = new ArrayList<ApiEndpoint>();
+        for (var root : List.of("/v1/loki/api/v1/", "/loki/api/v1/")) {
+            endpoints.add(new ApiEndpoint("POST", root + "push", call -> push(call, root)));
+            QUERY_PATHS.forEach(path ->
+                    endpoints.add(new ApiEndpoint("GET POST", root + path, LokiApi::query)));
+        }
+        return endpoints;
+    }
+
+    private static void query(ApiCall call) {
+        throw TerraneException.rejected(
+                ErrorCode.UNSUPPORTED,
+                "Terrane takes Loki's pushes, but has no LogQL; search with SQL at /v1/sql or by a"
+                        + " PostgreSQL data source: SELECT * FROM loki_logs WHERE line @@ 'error'");
+    }
+
+    /// As Loki does, it stores the good entries and answers 400 if there were others. Clients send
+    /// a push again after a 5xx, to the same path and in the same format.
+    private void push(ApiCall call, String root) throws IOException, InterruptedException {
+        boolean isJson = call.contentType().contains("json");
         var entries =
-                call.contentType().contains("json")
-                        ? decodeJson(call.body(false))
+                isJson
+                        ? decodeJson(call.contentType(), call.textBody())
                         : decodeProtobuf(call.body(true));
         var table =
                 call.header("x-greptime-log-table-name")
                         .or(() -> call.parameter("table"))
                         .orElse("loki_logs");
         var name = PipelineStore.requested(call::header);
-        var rows = new ArrayList<LogRow>();
-        if (name.isPresent()) {
-            var run = pipelines.start(name.get(), call.session());
-            entries.forEach(entry -> run.apply(fields(entry), table).ifPresent(rows::add));
-        } else {
-            var tags = new HashMap<String, Column>();
-            entries.forEach(entry -> rows.add(row(entry, table, tags)));
+        var run = pipelines.start(name.orElse(LogPipeline.IDENTITY), call.session());
+        var request =
+                writer.begin(RefusedRows.Protocol.LOKI, call.session(), call::header, run.now());
+        var tags = new HashMap<String, Column>();
+        // Tenants share the table, but an entry of one is no repetition of another's.
+        var route = root + isJson + call.header("x-scope-orgid").orElse("");
+        for (var pushed : entries) {
+            request.add(
+                    table,
+                    pushed.text(),
+                    () -> {
+                        var entry = pushed.entry().get();
+                        return name.isPresent()
+                                ? run.apply(fields(entry), table)
+                                        .map(row -> row.identifyAcrossRequests(route + entry))
+                                : Optional.of(
+                                        row(entry, table, tags).identifyAcrossRequests(route));
+                    });
         }
         var options = LogWriter.options(call::header);
-        var refused = writer.write(rows, _ -> options, false, call.session());
-        if (!refused.isEmpty()) {
+        var result = request.write(_ -> options, false);
+        var refusals = result.refusalsOrThrow();
+        if (!refusals.isEmpty()) {
             throw LogValues.invalid(
                     "%d lines were written and %d refused: %s",
-                    rows.size() - refused.size(),
-                    refused.size(),
-                    refused.values().iterator().next());
+                    result.writtenRows(), refusals.size(), refusals.getFirst());
         }
         call.send(204);
     }
@@ -78,8 +142,15 @@ public record LokiApi(PipelineStore pipelines, LogWriter writer) {
         var row = new LogRow(table).add(TIME, entry.time()).add(LINE, entry.line());
         row.add(METADATA, entry.metadata().isEmpty() ? null : entry.metadata());
         entry.labels()
-                .forEach((name, value) -> row.add(tags.computeIfAbsent(name, LogRow::tag), value));
+                .forEach((name, value) -> row.add(tags.computeIfAbsent(name, LokiApi::tag), value));
         return row;
+    }
+
+    private static Column tag(String label) {
+        boolean isTaken =
+                Stream.of(TIME, LINE, METADATA)
+                        .anyMatch(column -> column.name().equalsIgnoreCase(label));
+        return LogRow.tag(isTaken ? LABEL_PREFIX + label : label);
     }
 
     /// What a pipeline gets.
@@ -92,75 +163,119 @@ public record LokiApi(PipelineStore pipelines, LogWriter writer) {
         return log;
     }
 
-    public static List<Entry> decodeJson(byte[] body) {
-        var streams = JsonMapper.shared().readTree(body).path("streams");
+    /// @param type the content type
+    public static List<Pushed> decodeJson(String type, byte[] body) {
+        var source = LogText.of(type, body, false);
+        var streams = JsonMapper.shared().readTree(source.text()).path("streams");
         if (!streams.isArray()) {
             throw LogValues.invalid("the body has no list \"streams\"");
         }
-        var entries = new ArrayList<Entry>();
+        var entries = new ArrayList<Pushed>();
         for (var stream : streams) {
-            var labels = checked(texts(stream.path("stream")));
+            var labels = labels(() -> texts(stream.path("stream"), source));
             for (var value : stream.path("values")) {
-                if (!value.path(1).isString()) {
-                    throw LogValues.invalid("an entry is [\"nanoseconds since 1970\", \"line\"]");
-                }
-                var time = LogValues.epoch(value.path(0).asString(""), TIME.type());
-                entries.add(
-                        new Entry(labels, time, value.path(1).asString(), texts(value.path(2))));
+                entries.add(new Pushed(value::toString, () -> entry(labels.get(), value, source)));
             }
         }
         return entries;
     }
 
-    private static Map<String, String> texts(JsonNode object) {
+    private static Entry entry(Map<String, String> labels, JsonNode value, LogText source) {
+        if (!value.path(1).isString() || !value.path(0).isValueNode()) {
+            throw LogValues.invalid("an entry is [\"nanoseconds since 1970\", \"line\"]");
+        }
+        var time = LogValues.epoch(value.path(0).asString(""), TIME.type());
+        return new Entry(
+                labels, time, source.check(value.path(1).asString()), texts(value.path(2), source));
+    }
+
+    private static Map<String, String> texts(JsonNode object, LogText source) {
         if (object.isEmpty()) {
             return Map.of();
         }
         var texts = new TreeMap<String, String>();
-        object.properties()
-                .forEach(field ->
-                        texts.put(
-                                field.getKey(),
-                                field.getValue().isValueNode()
-                                        ? field.getValue().asString("")
-                                        : field.getValue().toString()));
+        for (var field : object.properties()) {
+            var value = field.getValue();
+            texts.put(
+                    source.check(field.getKey()),
+                    source.check(value.isValueNode() ? value.asString("") : value.toString()));
+        }
         return texts;
     }
 
-    private static Map<String, String> checked(Map<String, String> labels) {
-        if (labels.size() > LABELS_MAX) {
-            throw LogValues.invalid(
-                    "a stream has too many labels; send some as structured metadata: max=%d",
-                    LABELS_MAX);
+    /// Reads the labels of a stream once.
+    ///
+    /// @return throws for each entry if they are wrong
+    private static Supplier<Map<String, String>> labels(Supplier<Map<String, String>> reader) {
+        try {
+            var labels = reader.get();
+            if (labels.size() > LABELS_MAX) {
+                throw LogValues.invalid(
+                        "a stream has too many labels; send some as structured metadata: max=%d",
+                        LABELS_MAX);
+            }
+            return () -> labels;
+        } catch (TerraneException.Rejected e) {
+            return () -> {
+                throw e;
+            };
         }
-        return labels;
     }
 
     /// The message `logproto.PushRequest`.
-    public static List<Entry> decodeProtobuf(byte[] body) throws IOException {
-        var entries = new ArrayList<Entry>();
+    public static List<Pushed> decodeProtobuf(byte[] body) throws IOException {
+        var entries = new ArrayList<Pushed>();
         for (var stream : new ProtoMessage(body).all(1)) {
-            var labels = new TreeMap<String, String>();
-            // With a name before them, also no labels are a selector.
-            PromParser.selector("stream" + stream.text(1))
-                    .forEach(label -> labels.put(label.name(), label.value()));
-            labels.remove(Labels.NAME);
-            var _ = checked(labels);
+            var selector = stream.message(1);
+            var labels = labels(() -> parseLabels(text(selector)));
             for (var entry : stream.all(2)) {
-                var metadata = new TreeMap<String, String>();
+                var pairs = new ArrayList<Map.Entry<ProtoMessage, ProtoMessage>>();
                 for (var pair : entry.all(3)) {
-                    metadata.put(pair.text(1), pair.text(2));
+                    pairs.add(Map.entry(pair.message(1), pair.message(2)));
                 }
                 var time = entry.message(1);
-                var second = LogValues.epoch(time.number(1), ColumnType.TIMESTAMP_SECOND);
+                long second = time.number(1);
+                long nanos = Math.clamp(time.number(2), 0L, 999_999_999L);
+                var line = entry.message(2);
                 entries.add(
-                        new Entry(
-                                labels,
-                                second.plusNanos(Math.clamp(time.number(2), 0L, 999_999_999L)),
-                                entry.text(2),
-                                metadata));
+                        new Pushed(
+                                line::text,
+                                () -> {
+                                    var metadata = new TreeMap<String, String>();
+                                    pairs.forEach(pair ->
+                                            metadata.put(
+                                                    text(pair.getKey()), text(pair.getValue())));
+                                    var start =
+                                            LogValues.epoch(second, ColumnType.TIMESTAMP_SECOND);
+                                    return new Entry(
+                                            labels.get(),
+                                            start.plusNanos(nanos),
+                                            text(line),
+                                            metadata);
+                                }));
             }
         }
         return entries;
+    }
+
+    private static Map<String, String> parseLabels(String selector) {
+        var labels = new TreeMap<String, String>();
+        // With a name before them, also no labels are a selector.
+        PromParser.selector("stream" + selector)
+                .forEach(label -> labels.put(label.name(), label.value()));
+        labels.remove(Labels.NAME);
+        return labels;
+    }
+
+    private static String text(ProtoMessage field) {
+        var text = field.text();
+        if (text.indexOf('\uFFFD') >= 0
+                && !ByteString.copyFrom(field.bytes(), field.from(), field.length())
+                        .isValidUtf8()) {
+            throw LogValues.invalid(
+                    "the entry has bytes that are not UTF-8; have the shipper convert its"
+                            + " encoding");
+        }
+        return text;
     }
 }

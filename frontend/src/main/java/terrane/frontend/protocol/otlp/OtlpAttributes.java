@@ -7,6 +7,8 @@ import io.opentelemetry.proto.common.v1.KeyValue;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.frontend.write.log.LogValues;
+
 import tools.jackson.databind.json.JsonMapper;
 
 import java.time.Instant;
@@ -19,6 +21,9 @@ import java.util.Optional;
 
 /// Converts OpenTelemetry's attributes to what Jackson would make of them as JSON.
 public final class OtlpAttributes {
+    /// Stands for an id in JSON that is not hexadecimal, so that only its span or log is refused.
+    static final ByteString MALFORMED_ID = ByteString.copyFromUtf8("this id was not hexadecimal");
+
     private OtlpAttributes() {}
 
     /// Leaves out those without a value.
@@ -54,6 +59,9 @@ public final class OtlpAttributes {
 
     /// The id of a trace or a span; null if there is none.
     static @Nullable String hex(ByteString id) {
+        if (id.equals(MALFORMED_ID)) {
+            throw LogValues.invalid("an id is not hexadecimal, as OTLP's JSON demands");
+        }
         return id.isEmpty() ? null : HexFormat.of().formatHex(id.toByteArray());
     }
 

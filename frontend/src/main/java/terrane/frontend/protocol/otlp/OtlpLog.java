@@ -79,6 +79,22 @@ record OtlpLog(
         return row;
     }
 
+    /// Only the attribute `log.record.uid` tells a record that is sent again from an equal one.
+    LogRow identified(LogRow row) {
+        for (var attribute : log.getAttributesList()) {
+            if (attribute.getKey().equals("log.record.uid")) {
+                var id = attribute.getValue().getStringValue();
+                return id.isEmpty() ? row : row.identify(id);
+            }
+        }
+        return row;
+    }
+
+    /// For an operator who looks at refused rows.
+    String text() {
+        return OtlpAttributes.value(log.getBody()).map(OtlpAttributes::text).orElse("");
+    }
+
     /// What a pipeline gets.
     Map<String, Object> fields() {
         var fields = new LinkedHashMap<String, Object>();

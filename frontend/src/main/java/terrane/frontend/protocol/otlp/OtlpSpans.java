@@ -11,18 +11,19 @@ import io.opentelemetry.proto.trace.v1.Span;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.frontend.write.log.LogRow;
+import terrane.frontend.write.log.LogValues;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /// Converts OpenTelemetry's spans to rows with GreptimeDB's columns: each attribute has its own.
 ///
@@ -48,10 +49,23 @@ public final class OtlpSpans {
 
     private record Operation(String service, String name, String kind, Instant day) {}
 
+    /// A span with what it has in common with others.
+    ///
+    /// @param common the attributes of its resource and scope, by their columns
+    record Sent(Span span, String service, InstrumentationScope scope, Map<String, Object> common) {
+        /// For an operator who looks at refused rows.
+        String text() {
+            return "service=%s name=%s trace_id=%s span_id=%s"
+                    .formatted(
+                            service,
+                            span.getName(),
+                            HexFormat.of().formatHex(span.getTraceId().toByteArray()),
+                            HexFormat.of().formatHex(span.getSpanId().toByteArray()));
+        }
+    }
+
     private final String table;
-    private final List<LogRow> spans = new ArrayList<>();
-    private final Set<Operation> operations = new LinkedHashSet<>();
-    private int refusedCount;
+    private final List<Sent> spans = new ArrayList<>();
 
     OtlpSpans(ExportTraceServiceRequest request, String table) {
         this.table = table;
@@ -66,18 +80,29 @@ public final class OtlpSpans {
                 attributes.forEach((key, value) -> common.put(RESOURCE + key, value));
                 OtlpAttributes.of(scope.getScope().getAttributesList())
                         .forEach((key, value) -> common.put(SCOPE + key, value));
-                scope.getSpansList().forEach(span -> add(span, service, scope.getScope(), common));
+                scope.getSpansList()
+                        .forEach(span ->
+                                spans.add(new Sent(span, service, scope.getScope(), common)));
             }
         }
     }
 
-    private void add(
-            Span span, String service, InstrumentationScope scope, Map<String, Object> common) {
-        if (span.getTraceId().size() != 16
-                || span.getSpanId().size() != 8
-                || common.size() + span.getAttributesCount() > ATTRIBUTES_MAX) {
-            refusedCount++;
-            return;
+    List<Sent> spans() {
+        return spans;
+    }
+
+    /// @throws terrane.core.TerraneException.Rejected if the span cannot be stored
+    LogRow row(Sent sent) {
+        var span = sent.span();
+        var scope = sent.scope();
+        if (span.getTraceId().size() != 16 || span.getSpanId().size() != 8) {
+            throw LogValues.invalid(
+                    "a span needs a trace id of 16 bytes and a span id of 8; in JSON they are"
+                            + " hexadecimal");
+        }
+        if (sent.common().size() + span.getAttributesCount() > ATTRIBUTES_MAX) {
+            throw LogValues.invalid(
+                    "a span has at most %d attributes with those of its resource", ATTRIBUTES_MAX);
         }
         var start = OtlpAttributes.time(span.getStartTimeUnixNano());
         var row =
@@ -102,23 +127,17 @@ public final class OtlpSpans {
                         .add("trace_state", span.getTraceState())
                         .add("scope_name", scope.getName())
                         .add("scope_version", scope.getVersion())
-                        .add(SERVICE, service)
+                        .add(SERVICE, sent.service())
                         .add(
                                 field("span_events", JSON),
                                 span.getEventsList().stream().map(OtlpSpans::event).toList())
                         .add(
                                 field("span_links", JSON),
                                 span.getLinksList().stream().map(OtlpSpans::link).toList());
-        common.forEach(row::add);
+        sent.common().forEach(row::addAttribute);
         OtlpAttributes.of(span.getAttributesList())
-                .forEach((key, value) -> row.add(SPAN + key, value));
-        spans.add(row);
-        operations.add(
-                new Operation(
-                        service,
-                        span.getName(),
-                        span.getKind().name(),
-                        start.truncatedTo(ChronoUnit.DAYS)));
+                .forEach((key, value) -> row.addAttribute(SPAN + key, value));
+        return row.identify("span"); // its ids are among its values
     }
 
     private static Map<String, Object> event(Span.Event event) {
@@ -142,25 +161,31 @@ public final class OtlpSpans {
                         "attributes", OtlpAttributes.of(link.getAttributesList())));
     }
 
-    /// Those of the spans, then those of the operations.
-    List<LogRow> rows() {
-        var rows = new ArrayList<>(spans);
-        for (var operation : operations) {
-            rows.add(
-                    new LogRow(table + OPERATIONS)
-                            .add(TIME, operation.day())
-                            .add(SERVICE, operation.service())
-                            .add(LogRow.tag("span_name"), operation.name())
-                            .add(LogRow.tag("span_kind"), operation.kind()));
-        }
-        return rows;
+    /// The rows of the table of operations.
+    ///
+    /// @param isStored by the number of a span
+    List<LogRow> operations(IntPredicate isStored) {
+        return IntStream.range(0, spans.size())
+                .filter(isStored)
+                .mapToObj(spans::get)
+                .map(OtlpSpans::operation)
+                .distinct()
+                .map(operation ->
+                        new LogRow(table + OPERATIONS)
+                                .add(TIME, operation.day())
+                                .add(SERVICE, operation.service())
+                                .add(LogRow.tag("span_name"), operation.name())
+                                .add(LogRow.tag("span_kind"), operation.kind()))
+                .toList();
     }
 
-    /// One reason for each span that is left out.
-    List<String> refusals() {
-        return Collections.nCopies(
-                refusedCount,
-                "a span needs its ids, and has at most %d attributes with those of its resource"
-                        .formatted(ATTRIBUTES_MAX));
+    private static Operation operation(Sent sent) {
+        var span = sent.span();
+        var start = OtlpAttributes.time(span.getStartTimeUnixNano());
+        return new Operation(
+                sent.service(),
+                span.getName(),
+                span.getKind().name(),
+                start.truncatedTo(ChronoUnit.DAYS));
     }
 }

@@ -24,9 +24,10 @@ import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.protocol.http.HttpError;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.RefusedRows;
 import terrane.frontend.write.WriteService;
-import terrane.frontend.write.log.LogRow;
 import terrane.frontend.write.log.LogWriter;
+import terrane.query.text.TextInput;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -34,6 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -75,7 +77,7 @@ public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipe
         }
 
         /// OTLP writes ids in hexadecimal digits, where the JSON of Protocol Buffers has Base64.
-        Message decodeJson(byte[] body) throws IOException {
+        Message decodeJson(String body) throws IOException {
             var tree = JsonMapper.shared().readTree(body);
             convertIds(tree);
             var request = request();
@@ -84,7 +86,7 @@ public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipe
         }
     }
 
-    private static void convertIds(JsonNode node) throws IOException {
+    private static void convertIds(JsonNode node) {
         for (var name :
                 List.of(
                         "traceId",
@@ -95,12 +97,11 @@ public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipe
                         "parent_span_id")) {
             if (node.path(name).isString()) {
                 var id = node.path(name).asString();
-                if (id.length() % 2 == 1 || !id.chars().allMatch(HexFormat::isHexDigit)) {
-                    throw new IOException(
-                            "an id is not hexadecimal: " + TerraneException.quoted(id));
-                }
-                ((ObjectNode) node)
-                        .put(name, Base64.getEncoder().encodeToString(HexFormat.of().parseHex(id)));
+                byte[] bytes =
+                        id.length() % 2 == 0 && id.chars().allMatch(HexFormat::isHexDigit)
+                                ? HexFormat.of().parseHex(id)
+                                : OtlpAttributes.MALFORMED_ID.toByteArray();
+                ((ObjectNode) node).put(name, Base64.getEncoder().encodeToString(bytes));
             }
         }
         for (var child : node) {
@@ -112,14 +113,21 @@ public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipe
     ///
     /// @param request from [Signal#decode]
     /// @return the response
+    /// @throws TerraneException.Unavailable if the exporter should send the request again, even if
+    ///   a part of it was written
     public Message write(
             Message request, Session session, Function<String, Optional<String>> headers)
             throws InterruptedException {
-        return switch (request) {
-            case ExportMetricsServiceRequest given -> writeMetrics(given, session, headers);
-            case ExportLogsServiceRequest given -> writeLogs(given, session, headers);
-            default -> writeSpans((ExportTraceServiceRequest) request, session, headers);
-        };
+        try {
+            return switch (request) {
+                case ExportMetricsServiceRequest given -> writeMetrics(given, session, headers);
+                case ExportLogsServiceRequest given -> writeLogs(given, session, headers);
+                default -> writeSpans((ExportTraceServiceRequest) request, session, headers);
+            };
+        } catch (TerraneException.Uncertain | TerraneException.Corrupt e) {
+            // Exporters drop their data after 500 and UNKNOWN.
+            throw new TerraneException.Unavailable(e.code(), e.text(), Duration.ofSeconds(1), e);
+        }
     }
 
     private Message writeMetrics(
@@ -151,20 +159,19 @@ public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipe
                         .orElse(List.of());
         var name = PipelineStore.requested(headers);
         var run = pipelines.start(name.orElse(LogPipeline.IDENTITY), session);
-        var rows = new ArrayList<LogRow>();
-        var refusals = new ArrayList<String>();
+        var writing = logs.begin(RefusedRows.Protocol.OTLP_LOGS, session, headers, run.now());
         for (var log : OtlpLog.all(request)) {
-            try {
-                (name.isPresent()
-                                ? run.apply(log.fields(), table)
-                                : Optional.of(log.row(table, tags, run.now())))
-                        .ifPresent(rows::add);
-            } catch (TerraneException.Rejected e) {
-                refusals.add(e.text());
-            }
+            writing.add(
+                    table,
+                    log::text,
+                    () ->
+                            (name.isPresent()
+                                            ? run.apply(log.fields(), table)
+                                            : Optional.of(log.row(table, tags, run.now())))
+                                    .map(log::identified));
         }
         var options = LogWriter.options(headers);
-        refusals.addAll(logs.write(rows, _ -> options, false, session).values());
+        var refusals = writing.write(_ -> options, false).refusalsOrThrow();
         var response = ExportLogsServiceResponse.newBuilder();
         if (!refusals.isEmpty()) {
             response.setPartialSuccess(
@@ -186,21 +193,25 @@ public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipe
         // A day's operations have the time of its start, so they must not expire with its first
         // spans.
         var ofOperations = Map.of("merge_mode", "last_row", TableSchema.TTL, "90d");
-        var refusals = new ArrayList<>(spans.refusals());
-        refusals.addAll(
-                logs.write(
-                                spans.rows(),
-                                name -> name.equals(table) ? options : ofOperations,
-                                false,
-                                session)
-                        .values());
+        var writing = logs.begin(RefusedRows.Protocol.OTLP_TRACES, session, headers, logs.now());
+        spans.spans()
+                .forEach(
+                        span -> writing.add(table, span::text, () -> Optional.of(spans.row(span))));
+        writing.addSummary(spans.operations(writing::isAccepted));
+        var result = writing.write(name -> name.equals(table) ? options : ofOperations, false);
+        var refusals = result.refusalsOrThrow();
         var response = ExportTraceServiceResponse.newBuilder();
-        if (!refusals.isEmpty()) {
-            response.setPartialSuccess(
-                    ExportTracePartialSuccess.newBuilder()
-                            .setRejectedSpans(refusals.size())
-                            .setErrorMessage(refusals.getFirst()));
-        }
+        refusals.stream()
+                .findFirst()
+                .or(() ->
+                        result.warning()
+                                .map(text ->
+                                        "the spans are stored, but not their operations: " + text))
+                .ifPresent(message ->
+                        response.setPartialSuccess(
+                                ExportTracePartialSuccess.newBuilder()
+                                        .setRejectedSpans(refusals.size())
+                                        .setErrorMessage(message)));
         return response.build();
     }
 
@@ -225,7 +236,8 @@ public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipe
     private void answer(Signal signal, ApiCall call) throws IOException, InterruptedException {
         var request =
                 isJson(call)
-                        ? signal.decodeJson(call.body(false))
+                        ? signal.decodeJson(
+                                TextInput.ofBody(call.contentType()).text(call.textBody()))
                         : signal.decode(call.body(false));
         var response = write(request, call.session(), call::header);
         if (isJson(call)) {
@@ -238,10 +250,10 @@ public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipe
         }
     }
 
-    /// The body is a `google.rpc.Status`. Exporters send again after 503, but not after 500.
+    /// The body is a `google.rpc.Status`.
     private static void fail(ApiCall call, TerraneException e) {
         var error = HttpError.of(e);
-        int status = e instanceof TerraneException.Uncertain ? 503 : error.status();
+        int status = error.status();
         if (isJson(call)) {
             call.sendJson(status, Map.of("message", error.text()));
         } else {

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoField;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Converts the values of logs, which are what Jackson makes of JSON, and [Instant]s.
@@ -26,6 +27,14 @@ public final class LogValues {
     private static final TypedValue TYPED_NULL = new TypedValue.Null();
 
     private static final Pattern EPOCH = Pattern.compile("-?[0-9]{1,19}(\\.[0-9]{1,18})?");
+
+    private static final Pattern NUMBER =
+            Pattern.compile("[+-]?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([eE][+-]?[0-9]{1,8})?");
+    private static final Pattern LONG_DIGITS = Pattern.compile("-?[0-9]{16,1000}");
+    private static final int NUMBER_CHARS_MAX = 1_000;
+
+    /// A `double` holds every whole number up to this one.
+    private static final long EXACT_MAX = 1L << 53;
 
     private LogValues() {}
 
@@ -47,7 +56,7 @@ public final class LogValues {
                 : value.toString();
     }
 
-    /// Casts as SQL does, but cuts no fraction off a number.
+    /// Casts as SQL does, but cuts no fraction off a number, and takes only 0 and 1 as Booleans.
     ///
     /// @throws TerraneException.Rejected if the value does not fit
     public static TypedValue convert(Object value, Column column) {
@@ -65,10 +74,55 @@ public final class LogValues {
             return new TypedValue.Whole(inUnit(time, type));
         }
         var constant = constant(value);
-        boolean hasFraction = value instanceof Double real && real % 1 != 0;
-        boolean isCast = !hasFraction || type.physical() != ColumnType.Physical.LONG;
         return TypeCoercion.toValueOf(
-                isCast ? TypeCoercion.cast(constant, type) : constant, column, Instant.EPOCH);
+                wouldBeCut(value, type) ? constant : TypeCoercion.cast(constant, type),
+                column,
+                Instant.EPOCH);
+    }
+
+    private static boolean wouldBeCut(Object value, ColumnType type) {
+        if (type.equals(ColumnType.BOOLEAN)) {
+            return value instanceof Number;
+        }
+        if (type.physical() != ColumnType.Physical.LONG) {
+            return false;
+        }
+        return value instanceof Double real
+                ? real % 1 != 0
+                : value instanceof String text
+                        && !isSmallNumber(text)
+                        && decimal(text)
+                                .filter(n -> n.stripTrailingZeros().scale() > 0)
+                                .isPresent();
+    }
+
+    private static Optional<BigDecimal> decimal(String text) {
+        var stripped = text.strip();
+        return stripped.length() <= NUMBER_CHARS_MAX && NUMBER.matcher(stripped).matches()
+                ? Optional.of(new BigDecimal(stripped))
+                : Optional.empty();
+    }
+
+    /// Whether this is a whole number, or its digits, that a `DOUBLE` would change.
+    static boolean isRoundedAsDouble(Object value) {
+        return switch (value) {
+            case Long whole ->
+                    (whole > EXACT_MAX || whole < -EXACT_MAX)
+                            && new BigDecimal(whole.doubleValue()).compareTo(new BigDecimal(whole))
+                                    != 0;
+            // JavaScript writes its numbers below 10^21 with all their places.
+            case BigInteger whole ->
+                    !Double.isFinite(whole.doubleValue())
+                            || !BigDecimal.valueOf(whole.doubleValue())
+                                    .toBigInteger()
+                                    .equals(whole);
+            case String text when LONG_DIGITS.matcher(text).matches() -> {
+                var whole = new BigInteger(text);
+                yield isRoundedAsDouble(
+                        whole.bitLength() < 64 ? (Object) whole.longValue() : whole);
+            }
+            default -> false;
+        };
     }
 
     private static SqlValue constant(Object value) {

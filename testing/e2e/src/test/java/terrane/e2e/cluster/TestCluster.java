@@ -155,6 +155,11 @@ public final class TestCluster implements AutoCloseable {
 
     private Child frontend(
             String name, String http, Map<String, String> ports, List<String> everybody) {
+        return child(name, "frontend", 300, frontendSettings(name, http, ports, everybody));
+    }
+
+    private List<String> frontendSettings(
+            String name, String http, Map<String, String> ports, List<String> everybody) {
         var settings = new ArrayList<>(everybody);
         settings.add("frontend.http.bind=" + http);
         PROTOCOLS.forEach(each ->
@@ -165,7 +170,7 @@ public final class TestCluster implements AutoCloseable {
         // Longer than any fault in these tests, so that held writes need not fail.
         settings.add("frontend.write.timeout=60s");
         settings.add("frontend.drain=1ms"); // there is no load balancer
-        return child(name, "frontend", 300, settings);
+        return settings;
     }
 
     /// Starts a cluster with the usual settings on an empty folder, and waits until it is ready.
@@ -380,6 +385,31 @@ public final class TestCluster implements AutoCloseable {
             frontendHttp = http;
             shutDown(other);
         }
+    }
+
+    /// A frontend beside the cluster's own.
+    ///
+    /// @param http `host:port`, as is `otlpGrpc`
+    public record AddedFrontend(Child process, String http, String otlpGrpc)
+            implements AutoCloseable {
+        @Override
+        public void close() {
+            process.close();
+        }
+    }
+
+    /// Starts one more frontend, and waits until it is ready. The caller must close it.
+    ///
+    /// @param settings override those of the other frontend
+    public AddedFrontend addFrontend(String name, String... settings) throws IOException {
+        var ports = Ports.free(2).stream().map(port -> host("frontend-0") + ":" + port).toList();
+        var all =
+                frontendSettings(
+                        name, ports.get(0), Map.of("otlp.grpc", ports.get(1)), sharedSettings());
+        all.addAll(List.of(settings));
+        var added = child(name, "frontend", 300, all);
+        restart(added);
+        return new AddedFrontend(added, ports.get(0), ports.get(1));
     }
 
     /// Waits until the role at this address says that the next process may be restarted.

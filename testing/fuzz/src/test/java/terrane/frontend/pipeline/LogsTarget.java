@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.frontend.protocol.elasticsearch.ElasticsearchApi;
 import terrane.frontend.protocol.logs.LogBodies;
+import terrane.frontend.protocol.logs.LogText;
 import terrane.frontend.protocol.loki.LokiApi;
 import terrane.frontend.write.log.LogBatch;
 import terrane.frontend.write.log.LogRow;
@@ -27,17 +28,27 @@ public final class LogsTarget {
         byte[] body = Arrays.copyOfRange(input, Math.min(1, input.length), input.length);
         try {
             switch (input.length == 0 ? 0 : input[0] & 3) {
-                case 0 -> LokiApi.decodeJson(body);
-                case 1 -> LokiApi.decodeProtobuf(body);
-                case 2 ->
-                        ElasticsearchApi.decode(body, "logs")
-                                .forEach(action ->
-                                        ElasticsearchApi.fields(action, Optional.of("m"), true));
-                default -> run(LogPipeline.identity(Optional.empty()), LogBodies.read("", body));
+                case 0 -> LokiApi.decodeJson("", body).forEach(LokiApi.Pushed::check);
+                case 1 -> LokiApi.decodeProtobuf(body).forEach(LokiApi.Pushed::check);
+                case 2 -> bulk(body);
+                default -> run(LogPipeline.identity(Optional.empty()), leniently(body));
             }
         } catch (IOException | JacksonException e) {
             throw new TerraneException.Rejected(ErrorCode.INVALID_ARGUMENT, "malformed", e);
         }
+    }
+
+    private static void bulk(byte[] body) {
+        var pipeline = LogPipeline.identity(Optional.empty());
+        var run = new LogPipeline.Run(pipeline, Instant.EPOCH, _ -> pipeline);
+        ElasticsearchApi.decode(LogText.of("", body, false).text(), "logs")
+                .forEach(action -> ElasticsearchApi.row(action, Optional.of("m"), true, run));
+    }
+
+    private static List<Map<String, Object>> leniently(byte[] body) {
+        var logs = LogBodies.split("", body, false);
+        var _ = logs.stream().map(log -> log.text().get()).toList();
+        return logs.stream().map(log -> log.fields().get()).toList();
     }
 
     /// The first line is a log, the rest its pipeline.

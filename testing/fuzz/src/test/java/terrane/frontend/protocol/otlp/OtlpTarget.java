@@ -7,6 +7,7 @@ import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.frontend.pipeline.LogsTarget;
+import terrane.query.text.TextInput;
 
 import tools.jackson.core.JacksonException;
 
@@ -28,12 +29,14 @@ public final class OtlpTarget {
         byte[] body = Arrays.copyOfRange(input, Math.min(1, input.length), input.length);
         try {
             switch (body.length > 0 && body[0] == '{'
-                    ? signal.decodeJson(body)
+                    ? signal.decodeJson(TextInput.ofBody("").text(body))
                     : signal.decode(body)) {
                 case ExportMetricsServiceRequest metrics ->
                         OtlpMetrics.convert(metrics, _ -> Optional.empty());
-                case ExportTraceServiceRequest spans ->
-                        LogsTarget.convert(new OtlpSpans(spans, "spans").rows());
+                case ExportTraceServiceRequest request -> {
+                    var spans = new OtlpSpans(request, "spans");
+                    LogsTarget.convert(spans.spans().stream().map(spans::row).toList());
+                }
                 case Object logs ->
                         LogsTarget.convert(
                                 OtlpLog.all((ExportLogsServiceRequest) logs).stream()
