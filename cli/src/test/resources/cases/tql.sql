@@ -91,3 +91,27 @@ ALIGN '1m' ORDER BY job;
 
 DELETE FROM m WHERE val IN (SELECT v FROM (TQL EVAL (0, 0, '1s') m AS v));
 error: cannot have TQL
+
+-- Ties do not depend on the order of regions.
+CREATE TABLE tied (k STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, v DOUBLE) PARTITION ON COLUMNS (k) (k >= 'b', k < 'b');
+
+INSERT INTO tied VALUES ('b', 0, 1), ('a', 0, 1), ('c', 0, 1);
+
+TQL EVAL (0, 0, '1s') topk(1, tied);
+| 1.0 | c | 1970-01-01T00:00:00Z |
+
+TQL EVAL (0, 0, '1s') bottomk(1, tied);
+| 1.0 | a | 1970-01-01T00:00:00Z |
+
+PROMQL AT 0 topk(1, tied);
+| tied{k="a"} | 1 |
+
+-- Steps from the clock lie on seconds, and see a sample of this moment.
+INSERT INTO tied VALUES ('n', now(), 7);
+
+WITH s AS (TQL EVAL (now() - INTERVAL '1m', now(), '1m') tied AS v) SELECT v, epoch_ms(ts) % 1000 FROM s;
+| 7.0 | 0 |
+
+TQL EVAL (0, 0, '1s') label_replace(tied{k="a"}, "none", "", "k", ".*");
+columns: ts | v | k
+| 1970-01-01T00:00:00Z | 1.0 | a |

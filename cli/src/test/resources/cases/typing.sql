@@ -129,3 +129,6 @@ SELECT count(*) FROM (SELECT 1 AS a, 2::BIGINT AS b, 0.5 AS c) WHERE COLUMNS(*) 
 
 SELECT s[1] FROM string_to_array('a,b', ',') s;
 | a |
+
+SELECT hex('ä\x00'::BYTEA);
+| C3A400 |

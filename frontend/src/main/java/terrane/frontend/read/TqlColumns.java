@@ -235,7 +235,12 @@ record TqlColumns(MetricCatalog catalog) {
             case "scalar" -> Stream.empty();
             case "absent", "absent_over_time" ->
                     LabelFunctions.ofAbsent(call.arguments().getFirst()).toMap().keySet().stream();
-            case "label_replace", "label_join" -> Stream.concat(firstText(call), below(call));
+            case "label_replace" ->
+                    call.arguments().get(2) instanceof Text(var replacement)
+                                    && replacement.isEmpty()
+                            ? below(call) // it can only remove a label
+                            : Stream.concat(firstText(call), below(call));
+            case "label_join" -> Stream.concat(firstText(call), below(call));
             case "histogram_quantile", "histogram_quantiles", "histogram_fraction" ->
                     Stream.concat(below(call).filter(name -> !name.equals("le")), firstText(call));
             case "info" ->

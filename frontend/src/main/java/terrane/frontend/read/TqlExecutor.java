@@ -40,6 +40,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -52,6 +53,8 @@ import java.util.stream.IntStream;
 /// Evaluates the PromQL in a statement of SQL.
 public record TqlExecutor(SelectRunner selects, Session session, QueryMemory memory) {
     private static final int CHUNK_ROWS = 32_768;
+
+    private static final Pattern CLOCK = Pattern.compile("(?i)\\b(now|current_timestamp)\\b");
 
     /// An interval without months, as a result has it.
     private static final Pattern INTERVAL = Pattern.compile("P(-?[0-9]+)D (PT.+)");
@@ -98,17 +101,31 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
                             + " INTERVAL '1h', now(), '1m') up");
         }
         var times = new TimeRange(millis(bounds, 0), millis(bounds, 1));
-        var steps = Steps.of(times.from(), times.to(), millis(bounds, 2));
+        long step = millis(bounds, 2);
+        if (CLOCK.matcher(query.bounds()).find()) {
+            times = onSeconds(times, step);
+        }
+        var steps = Steps.of(times.from(), times.to(), step);
         var evaluator =
                 new Evaluator(
                         store,
                         steps,
                         count == 4 ? millis(bounds, 3) : Evaluator.LOOKBACK_MILLIS,
-                        memory);
+                        memory,
+                        Comparator.reverseOrder());
         var expression = PromParser.parse(query.promql(), times, steps.interval());
         return expression instanceof PromExpr.Text(var text)
                 ? new Result(steps, evaluator.evaluate(new PromExpr.Constant(0)), Optional.of(text))
                 : new Result(steps, evaluator.evaluate(expression), Optional.empty());
+    }
+
+    /// Moves steps that the clock has put between two seconds to the next one. The one before would
+    /// miss the latest samples.
+    private static TimeRange onSeconds(TimeRange times, long stepMillis) {
+        long shift = Math.floorMod(-times.from(), 1_000);
+        return stepMillis % 1_000 == 0 && (times.to() - times.from()) % 1_000 == 0
+                ? new TimeRange(times.from() + shift, times.to() + shift)
+                : times;
     }
 
     /// A number counts seconds. As a start or an end, an interval counts from 1970.

@@ -12,6 +12,7 @@ import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.read.QueryService;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.IdempotencyKeyFactory.RequestKeys;
+import terrane.frontend.write.LogicalRows;
 import terrane.frontend.write.TableRows;
 import terrane.frontend.write.WriteService;
 import terrane.query.execute.FileConverter;
@@ -76,6 +77,7 @@ public final class InsertExecutor {
     }
 
     private List<RowBatch> bind(Insert insert, Table table, Session session) {
+        LogicalRows.checkWritable(table); // it lacks the columns that the statement names
         var batches =
                 InsertRows.bind(insert, table.schema(), clock.now().atZone(session.timeZone()));
         insert.conflict()

@@ -17,19 +17,26 @@ import java.util.HashMap;
 import java.util.Optional;
 
 /// Turns the rows of a logical table into rows of its physical one.
-final class LogicalRows {
+public final class LogicalRows {
     private LogicalRows() {}
+
+    /// @throws TerraneException.Rejected if it is a physical table
+    public static void checkWritable(Table table) {
+        if (table.isPhysical()) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED,
+                    "table '%s' is a physical one; write to its logical tables",
+                    table.name().table());
+        }
+    }
 
     /// @return the same rows if their table is an ordinary one
     /// @throws TerraneException.Rejected for new rows of a physical table, whose labels could have
     ///   any form
     static TableRows toStored(TableRows rows) {
         var table = rows.table();
-        if (table.isPhysical() && !rows.isDelete()) {
-            throw TerraneException.rejected(
-                    ErrorCode.UNSUPPORTED,
-                    "table '%s' is a physical one; write to its logical tables",
-                    table.name().table());
+        if (!rows.isDelete()) {
+            checkWritable(table);
         }
         return table.storage()
                 .map(storage ->

@@ -81,22 +81,26 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory) {
     }
 
     /// Keeps at each step the first series of each group.
-    List<StepSeries> first(double[] counts, int sign, List<StepSeries> all) {
+    ///
+    /// @param ties the order of series with equal values, so that it does not depend on regions
+    List<StepSeries> first(
+            double[] counts, int sign, Comparator<Labels> ties, List<StepSeries> all) {
         if (Arrays.stream(counts).anyMatch(count -> !(count < 0x1p63))) {
             throw PromValues.failed("the number of series is NaN, or overflows int64");
         }
         var result = new ArrayList<StepSeries>();
         for (var members : groups(all, grouping::isKept).values()) {
             for (int step = 0; step < steps; step++) {
-                keepFirst(members, (long) counts[step], sign, step);
+                var order = byValue(sign, step).thenComparing(StepSeries::labels, ties);
+                keepFirst(members, (long) counts[step], order, step);
             }
             members.stream().sorted(byValue(sign, 0)).forEach(result::add);
         }
         return result;
     }
 
-    private static void keepFirst(List<StepSeries> members, long count, int sign, int step) {
-        var order = byValue(sign, step);
+    private static void keepFirst(
+            List<StepSeries> members, long count, Comparator<StepSeries> order, int step) {
         var kept = new PriorityQueue<>(order.reversed());
         present(members, step)
                 .forEach(series -> {

@@ -39,8 +39,20 @@ public final class Evaluator {
     private final Steps steps;
     private final long lookback;
     private final QueryMemory memory;
+    private final Comparator<Labels> topTies;
 
     public Evaluator(MetricStore store, Steps steps, long lookback, QueryMemory memory) {
+        this(store, steps, lookback, memory, Comparator.naturalOrder());
+    }
+
+    /// @param topTies of series with equal values, `topk` keeps the first in this order
+    public Evaluator(
+            MetricStore store,
+            Steps steps,
+            long lookback,
+            QueryMemory memory,
+            Comparator<Labels> topTies) {
+        this.topTies = topTies;
         this.store = store;
         this.steps = steps;
         this.lookback = lookback;
@@ -228,7 +240,8 @@ public final class Evaluator {
                 store,
                 new Steps(first * subquery.step(), subquery.step(), (int) count),
                 lookback,
-                memory);
+                memory,
+                topTies);
     }
 
     private List<StepSeries> overSubquery(Call call, Subquery subquery)
@@ -267,9 +280,9 @@ public final class Evaluator {
         var parameter = aggregation.arguments().getFirst();
         var local = new Aggregations(aggregation.grouping(), steps.count(), memory);
         return switch (aggregation.operator()) {
-            case "topk" -> local.first(scalar(parameter), -1, vector(operand));
-            case "bottomk" -> local.first(scalar(parameter), 1, vector(operand));
-            case "limitk" -> local.first(scalar(parameter), 0, vector(operand));
+            case "topk" -> local.first(scalar(parameter), -1, topTies, vector(operand));
+            case "bottomk" -> local.first(scalar(parameter), 1, Labels::compareTo, vector(operand));
+            case "limitk" -> local.first(scalar(parameter), 0, Labels::compareTo, vector(operand));
             case "limit_ratio" -> Aggregations.share(scalar(parameter), vector(operand));
             case "quantile" -> local.quantile(scalar(parameter), vector(operand));
             case "count_values" -> local.countValues(((Text) parameter).value(), vector(operand));

@@ -8,6 +8,7 @@ import terrane.query.sql.dialect.QuerySyntax;
 import terrane.query.sql.tree.Expr;
 
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
@@ -123,7 +124,23 @@ final class Casts {
         if (target.equals(SqlType.INTERVAL)) {
             return value.text().flatMap(Intervals::fromIso).map(Expr::ofText).map(cast::withChild);
         }
+        if (target.equals(SqlType.BLOB)) {
+            return value.text()
+                    .map(Casts::escaped)
+                    .filter(text -> !value.text().equals(Optional.of(text)))
+                    .map(Expr::ofText)
+                    .map(cast::withChild);
+        }
         return target.equals(SqlType.TEXT) ? with(times.readable(value)) : Optional.empty();
+    }
+
+    /// DuckDB takes bytes beyond ASCII only as escapes.
+    private static String escaped(String text) {
+        var escaped = new StringBuilder();
+        for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
+            escaped.append(each >= 0 ? Character.toString(each) : "\\x%02X".formatted(each));
+        }
+        return escaped.toString();
     }
 
     private Optional<Expr> with(Expr other) {
