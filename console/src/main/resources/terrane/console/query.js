@@ -121,7 +121,7 @@ function Rows({answer}) {
 
 // Runs the statement once more without a limit: the file has all rows.
 async function download(sql) {
-  const {response} = await send(sql, {format: "csvWithNames"}), link = document.createElement("a");
+  const {response} = await send(sql, {format: "csvWithNames", spreadsheet: true}), link = document.createElement("a");
   link.href = URL.createObjectURL(await response.blob());
   link.download = "result.csv";
   link.click();

@@ -56,8 +56,12 @@ public final class SqlClient implements AutoCloseable {
     ///
     /// @throws TerraneException as [#runForJson]
     public String reply(String sql) throws InterruptedException {
-        var response =
-                http.post("/v1/sql", Map.of("db", "public"), Map.of("sql", sql), REPLY_TIMEOUT);
+        return reply(sql, Map.of("db", "public"));
+    }
+
+    /// As [#reply(String)], with these parameters of `/v1/sql`.
+    public String reply(String sql, Map<String, String> parameters) throws InterruptedException {
+        var response = http.post("/v1/sql", parameters, Map.of("sql", sql), REPLY_TIMEOUT);
         if (!response.isSuccessful()) {
             throw failure(
                     response.status(), parse(response).path("error").asString(response.body()));

@@ -49,7 +49,9 @@ public final class SqlCommand implements Callable<Integer> {
             names = "--output",
             paramLabel = "FORMAT",
             defaultValue = "table",
-            description = "table, or json for the reply of the frontend; default ${DEFAULT-VALUE}")
+            description =
+                    "table, json for the reply of the frontend, csv, or spreadsheet for CSV in"
+                        + " which no text is a formula; default ${DEFAULT-VALUE}")
     private SqlSession.Output output = SqlSession.Output.TABLE;
 
     @Option(

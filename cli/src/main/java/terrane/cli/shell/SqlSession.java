@@ -7,13 +7,17 @@ import terrane.cli.process.ExitCode;
 import terrane.core.TerraneException;
 
 import java.io.PrintStream;
+import java.util.Map;
 
 /// Runs statements and prints their results.
 final class SqlSession {
     /// The values of `--output`.
     enum Output {
         TABLE,
-        JSON
+        JSON,
+        CSV,
+        /// CSV in which no text is a formula.
+        SPREADSHEET
     }
 
     private final SqlClient client;
@@ -41,11 +45,13 @@ final class SqlSession {
 
     int run(String statement, ScriptPlace place) throws InterruptedException {
         try {
-            if (output == Output.JSON) {
-                out.println(client.runForJson(statement, database));
-            } else {
-                for (SqlResult result : client.run(statement, database)) {
-                    out.print(SqlResultPrinter.text(result));
+            switch (output) {
+                case JSON -> out.println(client.runForJson(statement, database));
+                case CSV, SPREADSHEET -> out.print(csv(statement));
+                case TABLE -> {
+                    for (SqlResult result : client.run(statement, database)) {
+                        out.print(SqlResultPrinter.text(result));
+                    }
                 }
             }
             out.flush();
@@ -54,6 +60,13 @@ final class SqlSession {
             err.println("ERROR: " + place.locate(e.text()));
             return ExitCode.of(e);
         }
+    }
+
+    private String csv(String statement) throws InterruptedException {
+        var isForSpreadsheets = Boolean.toString(output == Output.SPREADSHEET);
+        return client.reply(
+                statement,
+                Map.of("db", database, "format", "csvWithNames", "spreadsheet", isForSpreadsheets));
     }
 
     /// Runs a line that begins with a backslash.

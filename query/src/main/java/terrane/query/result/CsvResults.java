@@ -1,6 +1,7 @@
 package terrane.query.result;
 
 import org.apache.arrow.vector.BigIntVector;
+import org.apache.arrow.vector.DecimalVector;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.VarCharVector;
@@ -20,11 +21,13 @@ final class CsvResults implements ResultWriter {
     private final JsonBuffer out;
     private final boolean hasNames;
     private final boolean hasTypes;
+    private final boolean isForSpreadsheets;
 
-    CsvResults(JsonBuffer out, boolean hasNames, boolean hasTypes) {
+    CsvResults(JsonBuffer out, boolean hasNames, boolean hasTypes, boolean isForSpreadsheets) {
         this.out = out;
         this.hasNames = hasNames;
         this.hasTypes = hasTypes;
+        this.isForSpreadsheets = isForSpreadsheets;
     }
 
     @Override
@@ -49,7 +52,7 @@ final class CsvResults implements ResultWriter {
             if (i > 0) {
                 out.raw(',');
             }
-            field(text.apply(columns.get(i)).getBytes(StandardCharsets.UTF_8), out);
+            text(text.apply(columns.get(i)).getBytes(StandardCharsets.UTF_8));
         }
         endRecord(begin);
     }
@@ -80,16 +83,30 @@ final class CsvResults implements ResultWriter {
         switch (vector) {
             case BigIntVector longs -> out.number(longs.get(row));
             case TimeStampVector times -> out.number(times.get(row));
-            case VarCharVector texts -> field(texts.get(row), out);
+            case VarCharVector texts -> text(texts.get(row));
+            case DecimalVector decimals -> out.raw(decimals.getObject(row).toPlainString());
             default -> {
                 switch (ArrowCells.cell(vector, row)) {
                     case null -> {} // NaN or infinity
                     case Long whole -> out.number(whole);
                     case Double real -> out.number(real);
-                    case Object other ->
-                            field(other.toString().getBytes(StandardCharsets.UTF_8), out);
+                    case Object other -> text(other.toString().getBytes(StandardCharsets.UTF_8));
                 }
             }
+        }
+    }
+
+    private void text(byte[] utf8) {
+        if (!isForSpreadsheets) {
+            field(utf8, out);
+            return;
+        }
+        var text = SpreadsheetText.protect(new String(utf8, StandardCharsets.UTF_8));
+        // Spreadsheets may also divide a line at these, and a formula could begin behind them.
+        if (text.indexOf(';') >= 0 || text.indexOf('\t') >= 0) {
+            quote(text.getBytes(StandardCharsets.UTF_8), out);
+        } else {
+            field(text.getBytes(StandardCharsets.UTF_8), out);
         }
     }
 
@@ -102,8 +119,12 @@ final class CsvResults implements ResultWriter {
         }
         if (isPlain) {
             out.raw(utf8, 0, utf8.length);
-            return;
+        } else {
+            quote(utf8, out);
         }
+    }
+
+    private static void quote(byte[] utf8, JsonBuffer out) {
         out.raw('"');
         int copied = 0;
         for (int i = 0; i < utf8.length; i++) {
@@ -117,7 +138,8 @@ final class CsvResults implements ResultWriter {
 
     @Override
     public Optional<TextFormat> textFormat() {
-        return Optional.of(TextFormat.CSV);
+        // Datanodes write only plain CSV.
+        return isForSpreadsheets ? Optional.empty() : Optional.of(TextFormat.CSV);
     }
 
     @Override

@@ -30,7 +30,13 @@ public enum ResultFormat {
     ///
     /// @param epoch the unit of times in [#INFLUXDB_V1]; empty for that of each column
     /// @param compression of [#ARROW]
-    public record Options(Optional<TimeUnit> epoch, ArrowCompression compression) {}
+    /// @param isForSpreadsheets whether CSV has its texts as [SpreadsheetText]
+    public record Options(
+            Optional<TimeUnit> epoch, ArrowCompression compression, boolean isForSpreadsheets) {
+        public Options(Optional<TimeUnit> epoch, ArrowCompression compression) {
+            this(epoch, compression, false);
+        }
+    }
 
     ResultFormat(String label, String contentType, boolean takesSeveral) {
         this.label = label;
@@ -92,9 +98,10 @@ public enum ResultFormat {
             case GREPTIMEDB_V1 -> new JsonResults.GreptimeV1(out);
             case INFLUXDB_V1 -> new JsonResults.InfluxV1(out, options.epoch());
             case JSON -> new JsonResults.Objects(out);
-            case CSV -> new CsvResults(out, false, false);
-            case CSV_WITH_NAMES -> new CsvResults(out, true, false);
-            case CSV_WITH_NAMES_AND_TYPES -> new CsvResults(out, true, true);
+            case CSV -> new CsvResults(out, false, false, options.isForSpreadsheets());
+            case CSV_WITH_NAMES -> new CsvResults(out, true, false, options.isForSpreadsheets());
+            case CSV_WITH_NAMES_AND_TYPES ->
+                    new CsvResults(out, true, true, options.isForSpreadsheets());
             case ARROW -> new ArrowResults(out, options.compression());
             case TABLE -> new TextResults.Table(out);
             case NULL -> new TextResults.Counts(out);

@@ -133,7 +133,22 @@ final class SqlRequest {
     ResultFormat.Options options() {
         return new ResultFormat.Options(
                 parameter("epoch").map(ResultFormat::epoch),
-                parameter("compression").map(ArrowCompression::of).orElse(ArrowCompression.NONE));
+                parameter("compression").map(ArrowCompression::of).orElse(ArrowCompression.NONE),
+                isForSpreadsheets());
+    }
+
+    private boolean isForSpreadsheets() {
+        var text = parameter("spreadsheet").orElse("false");
+        if (text.matches("(?i)false|0")) {
+            return false;
+        }
+        if (!text.matches("(?i)true|1") || !format().label().startsWith("csv")) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "spreadsheet is true or false, and needs a format of CSV (example:"
+                            + " format=csvWithNames&spreadsheet=true)");
+        }
+        return true;
     }
 
     /// How many rows of each result the client wants at most.
