@@ -46,6 +46,7 @@ final class MySqlCommands implements AutoCloseable {
     private final ConnectionListener listener;
     private final PacketChannel channel;
     private final int id;
+    private final boolean sendsFiles;
     private final Map<Long, MySqlStatement> statements = new HashMap<>();
     private long lastStatement;
     private Session session;
@@ -65,6 +66,7 @@ final class MySqlCommands implements AutoCloseable {
         this.listener = listener;
         this.channel = channel;
         this.id = id;
+        sendsFiles = greeted.sendsFiles();
         hasMultiStatements = greeted.hasMultiStatements();
         var schema =
                 greeted.database().isEmpty()
@@ -170,6 +172,9 @@ final class MySqlCommands implements AutoCloseable {
         switch (text.word(0)) {
             case "BEGIN", "START" -> isInTransaction = true;
             case "COMMIT", "ROLLBACK" -> isInTransaction = false;
+            case "LOAD" ->
+                    result.affectedRows(
+                            LocalInfile.load(sql, context, channel, session, sendsFiles));
             default -> {
                 if (!killQuery(text)) {
                     context.executor().run(sql, List.of(), session, Optional.empty(), result);

@@ -26,6 +26,7 @@ final class MySqlLogin {
     private static final int LONG_PASSWORD = 1;
     private static final int LONG_FLAG = 1 << 2;
     private static final int WITH_DATABASE = 1 << 3;
+    private static final int LOCAL_FILES = 1 << 7;
     private static final int PROTOCOL_41 = 1 << 9;
     private static final int SSL = 1 << 11;
     private static final int TRANSACTIONS = 1 << 13;
@@ -40,7 +41,12 @@ final class MySqlLogin {
 
     /// @param database empty if the client names none
     /// @param hasMultiStatements whether the client allows several statements in one text
-    record Greeted(Session.Client client, String database, boolean hasMultiStatements) {}
+    /// @param sendsFiles whether the client allows `LOAD DATA LOCAL`
+    record Greeted(
+            Session.Client client,
+            String database,
+            boolean hasMultiStatements,
+            boolean sendsFiles) {}
 
     private final PortContext context;
     private final PacketChannel channel;
@@ -95,7 +101,8 @@ final class MySqlLogin {
         if (!client.login().isChecked() && hasPlugin && proof.length > 1) {
             channel.write(pluginData(PROOF_IS_ENOUGH));
         }
-        return new Greeted(client, database, (flags & MULTI_STATEMENTS) != 0);
+        return new Greeted(
+                client, database, (flags & MULTI_STATEMENTS) != 0, (flags & LOCAL_FILES) != 0);
     }
 
     private PacketWriter greeting(int id) {
@@ -103,6 +110,7 @@ final class MySqlLogin {
                 LONG_PASSWORD
                         | LONG_FLAG
                         | WITH_DATABASE
+                        | LOCAL_FILES
                         | PROTOCOL_41
                         | TRANSACTIONS
                         | SECURE_CONNECTION

@@ -53,6 +53,11 @@ final class PacketChannel {
         return new PacketReader(bytes);
     }
 
+    /// Reads a part of a payload.
+    void read(byte[] bytes, int from, int length) throws IOException {
+        in.readFully(bytes, from, length);
+    }
+
     /// Skips a payload, with the packets in which it continues.
     void skip(int length) throws IOException {
         int next = length;
