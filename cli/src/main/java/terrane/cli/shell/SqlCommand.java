@@ -51,7 +51,7 @@ public final class SqlCommand implements Callable<Integer> {
             defaultValue = "table",
             description =
                     "table, json for the reply of the frontend, csv, or spreadsheet for CSV in"
-                        + " which no text is a formula; default ${DEFAULT-VALUE}")
+                            + " which no text is a formula; default ${DEFAULT-VALUE}")
     private SqlSession.Output output = SqlSession.Output.TABLE;
 
     @Option(

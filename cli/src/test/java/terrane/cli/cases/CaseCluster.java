@@ -40,6 +40,7 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -101,16 +102,38 @@ final class CaseCluster implements AutoCloseable {
         for (int id = 1; id <= DATANODES; id++) {
             startDatanode(id, metasrvs, wal, store);
         }
-        var limits = new DuckDatabase.Limits(folder.resolve("frontend"), 512L << 20, 2);
-        frontend =
-                new FrontendServer(
-                        FrontendConfig.of(ANY_PORT, metasrvs, limits),
-                        transport,
-                        clock,
-                        randomness);
+        frontend = new FrontendServer(frontendConfig(metasrvs), transport, clock, randomness);
         closers.push(frontend::close);
         closers.push(http::close);
         awaitReady(metasrv);
+    }
+
+    private FrontendConfig frontendConfig(List<Address> metasrvs) throws InterruptedException {
+        var limits = new DuckDatabase.Limits(folder.resolve("frontend"), 512L << 20, 2);
+        var usual = FrontendConfig.of(ANY_PORT, metasrvs, limits);
+        var files = ObjectStore.open(new StorageConfig.Folder(copyFolder()));
+        closers.push(files::close);
+        return new FrontendConfig(
+                usual.bind(),
+                usual.ports(),
+                usual.advertised(),
+                usual.tls(),
+                usual.protection(),
+                usual.browsers(),
+                usual.metasrvs(),
+                usual.database(),
+                Optional.of(new CaseCopyStorage(files)),
+                usual.writes(),
+                usual.queryTimeout(),
+                usual.slowQuery(),
+                usual.hasDirectScan(),
+                usual.monitoring(),
+                usual.drain());
+    }
+
+    /// Where the files of COPY are.
+    Path copyFolder() {
+        return folder.resolve("copy");
     }
 
     private MetasrvServer startMetasrv(ObjectStore store) {

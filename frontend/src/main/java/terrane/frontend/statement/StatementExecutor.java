@@ -13,6 +13,7 @@ import terrane.frontend.session.ProcessManager;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.frontend.write.WriteService;
+import terrane.frontend.write.load.LoadExecutor;
 import terrane.query.sql.dialect.SqlParameters;
 import terrane.query.sql.parse.Statement;
 import terrane.query.sql.parse.StatementParser;
@@ -42,6 +43,9 @@ public final class StatementExecutor {
     private final InsertExecutor inserts;
     private final DeleteExecutor deletes;
     private final CopyExecutor copies;
+    private final CopyToExecutor exports;
+    private final CopyDatabaseExecutor databaseCopies;
+    private final LoadExecutor loads;
     private final AdminFunctions admin;
     private final SnapshotStatements snapshots;
     private final UserExecutor users;
@@ -70,6 +74,9 @@ public final class StatementExecutor {
         this.inserts = new InsertExecutor(cache, ddl, writes, queries, clock);
         this.deletes = new DeleteExecutor(ddl, writes, queries);
         this.copies = new CopyExecutor(files, ddl, queries, inserts, clock);
+        this.exports = new CopyToExecutor(files, ddl, queries, clock);
+        this.databaseCopies = new CopyDatabaseExecutor(cache, ddl, exports);
+        this.loads = new LoadExecutor(cache, ddl, writes, clock);
         this.admin = new AdminFunctions(catalog.metasrv(), cache, randomness);
         this.users = new UserExecutor(catalog.metasrv(), cache, randomness, clock);
         this.backups = new BackupFunctions(catalog, users);
@@ -82,6 +89,11 @@ public final class StatementExecutor {
                 new Statement.Kill(connection),
                 killer,
                 () -> processes.killOf(connection, killer.client()));
+    }
+
+    /// For the statements whose rows a client sends on its connection.
+    public LoadExecutor loads() {
+        return loads;
     }
 
     /// See [DdlClient#database].
@@ -158,7 +170,17 @@ public final class StatementExecutor {
                     queries.asProcess(
                             "COPY TO " + copy.path(),
                             session,
-                            () -> sink.affectedRows(copies.run(copy, session)));
+                            () -> sink.affectedRows(exports.run(copy, session)));
+            case Statement.CopyDatabase copy ->
+                    queries.asProcess(
+                            "COPY DATABASE " + copy.schema(),
+                            session,
+                            () ->
+                                    sink.affectedRows(
+                                            databaseCopies.run(
+                                                    copy,
+                                                    session,
+                                                    file -> copies.run(file, session, keys))));
             case Statement.CopyFrom copy ->
                     queries.asProcess(
                             "COPY FROM " + copy.path(),
@@ -237,11 +259,11 @@ public final class StatementExecutor {
             case Statement.ShowUsers _ -> users.users(session.client());
             case Statement.ShowTokens _ -> users.tokens(session.client());
             case Statement.ShowGrants show -> users.grants(show, session.client());
-            case Statement.CopyDatabase _ -> throw CopyExecutor.unsupported();
             case Statement.Select _,
                     Statement.Explain _,
                     Statement.ExplainTql _,
                     Statement.CopyTo _,
+                    Statement.CopyDatabase _,
                     Statement.CopyFrom _ ->
                     throw new IllegalArgumentException("a query: " + statement);
         };

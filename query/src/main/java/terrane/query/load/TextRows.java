@@ -196,7 +196,7 @@ public final class TextRows implements ClientRows {
     private Row row(List<Cell> cells) {
         if (cells.size() != fields.size()) {
             throw records.refusal(
-                    "it has %d fields for the %d columns %s; check %s, or name the columns in brackets"
+                    "it has %d fields for the %d columns %s; check %s, or list the columns"
                             .formatted(
                                     cells.size(),
                                     fields.size(),

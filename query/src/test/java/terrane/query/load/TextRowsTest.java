@@ -34,7 +34,8 @@ class TextRowsTest {
 
     private static List<List<SqlValue>> values(String sql, String type, byte[] data)
             throws IOException {
-        var create = "CREATE TABLE t (ts TIMESTAMP TIME INDEX, a STRING PRIMARY KEY, b " + type + ")";
+        var create =
+                "CREATE TABLE t (ts TIMESTAMP TIME INDEX, a STRING PRIMARY KEY, b " + type + ")";
         var made = (Statement.CreateTable) StatementParser.parse(create).getFirst();
         var table = new Table(new TableId(1), made.name(), made.schema(), made.partitions());
         // One byte at a time, so that every mark is also cut by the end of a message.

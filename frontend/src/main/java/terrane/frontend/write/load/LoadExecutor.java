@@ -99,7 +99,7 @@ public final class LoadExecutor {
         }
         return new TerraneException.Uncertain(
                 ErrorCode.PARTLY_WRITTEN,
-                "the first %d rows are written, then the statement failed (%s); send the others again"
+                "the first %d rows are written, then the statement failed (%s); send the others"
                         .formatted(rowCount, e.text()),
                 e);
     }
