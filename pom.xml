@@ -842,6 +842,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${terrane.jvm} ${terrane.test.jvm}</argLine>
+            <excludedGroups>${terrane.groups.excluded}</excludedGroups>
             <skip>${terrane.unit.skip}</skip>
             <failIfNoTests>false</failIfNoTests>
             <includes>
