@@ -12,12 +12,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /// Runs each file of `resources/cases` in a database of its own.
 @ExtendWith(CaseCluster.Shared.class)
 class CasesTest {
     private static final Path FOLDER = Path.of("src/test/resources/cases");
+
+    /// Each has a database of its own. One at a time would leave a processor idle.
+    private static final int FILES_AT_ONCE = 3;
 
     @TestFactory
     Stream<DynamicTest> everyCaseGivesWhatItExpects(CaseCluster cluster) throws IOException {
@@ -31,7 +38,26 @@ class CasesTest {
         for (var name : wanted.split(",", -1)) {
             files.addAll(find(name));
         }
-        return files.stream().map(file -> dynamicTest(name(file), () -> check(cluster, file)));
+        var threads = Executors.newFixedThreadPool(FILES_AT_ONCE);
+        var tests = new ArrayList<DynamicTest>();
+        for (var file : files) {
+            var checked =
+                    threads.submit(() -> {
+                        check(cluster, file);
+                        return file;
+                    });
+            tests.add(dynamicTest(name(file), () -> await(checked)));
+        }
+        threads.shutdown();
+        return tests.stream();
+    }
+
+    private static void await(Future<Path> checked) throws Throwable {
+        try {
+            checked.get();
+        } catch (ExecutionException e) {
+            throw Objects.requireNonNullElse(e.getCause(), e);
+        }
     }
 
     /// @param name the beginning of a file's name, or a path
