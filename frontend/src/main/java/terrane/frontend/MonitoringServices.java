@@ -12,6 +12,7 @@ import terrane.frontend.pipeline.PipelineStore;
 import terrane.frontend.protocol.elasticsearch.ElasticsearchApi;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.protocol.importing.ImportApi;
+import terrane.frontend.protocol.influxql.InfluxQueryApi;
 import terrane.frontend.protocol.jaeger.JaegerApi;
 import terrane.frontend.protocol.logs.PipelineApi;
 import terrane.frontend.protocol.loki.LokiApi;
@@ -60,6 +61,7 @@ final class MonitoringServices {
                         new PrometheusApi(queries, catalog.cache(), FrontendServer.VERSION)
                                 .endpoints(),
                         new RemoteStorageApi(queries, writes).endpoints(),
+                        new InfluxQueryApi(queries, writes, catalog.cache()).endpoints(),
                         new RulesApi(sql, rules).endpoints(),
                         new ImportApi(writes).endpoints(),
                         otlp().endpoints(),

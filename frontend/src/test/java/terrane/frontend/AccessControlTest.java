@@ -131,6 +131,8 @@ class AccessControlTest {
         needs.put("ADMIN flush_flow('f')", Set.of(DEFINE));
         needs.put("COMMENT ON FLOW f IS 'x'", Set.of(DEFINE));
         needs.put("COPY (SELECT 1) TO 'x'", Set.of(OPERATE));
+        needs.put("CREATE TABLE IF NOT EXISTS w AS SELECT now() AS ts", Set.of(DEFINE, WRITE));
+        needs.put("COPY DATABASE public TO 'x/'", Set.of(OPERATE));
         needs.put("COPY cpu FROM 'x'", Set.of(OPERATE, WRITE));
     }
 
@@ -313,7 +315,8 @@ class AccessControlTest {
                         "cpu,host=a usage=2 8\nmem,host=a used=2 8",
                         "cpu,host=a usage=2 8\nnet,host=a used=2 8")) {
             var refused = write(agent, lines);
-            assertThat(refused.statusCode()).as(lines).isEqualTo(403);
+            // After 403 Telegraf would send the points that were written again and again.
+            assertThat(refused.statusCode()).as(lines).isEqualTo(lines.contains("cpu") ? 400 : 403);
             assertThat(refused.body()).contains("TRN-071", "GRANT WRITE ON TABLE");
         }
         assertThat(cluster.table("net")).isEmpty();

@@ -233,7 +233,7 @@ class FrontendServerTest {
         var points = BodyPublishers.ofString("cpu,host=a usage=1 7");
         assertThat(send(to("/write?db=public").POST(points)).statusCode()).isEqualTo(204);
         assertThat(landed("cpu")).isEqualTo(1);
-        var query = send(to("/query?q=CREATE%20DATABASE%20x").POST(BodyPublishers.noBody()));
+        var query = send(to("/query?q=SHOW%20MEASUREMENTS").POST(BodyPublishers.noBody()));
         assertThat(query.statusCode()).isEqualTo(400);
         assertThat(query.body()).contains("/v1/sql").contains("TRN-006");
     }
@@ -897,7 +897,7 @@ class FrontendServerTest {
     @Test
     void nullBytesAreRefusedAndWriteNothing() throws Exception {
         var lines = "good f=1 1\ncpu,host=a\0b f=1 1";
-        for (var path : List.of("/write", "/v1/influxdb/write", "/api/v2/write?bucket=public")) {
+        for (var path : List.of("/v1/influxdb/write", "/write?accept_partial=false")) {
             var response = send(to(path).POST(BodyPublishers.ofString(lines)));
             assertThat(response.statusCode()).isEqualTo(400);
             assertThat(response.body()).contains("line 2: value of 'host'", "null byte (0x00)");

@@ -97,8 +97,12 @@ public final class AutoSchema {
     Map<TableName, TerraneException.Rejected> adaptEach(
             List<SchemalessRows> all, WriteDeadline deadline) throws InterruptedException {
         var failures = new ConcurrentHashMap<TableName, TerraneException.Rejected>();
+        var unfit = all.stream().filter(rows -> !isFitting(rows)).toList();
+        if (unfit.isEmpty()) {
+            return failures;
+        }
         changeAll(
-                all,
+                unfit,
                 SchemalessRows::table,
                 rows -> {
                     try {
@@ -113,6 +117,16 @@ public final class AutoSchema {
             deadline.await(() -> cache.refresh(deadline.remaining()));
         }
         return failures;
+    }
+
+    private boolean isFitting(SchemalessRows rows) {
+        try {
+            return cache.table(rows.table())
+                    .filter(table -> rows.missing(table.schema()).isEmpty())
+                    .isPresent();
+        } catch (TerraneException.Rejected e) {
+            return false; // adapting it fails with the same reason
+        }
     }
 
     private void adapt(SchemalessRows rows) throws InterruptedException {

@@ -196,7 +196,8 @@ final class MetricWriter {
     }
 
     /// Creates a database if it is missing and the client may do so.
-    void provideDatabase(Session.Client client, String name) throws InterruptedException {
+    void provideDatabase(Session.Client client, String name, Map<String, String> options)
+            throws InterruptedException {
         var key = ObjectKey.database(name);
         if (ddl.find(key).isPresent()) {
             return;
@@ -208,7 +209,7 @@ final class MetricWriter {
                     client.check(Privilege.DEFINE, key.scope());
                     DatabaseName.check(name);
                     if (!InformationSchemaTable.isSystem(name)) {
-                        var database = new CatalogObject.Database(name, new TreeMap<>());
+                        var database = new CatalogObject.Database(name, new TreeMap<>(options));
                         ddl.change(key, known -> known.or(() -> Optional.of(database)));
                     }
                 });
@@ -219,7 +220,7 @@ final class MetricWriter {
             WriteService.check(session.client(), name);
         }
         if (cache.table(name).isEmpty()) {
-            provideDatabase(session.client(), session.schema());
+            provideDatabase(session.client(), session.schema(), Map.of());
             // Senders repeat requests, so the table must not inherit append mode.
             ddl.create(
                     new FrontendRequest.CreateTable(

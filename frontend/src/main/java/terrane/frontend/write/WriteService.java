@@ -132,8 +132,9 @@ public final class WriteService {
     }
 
     /// See [MetricWriter#provideDatabase].
-    public void provideDatabase(Session.Client client, String name) throws InterruptedException {
-        metrics.provideDatabase(client, name);
+    public void provideDatabase(Session.Client client, String name, Map<String, String> options)
+            throws InterruptedException {
+        metrics.provideDatabase(client, name, options);
     }
 
     /// See [AutoSchema#adaptEach].

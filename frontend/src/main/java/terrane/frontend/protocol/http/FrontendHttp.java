@@ -44,10 +44,11 @@ public final class FrontendHttp implements ClientPort {
     private static final String JSON = "application/json; charset=utf-8";
     private static final String PATHS =
             "GET or POST /v1/sql; POST /v1/influxdb/write, /v1/influxdb/api/v2/write, /write,"
-                + " /api/v2/write; GET /ping, /health, /ready, /metrics; the console at /; the"
-                + " metasrv's admin API at /admin/; Prometheus' APIs under /v1/prometheus/; POST"
-                + " /v1/otlp/v1/metrics, logs and traces; /v1/jaeger/api/; POST /v1/ingest,"
-                + " /v1/pipelines/NAME, /v1/loki/api/v1/push, /v1/elasticsearch/_bulk";
+                + " /api/v2/write, /api/v3/write_lp; GET /ping, /health, /ready, /metrics; the"
+                + " console at /; the metasrv's admin API at /admin/; Prometheus' APIs under"
+                + " /v1/prometheus/; POST /v1/otlp/v1/metrics, logs and traces; /v1/jaeger/api/;"
+                + " POST /v1/ingest, /v1/pipelines/NAME, /v1/loki/api/v1/push,"
+                + " /v1/elasticsearch/_bulk";
 
     /// Further requests wait in the network. Each request has a body of up to 64 MiB, which the
     /// memory limit covers, and a few tens of KiB of buffers, 100 MiB in all.
@@ -122,19 +123,13 @@ public final class FrontendHttp implements ClientPort {
                 gated((client, request, response) ->
                         endpoints.sql().run(client, request, response));
         routes.add(Audience.USERS, "/v1/sql", sql, Method.POST, Method.GET);
-        var write =
-                gated((client, request, response) ->
-                        endpoints.lines().write(client, request, response));
+        addWrite(routes, "/write", LineReply.Api.INFLUXDB_1);
+        addWrite(routes, "/api/v2/write", LineReply.Api.INFLUXDB_2);
+        addWrite(routes, "/api/v3/write_lp", LineReply.Api.INFLUXDB_3);
+        addWrite(routes, "/v1/influxdb/write", LineReply.Api.GREPTIMEDB);
+        addWrite(routes, "/v1/influxdb/api/v2/write", LineReply.Api.GREPTIMEDB);
         for (var prefix : new String[] {"", "/v1/influxdb"}) {
-            routes.add(Audience.USERS, prefix + "/write", write, Method.POST)
-                    .add(Audience.USERS, prefix + "/api/v2/write", write, Method.POST)
-                    .add(
-                            Audience.USERS,
-                            prefix + "/query",
-                            this::influxQuery,
-                            Method.POST,
-                            Method.GET)
-                    .add(Audience.EVERYBODY, prefix + "/ping", this::ping, Method.GET, Method.HEAD)
+            routes.add(Audience.EVERYBODY, prefix + "/ping", this::ping, Method.GET, Method.HEAD)
                     .add(
                             Audience.EVERYBODY,
                             prefix + "/health",
@@ -166,6 +161,13 @@ public final class FrontendHttp implements ClientPort {
         ConsoleFiles.addTo(builder);
         routes.add(Audience.EVERYBODY, "/metrics", this::metrics, Method.GET);
         builder.any(this::nothing);
+    }
+
+    private void addWrite(ProtectedRoutes routes, String path, LineReply.Api api) {
+        var write =
+                gated((client, request, response) ->
+                        endpoints.lines().write(api, client, request, response));
+        routes.add(Audience.USERS, path, write, Method.POST);
     }
 
     /// All endpoints.
@@ -215,17 +217,6 @@ public final class FrontendHttp implements ClientPort {
             // The server says so to the client, but goes on to read requests.
             throw new CloseConnectionException("answered with Connection: close");
         }
-    }
-
-    /// Clients of InfluxDB 1 ask here in InfluxQL, some of them for a database before they write.
-    private void influxQuery(
-            Session.Client client, ServerRequest request, ServerResponse response) {
-        refuse(
-                response,
-                TerraneException.rejected(
-                        ErrorCode.UNSUPPORTED,
-                        "InfluxQL is not supported, send SQL to /v1/sql. The database 'public'"
-                                + " exists from the start; the first point creates its table"));
     }
 
     private void nothing(ServerRequest request, ServerResponse response) {

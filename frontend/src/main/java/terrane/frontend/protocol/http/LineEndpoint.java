@@ -5,14 +5,15 @@ import io.helidon.http.HeaderNames;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 
-import terrane.core.HeapLimit;
+import terrane.core.ErrorCode;
 import terrane.core.MemoryLimiter;
 import terrane.core.TerraneException;
-import terrane.core.rows.RegionBatch;
+import terrane.core.access.AccessScope;
+import terrane.core.access.Privilege;
+import terrane.core.table.TableName;
 import terrane.core.time.Clock;
-import terrane.frontend.protocol.influx.LineParser;
 import terrane.frontend.protocol.influx.LineParserPool;
-import terrane.frontend.protocol.influx.MeasurementRows;
+import terrane.frontend.protocol.influx.LineWriter;
 import terrane.frontend.protocol.influx.Precision;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.WriteDeadline;
@@ -20,11 +21,10 @@ import terrane.frontend.write.WriteService;
 
 import tools.jackson.databind.ObjectMapper;
 
-import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
-/// Accepts InfluxDB line protocol, of both versions of its API.
+/// Accepts InfluxDB line protocol, of all versions of its API.
 public final class LineEndpoint {
     /// The epoch of each region's leader, for clients that measure how long a change of leader
     /// takes.
@@ -32,103 +32,149 @@ public final class LineEndpoint {
 
     private static final String JSON = "application/json; charset=utf-8";
 
-    private final LineParserPool parsers;
+    private final LineWriter lines;
     private final WriteService writes;
-    private final MemoryLimiter budget;
-    private final BodyBuffers buffers = new BodyBuffers();
-
-    /// Of requests that [LineParser] reads, which takes about twice their size.
-    private final MemoryLimiter parsing =
-            new MemoryLimiter("requests that are parsed", HeapLimit.of(256L << 20, 4));
-
-    private final Clock clock;
+    private final LineBody bodies;
     private final ObjectMapper json = new ObjectMapper();
 
     public LineEndpoint(
             LineParserPool parsers, WriteService writes, MemoryLimiter budget, Clock clock) {
-        this.parsers = parsers;
+        this.lines = new LineWriter(parsers, writes, clock);
         this.writes = writes;
-        this.budget = budget;
-        this.clock = clock;
+        this.bodies = new LineBody(budget, clock);
     }
 
-    void write(Session.Client client, ServerRequest request, ServerResponse response)
+    void write(
+            LineReply.Api api,
+            Session.Client client,
+            ServerRequest request,
+            ServerResponse response)
             throws InterruptedException {
         try {
-            var schema = writes.database(Parameters.database(request));
-            var precision = Precision.parse(Parameters.query(request, "precision").orElse(""));
-            var clientKey = Parameters.idempotencyKey(request);
-            WriteService.CheckedBatches batches;
-            WriteDeadline deadline;
-            try (var body = Body.read(request, response, budget, clock, buffers)) {
-                deadline = writes.deadline();
-                batches =
-                        read(
-                                client,
-                                schema,
-                                body,
-                                precision,
-                                clientKey.isPresent(),
-                                request.remotePeer().port(),
-                                deadline);
+            var failure = carryOut(api, client, request, response);
+            if (failure.isPresent()) {
+                fail(response, failure.get());
+            } else {
+                response.status(204).send();
             }
-            if (!batches.isEmpty()) {
-                var keys = writes.keys(clientKey, 0);
-                response.header(EPOCHS, writes.write(batches, keys, deadline).epochs());
-            }
-            response.status(204).send();
         } catch (TerraneException e) {
-            fail(response, HttpError.of(e));
+            fail(response, LineReply.failed(api, e));
         }
     }
 
-    /// Parses the lines, and has the tables that they need created.
-    ///
-    /// @param isRepeatable whether the client may send the request again under its own key. Then
-    ///   the batches must be the same, whatever this frontend remembers, so only one parser reads
-    ///   it
-    private WriteService.CheckedBatches read(
+    private Optional<LineReply> carryOut(
+            LineReply.Api api,
             Session.Client client,
-            String schema,
-            Body body,
-            Precision precision,
-            boolean isRepeatable,
-            int clientPort,
-            WriteDeadline deadline)
+            ServerRequest request,
+            ServerResponse response)
             throws InterruptedException {
-        var now = clock.now();
-        long nanos = now.getEpochSecond() * 1_000_000_000L + now.getNano();
-        byte[] bytes = body.bytes();
-        var batches =
-                isRepeatable
-                        ? Optional.<List<List<RegionBatch>>>empty()
-                        : parsers.parse(clientPort, schema, bytes, body.length(), precision, nanos);
-        if (batches.isPresent()) {
-            return writes.accept(client, schema, batches.get());
+        var database = Parameters.database(request).replaceFirst("^" + TableName.CATALOG + "-", "");
+        var clientKey = Parameters.idempotencyKey(request);
+        var options = options(api, request, client, database, clientKey.isPresent());
+        LineWriter.Outcome outcome;
+        WriteDeadline deadline;
+        try (var body = bodies.read(request, response)) {
+            deadline = writes.deadline();
+            int port = request.remotePeer().port();
+            outcome =
+                    prepare(
+                            new LineWriter.LineRequest(
+                                    client, database, body.bytes(), body.length(), port, options),
+                            deadline);
         }
-        try (var _ = parsing.reserve(2L * body.length(), clock, deadline.remaining())) {
-            if (!isRepeatable) {
-                // Another request may have created the table while this one waited.
-                batches = parsers.parse(clientPort, schema, bytes, body.length(), precision, nanos);
+        return switch (outcome) {
+            case LineWriter.Outcome.Refused(var error, var refused) -> {
+                lines.report(client, database, refused);
+                yield Optional.of(LineReply.refused(api, error, refused));
             }
-            if (batches.isPresent()) {
-                return writes.accept(client, schema, batches.get());
+            case LineWriter.Outcome.Accepted(var batches, var refused) -> {
+                if (!batches.isEmpty()) {
+                    response.header(EPOCHS, send(batches, clientKey, deadline));
+                }
+                // Not before: the client repeats a request whose write fails.
+                lines.report(client, database, refused);
+                yield refused.count() == 0
+                        ? Optional.empty()
+                        : Optional.of(LineReply.partial(api, refused, !batches.isEmpty()));
             }
-            var points = LineParser.parse(bytes, body.length(), precision, nanos);
-            return writes.prepare(client, MeasurementRows.of(schema, points), deadline);
+        };
+    }
+
+    private LineWriter.Outcome prepare(LineWriter.LineRequest request, WriteDeadline deadline)
+            throws InterruptedException {
+        try {
+            if (!request.options().createsDatabase()) {
+                var _ = writes.database(request.database());
+            }
+            var outcome = lines.prepare(request, deadline);
+            if (outcome instanceof LineWriter.Outcome.Refused) {
+                lines.reportRest(request, "another point of an all-or-nothing request was bad");
+            }
+            return outcome;
+        } catch (TerraneException.Rejected e) {
+            lines.reportRest(request, e.text());
+            throw e;
         }
     }
 
-    /// Replies for clients of both versions: one reads `error`, the other `message`.
-    private void fail(ServerResponse response, HttpError failure) {
-        var body = new LinkedHashMap<String, Object>();
-        body.put("code", failure.word());
-        body.put("message", failure.text());
-        body.put("error", failure.text());
-        failure.retryAfterSeconds()
+    /// @return the epochs
+    private String send(
+            WriteService.CheckedBatches batches, Optional<String> key, WriteDeadline deadline)
+            throws InterruptedException {
+        try {
+            return writes.write(batches, writes.keys(key, 0), deadline).epochs();
+        } catch (TerraneException.Rejected e) {
+            if (e.getCause() instanceof TerraneException cause
+                    && cause.code() == ErrorCode.TABLE_NOT_FOUND) {
+                // The table was dropped meanwhile. A repetition creates it again.
+                throw e.code() == ErrorCode.TABLE_NOT_FOUND
+                        ? TerraneException.unavailable(e.code(), "%s; send it again", e.text())
+                        : new TerraneException.Uncertain(e.code(), e.text(), e);
+            }
+            throw e;
+        }
+    }
+
+    private static LineWriter.Options options(
+            LineReply.Api api,
+            ServerRequest request,
+            Session.Client client,
+            String database,
+            boolean hasKey) {
+        boolean isThird = api == LineReply.Api.INFLUXDB_3;
+        if (isThird) {
+            // It permits an earlier reply. Terrane always waits until the rows are in the log.
+            var _ = flag(request, "no_sync");
+        }
+        return new LineWriter.Options(
+                Precision.parse(
+                        Parameters.query(request, "precision").orElse(isThird ? "auto" : "")),
+                flag(request, "accept_partial").orElse(api != LineReply.Api.GREPTIMEDB && !hasKey),
+                hasKey,
+                isThird && client.allows(Privilege.DEFINE, new AccessScope.OneDatabase(database)));
+    }
+
+    private static Optional<Boolean> flag(ServerRequest request, String name) {
+        return Parameters.query(request, name)
+                .map(text ->
+                        switch (text.toLowerCase(Locale.ROOT)) {
+                            case "true" -> true;
+                            case "false" -> false;
+                            default ->
+                                    throw TerraneException.rejected(
+                                            ErrorCode.INVALID_ARGUMENT,
+                                            "the parameter '%s' is %s, expected true or false",
+                                            name,
+                                            TerraneException.quoted(text));
+                        });
+    }
+
+    private void fail(ServerResponse response, LineReply reply) {
+        reply.error()
+                .retryAfterSeconds()
                 .ifPresent(seconds -> response.header(HeaderNames.RETRY_AFTER, seconds));
-        response.status(failure.status())
+        response.status(reply.error().status())
                 .header(HeaderNames.CONTENT_TYPE, JSON)
-                .send(json.writeValueAsBytes(body));
+                .send(json.writeValueAsBytes(reply.body()));
     }
 }

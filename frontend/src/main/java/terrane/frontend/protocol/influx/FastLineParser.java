@@ -137,6 +137,9 @@ public final class FastLineParser {
     /// @return the entry in the cache; -1 if [LineParser] must read the line
     private int learnSeries(LineCursor cursor, int at) {
         cursor.at = at;
+        if (cursor.atByteOrderMark()) {
+            return -1;
+        }
         cursor.token(COMMA | SPACE | END);
         if (cursor.length == 0 || cursor.in[at] == '#') {
             return -1;

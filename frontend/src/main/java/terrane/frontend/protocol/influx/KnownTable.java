@@ -172,6 +172,11 @@ final class KnownTable {
             int code = tagValues[tag].code(cursor.text, cursor.from, cursor.length);
             INT.set(codes, 4 * tag, code + 1);
         }
+        for (int tag = 0; tag < tags.size(); tag++) {
+            if (!tags.get(tag).nullable() && (int) INT.get(codes, 4 * tag) == 0) {
+                return -1;
+            }
+        }
         int known = series.size();
         int number = series.code(codes, 0, codes.length);
         if (number == known) {
@@ -244,11 +249,24 @@ final class KnownTable {
             cursor.at = kind.suffixLength() + textBegins;
             if (!cursor.at(',')) {
                 texts.add(Arrays.copyOfRange(cursor.in, textBegins, cursor.at));
-                lastLearned = layout(columns, kinds, texts);
-                return lastLearned;
+                return complete(columns, kinds, texts);
             }
             cursor.at++;
         }
+    }
+
+    /// @return null if the line lacks a field that is NOT NULL
+    private @Nullable LineLayout complete(
+            List<FieldValues> columns, List<ValueKind> kinds, List<byte[]> texts) {
+        for (var column : table.schema().columns()) {
+            if (!column.nullable()
+                    && column.semantic() == Column.Semantic.FIELD
+                    && !columns.contains(fields.get(column.id()))) {
+                return null;
+            }
+        }
+        lastLearned = layout(columns, kinds, texts);
+        return lastLearned;
     }
 
     /// What the first line of a new series probably looks like.

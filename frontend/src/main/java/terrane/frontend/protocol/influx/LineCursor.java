@@ -3,6 +3,7 @@ package terrane.frontend.protocol.influx;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /// A position in the bytes of a request, and the token that was read last. Not thread-safe.
@@ -14,6 +15,8 @@ final class LineCursor {
 
     /// The error for a null byte.
     static final String NULL_BYTE = "a null byte (0x00) is not allowed; leave it out";
+
+    static final String OPEN_STRING = "string is not closed by '\"'";
 
     private static final int BACKSLASH = 16;
     private static final int QUOTE = 32;
@@ -64,9 +67,34 @@ final class LineCursor {
 
     /// Whether the line ends here.
     boolean atLineEnd() {
-        return at >= end
-                || in[at] == '\n'
-                || (in[at] == '\r' && at + 1 < end && in[at + 1] == '\n');
+        return at >= end || in[at] == '\n' || in[at] == '\r';
+    }
+
+    boolean atByteOrderMark() {
+        return at + 2 < end
+                && in[at] == (byte) 0xEF
+                && in[at + 1] == (byte) 0xBB
+                && in[at + 2] == (byte) 0xBF;
+    }
+
+    /// Moves from the beginning or the end of a line to the next point. Any line may begin with a
+    /// byte order mark, because people join files.
+    ///
+    /// @return false if there is none
+    boolean nextPoint() {
+        while (true) {
+            skipSpaces();
+            if (atByteOrderMark()) {
+                at += 3;
+                lineStart = at;
+            } else if (atEnd()) {
+                return false;
+            } else if (atLineEnd() || at('#')) {
+                skipLine();
+            } else {
+                return true;
+            }
+        }
     }
 
     void skipSpaces() {
@@ -76,12 +104,12 @@ final class LineCursor {
     }
 
     /// Skips to the beginning of the next line.
-    void skipLine() {
-        while (at < end && in[at] != '\n') {
+    private void skipLine() {
+        while (!atLineEnd()) {
             at++;
         }
         if (at < end) {
-            at++;
+            at += in[at] == '\r' && at + 1 < end && in[at + 1] == '\n' ? 2 : 1;
             line++;
             lineStart = at;
         }
@@ -155,7 +183,7 @@ final class LineCursor {
         if (p >= end) {
             line = openingLine;
             lineStart = openingLineStart;
-            throw fail(opening, "string is not closed by '\"'");
+            throw fail(opening, OPEN_STRING);
         }
         text = in;
         from = opening + 1;
@@ -166,26 +194,88 @@ final class LineCursor {
         }
     }
 
+    /// The token.
+    String string() {
+        return new String(text, from, length, StandardCharsets.UTF_8);
+    }
+
     boolean tokenEquals(byte[] name) {
         return name.length == length && Arrays.equals(name, 0, length, text, from, from + length);
     }
 
-    TerraneException.Rejected fail(int position, String what) {
+    /// Moves to the beginning of a point that was read before.
+    void rewind(int position, int itsLine) {
+        at = position;
+        line = itsLine;
+    }
+
+    /// Moves from the beginning of a point that may be malformed to its last line's end. A line end
+    /// in a string belongs to the point, so that no text of a string is taken for a point. But a
+    /// quote that nothing closes where a field can end takes no further line with it.
+    void skipPoint() {
+        token(SPACE | END);
+        while (!atLineEnd()) {
+            token(EQUALS | END);
+            if (at('=')) {
+                at++;
+                skipString();
+            }
+        }
+    }
+
+    private void skipString() {
+        if (!at('"')) {
+            return;
+        }
+        int p = at + 1;
+        int lines = 0;
+        for (; p < end && in[p] != '"'; p++) {
+            lines += in[p] == '\n' ? 1 : 0;
+            p += in[p] == '\\' && escapes(p, QUOTE | BACKSLASH) ? 1 : 0;
+        }
+        boolean isLast = p + 1 == end;
+        if (isLast || (p < end && (CLASSES[in[p + 1] & 0xFF] & (COMMA | SPACE | END)) != 0)) {
+            at = p + 1;
+            line += lines;
+        }
+    }
+
+    /// What is wrong with a point. It has no stack trace, because a request may have millions.
+    static final class BadPoint extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        final ErrorCode code;
+        final String problem;
+        final int line;
+
+        /// From 1; 0 if the problem is at no one place.
+        final int column;
+
+        BadPoint(ErrorCode code, String problem, int line, int column) {
+            super(problem, null, false, false);
+            this.code = code;
+            this.problem = problem;
+            this.line = line;
+            this.column = column;
+        }
+
+        TerraneException.Rejected rejection() {
+            return TerraneException.rejected(
+                    code, "line %d, column %d: %s; nothing was written", line, column, problem);
+        }
+    }
+
+    BadPoint fail(int position, String what) {
         return fail(ErrorCode.INVALID_LINE_PROTOCOL, position, what);
     }
 
     /// @param position a byte of the current line; counted in characters for the message
-    TerraneException.Rejected fail(ErrorCode code, int position, String what) {
+    BadPoint fail(ErrorCode code, int position, String what) {
         int column = 1;
         for (int p = lineStart; p < Math.min(position, end); p++) {
             column += (in[p] & 0xC0) == 0x80 ? 0 : 1;
         }
         boolean isNull = position < end && in[position] == 0;
-        return TerraneException.rejected(
-                code,
-                "line %d, column %d: %s; nothing was written",
-                line,
-                column,
-                isNull ? NULL_BYTE : what);
+        return new BadPoint(code, isNull ? NULL_BYTE : what, line, column);
     }
 }

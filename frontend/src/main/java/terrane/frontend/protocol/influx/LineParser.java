@@ -5,11 +5,15 @@ import static terrane.frontend.protocol.influx.LineCursor.END;
 import static terrane.frontend.protocol.influx.LineCursor.EQUALS;
 import static terrane.frontend.protocol.influx.LineCursor.SPACE;
 
+import static java.util.Objects.requireNonNull;
+
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.rows.ColumnBuilder;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,48 +24,117 @@ public final class LineParser {
     /// 1,024 measurements of one request: an empty one takes about 2 KiB.
     static final int MEASUREMENTS_MAX = 1_024;
 
+    static final String TOO_MANY_MEASUREMENTS =
+            "more than " + MEASUREMENTS_MAX + " measurements in one request";
+
+    /// Takes the parts of a point as they are read. Names and texts are the cursor's token.
+    interface Sink {
+        /// @param start where the token began
+        void measurement(int start);
+
+        /// Says whose value comes next.
+        void column(ValueKind kind, int start);
+
+        void put(long value);
+
+        void put(double value);
+
+        void putText();
+
+        /// Ends the point.
+        void time(long nanos);
+    }
+
     private final LineCursor cursor;
     private final NumberParser numbers = new NumberParser();
     private final Precision precision;
     private final long nowNanos;
-    private final Map<String, PointsBuilder> measurements = new LinkedHashMap<>();
-    private final CellBudget budget = new CellBudget();
-    private PointsBuilder current;
+    private final Sink sink;
 
-    private LineParser(byte[] bytes, int length, Precision precision, long nowNanos) {
-        this.cursor = new LineCursor(bytes, length);
+    LineParser(LineCursor cursor, Precision precision, long nowNanos, Sink sink) {
+        this.cursor = cursor;
         this.precision = precision;
         this.nowNanos = nowNanos;
-        this.current = new PointsBuilder("", cursor, budget);
+        this.sink = sink;
     }
 
     /// @param nowNanos since 1970: the time of points that have none
     /// @return one entry for each measurement, in the order in which they came
     /// @throws TerraneException.Rejected naming line and column
     public static List<Points> parse(byte[] bytes, int length, Precision precision, long nowNanos) {
-        var parser = new LineParser(bytes, length, precision, nowNanos);
-        parser.lines();
-        var points = new ArrayList<Points>();
-        parser.measurements.values().forEach(builder -> points.add(builder.build()));
-        return points;
+        var cursor = new LineCursor(bytes, length);
+        var columns = new ColumnSink(cursor);
+        var parser = new LineParser(cursor, precision, nowNanos, columns);
+        try {
+            while (cursor.nextPoint()) {
+                parser.point();
+            }
+        } catch (LineCursor.BadPoint e) {
+            throw e.rejection();
+        }
+        return columns.measurements.values().stream().map(PointsBuilder::build).toList();
     }
 
-    private void lines() {
-        while (true) {
-            cursor.skipSpaces();
-            if (cursor.atEnd()) {
-                return;
+    /// Puts the values into the columns of their measurements.
+    private static final class ColumnSink implements Sink {
+        private final LineCursor cursor;
+        private final Map<String, PointsBuilder> measurements = new LinkedHashMap<>();
+        private final CellBudget budget = new CellBudget();
+        private PointsBuilder current;
+        private @Nullable ColumnBuilder column;
+
+        ColumnSink(LineCursor cursor) {
+            this.cursor = cursor;
+            this.current = new PointsBuilder("", cursor, budget);
+        }
+
+        @Override
+        public void measurement(int start) {
+            if (!cursor.tokenEquals(current.nameBytes())) {
+                PointsBuilder.checkName(cursor, start);
+                current = measurements.computeIfAbsent(cursor.string(), name -> add(name, start));
             }
-            if (!cursor.atLineEnd() && !cursor.at('#')) {
-                point();
+            current.beginRow();
+        }
+
+        private PointsBuilder add(String name, int start) {
+            if (measurements.size() == MEASUREMENTS_MAX) {
+                throw cursor.fail(ErrorCode.TOO_LARGE, start, TOO_MANY_MEASUREMENTS);
             }
-            cursor.skipLine();
+            return new PointsBuilder(name, cursor, budget);
+        }
+
+        @Override
+        public void column(ValueKind kind, int start) {
+            column = current.column(kind, start);
+        }
+
+        @Override
+        public void put(long value) {
+            requireNonNull(column).put(value);
+        }
+
+        @Override
+        public void put(double value) {
+            requireNonNull(column).put(value);
+        }
+
+        @Override
+        public void putText() {
+            requireNonNull(column).put(cursor.text, cursor.from, cursor.length);
+        }
+
+        @Override
+        public void time(long nanos) {
+            current.time(nanos);
         }
     }
 
-    private void point() {
+    /// Reads the point at the cursor, up to the end of its line.
+    ///
+    /// @throws LineCursor.BadPoint if it is malformed, or the sink refuses it
+    void point() {
         measurement();
-        current.beginRow();
         while (cursor.at(',')) {
             cursor.at++;
             tag();
@@ -78,7 +151,7 @@ public final class LineParser {
         int afterFields = cursor.at;
         cursor.skipSpaces();
         if (cursor.atLineEnd()) {
-            current.time(nowNanos);
+            sink.time(nowNanos);
         } else if (cursor.at > afterFields) {
             timestamp();
         } else {
@@ -92,27 +165,7 @@ public final class LineParser {
         if (cursor.length == 0) {
             throw cursor.fail(start, "measurement is empty");
         }
-        if (cursor.tokenEquals(current.nameBytes()) && !measurements.isEmpty()) {
-            return;
-        }
-        var name = name(start);
-        var known = measurements.get(name);
-        if (known == null) {
-            if (measurements.size() == MEASUREMENTS_MAX) {
-                throw cursor.fail(
-                        ErrorCode.TOO_LARGE,
-                        start,
-                        "more than " + MEASUREMENTS_MAX + " measurements in one request");
-            }
-            known = new PointsBuilder(name, cursor, budget);
-            measurements.put(name, known);
-        }
-        current = known;
-    }
-
-    private String name(int start) {
-        PointsBuilder.checkName(cursor, start);
-        return new String(cursor.text, cursor.from, cursor.length, StandardCharsets.UTF_8);
+        sink.measurement(start);
     }
 
     private void tag() {
@@ -121,7 +174,7 @@ public final class LineParser {
         if (!cursor.at('=')) {
             throw cursor.fail(cursor.at, "expected '=' after the name of a tag");
         }
-        var column = current.column(ValueKind.TAG, start);
+        sink.column(ValueKind.TAG, start);
         cursor.at++;
         int value = cursor.at;
         cursor.token(EQUALS | COMMA | SPACE | END);
@@ -131,7 +184,7 @@ public final class LineParser {
         if (cursor.at('=')) {
             throw cursor.fail(cursor.at, "'=' in the value of a tag needs a backslash before it");
         }
-        column.put(cursor.text, cursor.from, cursor.length);
+        sink.putText();
     }
 
     private void field() {
@@ -146,9 +199,9 @@ public final class LineParser {
         }
         cursor.at++;
         if (cursor.at('"')) {
-            var column = current.column(ValueKind.TEXT, start);
+            sink.column(ValueKind.TEXT, start);
             cursor.quoted();
-            column.put(cursor.text, cursor.from, cursor.length);
+            sink.putText();
         } else {
             unquoted(start);
         }
@@ -171,14 +224,18 @@ public final class LineParser {
             if (Double.isNaN(real)) {
                 throw badValue(from, to);
             }
-            current.column(ValueKind.FLOAT, start).put(real);
+            sink.column(ValueKind.FLOAT, start);
+            sink.put(real);
         } else if (last == 'i' && numbers.whole(in, from, to - 1)) {
-            current.column(ValueKind.INTEGER, start).put(numbers.value());
+            sink.column(ValueKind.INTEGER, start);
+            sink.put(numbers.value());
         } else if (last == 'u' && numbers.unsigned(in, from, to - 1)) {
-            current.column(ValueKind.UNSIGNED, start).put(numbers.value());
+            sink.column(ValueKind.UNSIGNED, start);
+            sink.put(numbers.value());
         } else {
             long truth = truth(from, to);
-            current.column(ValueKind.BOOLEAN, start).put(truth);
+            sink.column(ValueKind.BOOLEAN, start);
+            sink.put(truth);
         }
         cursor.at = to;
     }
@@ -191,7 +248,7 @@ public final class LineParser {
         return truth;
     }
 
-    private TerraneException.Rejected badValue(int from, int to) {
+    private LineCursor.BadPoint badValue(int from, int to) {
         return cursor.fail(
                 from,
                 "%s is not a value: 1.5, 15i, 15u, true, or \"text\" in double quotes"
@@ -212,11 +269,12 @@ public final class LineParser {
                             .formatted(TerraneException.quoted(slice(from, cursor.at))));
         }
         long time = numbers.value();
-        long nanos = time * precision.nanos();
-        if (Math.multiplyHigh(time, precision.nanos()) != nanos >> 63) {
+        long unit = precision.nanos(time);
+        long nanos = time * unit;
+        if (Math.multiplyHigh(time, unit) != nanos >> 63) {
             throw cursor.fail(from, "timestamp is beyond the years 1677 to 2262: check precision");
         }
-        current.time(nanos);
+        sink.time(nanos);
         cursor.skipSpaces();
         if (!cursor.atLineEnd()) {
             throw cursor.fail(cursor.at, "expected the end of the line after the timestamp");

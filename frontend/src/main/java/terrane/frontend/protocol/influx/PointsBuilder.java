@@ -160,7 +160,7 @@ final class PointsBuilder {
         return slots.size() - 1;
     }
 
-    private TerraneException conflict(PointColumn column, ValueKind kind, int start) {
+    private LineCursor.BadPoint conflict(PointColumn column, ValueKind kind, int start) {
         return cursor.fail(
                 ErrorCode.TYPE_MISMATCH,
                 start,

@@ -4,7 +4,7 @@ package terrane.frontend.protocol.influx;
 /// read again. Not thread-safe.
 final class TimeReader {
     private final NumberParser numbers = new NumberParser();
-    private long precisionNanos;
+    private Precision precision = Precision.NANOSECONDS;
     private long nowNanos;
     private long nanos;
     private long value;
@@ -16,8 +16,8 @@ final class TimeReader {
     private long lastUnit;
     private long lastValue;
 
-    void begin(Precision precision, long now) {
-        precisionNanos = precision.nanos();
+    void begin(Precision given, long now) {
+        precision = given;
         nowNanos = now;
         lastLength = 0;
     }
@@ -56,6 +56,7 @@ final class TimeReader {
             return -1;
         }
         long time = numbers.value();
+        long precisionNanos = precision.nanos(time);
         nanos = time * precisionNanos;
         if (Math.multiplyHigh(time, precisionNanos) != nanos >> 63) {
             return -1;

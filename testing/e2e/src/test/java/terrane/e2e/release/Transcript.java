@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Requests and the replies of a release, as `testing/releases/record.sh` has recorded them.
 public final class Transcript {
@@ -28,6 +29,9 @@ public final class Transcript {
 
     /// For a reply, and for work in the background on a busy machine.
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+    /// Requests that releases refused as not supported, and that succeed today.
+    private static final Set<String> SUPPORTED_SINCE = Set.of("/query?q=SHOW+DATABASES");
 
     private final Path file;
     private final List<JsonNode> entries;
@@ -84,6 +88,9 @@ public final class Transcript {
                 var value = last.json().at(entry.path("at").asString());
                 kept.put(entry.path("keep").asString(), value.asString(""));
                 return value.isValueNode() ? List.of() : List.of("nothing to keep in " + last);
+            }
+            if (SUPPORTED_SINCE.contains(entry.path("path").asString(""))) {
+                return send(entry).status() == 200 ? List.of() : List.of("it fails: " + last);
             }
             var recorded = new RecordedReply(entry);
             if (!entry.has("repeat")) {
