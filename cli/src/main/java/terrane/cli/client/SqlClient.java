@@ -125,7 +125,9 @@ public final class SqlClient implements AutoCloseable {
 
     private static SqlResult result(JsonNode output) {
         if (output.has("affectedrows")) {
-            return new SqlResult.Affected(output.path("affectedrows").asLong());
+            return new SqlResult.Affected(
+                    output.path("affectedrows").asLong(),
+                    output.path("notices").valueStream().map(JsonNode::asString).toList());
         }
         var records = output.path("records");
         var columns = new ArrayList<SqlResult.Column>();

@@ -7,7 +7,13 @@ import java.util.List;
 /// The result of one statement.
 public sealed interface SqlResult {
     /// The result of a statement that changes rows or tables.
-    record Affected(long rows) implements SqlResult {}
+    ///
+    /// @param notices what the user should know about it, such as columns that COPY has skipped
+    record Affected(long rows, List<String> notices) implements SqlResult {
+        public Affected(long rows) {
+            this(rows, List.of());
+        }
+    }
 
     /// The result of a query. Each row has one value per column, which may be JSON's null.
     record Rows(List<Column> columns, List<List<JsonNode>> rows) implements SqlResult {}

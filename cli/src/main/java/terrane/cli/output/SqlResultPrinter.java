@@ -13,6 +13,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// Formats results of SQL statements for people, or as JSON for scripts.
 public final class SqlResultPrinter {
@@ -24,9 +25,12 @@ public final class SqlResultPrinter {
     public static String text(SqlResult result) {
         return switch (result) {
             case SqlResult.Affected affected ->
-                    affected.rows() == 1
-                            ? "1 row affected\n"
-                            : affected.rows() + " rows affected\n";
+                    (affected.rows() == 1
+                                    ? "1 row affected\n"
+                                    : affected.rows() + " rows affected\n")
+                            + affected.notices().stream()
+                                    .map(notice -> "NOTICE: " + notice + "\n")
+                                    .collect(Collectors.joining());
             case SqlResult.Rows rows -> table(rows).draw();
         };
     }

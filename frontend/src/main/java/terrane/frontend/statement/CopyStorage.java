@@ -2,6 +2,7 @@ package terrane.frontend.statement;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /// The files that COPY may read and write, by the paths that clients give.
 public interface CopyStorage {
@@ -10,6 +11,13 @@ public interface CopyStorage {
 
     /// The paths of the files in a folder.
     List<String> list(String folder) throws InterruptedException;
+
+    /// Where a path lies on this machine, so that it needs no download; empty if it is elsewhere.
+    ///
+    /// @throws terrane.core.TerraneException.Rejected if there is no file at the path
+    default Optional<Path> localFile(String path) {
+        return Optional.empty();
+    }
 
     /// @param file must not exist
     /// @return false if there is nothing at the path

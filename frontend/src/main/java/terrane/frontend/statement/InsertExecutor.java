@@ -15,10 +15,10 @@ import terrane.frontend.write.IdempotencyKeyFactory.RequestKeys;
 import terrane.frontend.write.LogicalRows;
 import terrane.frontend.write.TableRows;
 import terrane.frontend.write.WriteService;
-import terrane.query.execute.FileConverter;
 import terrane.query.sql.parse.Statement.Insert;
 import terrane.query.sql.parse.Statement.InsertComputed;
 import terrane.query.sql.parse.Statement.InsertQuery;
+import terrane.query.sql.parse.Statement.Select;
 import terrane.query.value.ArrowValues;
 import terrane.query.value.Assignment;
 import terrane.query.value.InsertRows;
@@ -133,12 +133,7 @@ public final class InsertExecutor {
                         clause -> clause.check(table, named(table, insert.columns()), _ -> true));
         var written = new AtomicLong();
         try {
-            insertAll(
-                    table,
-                    insert.columns(),
-                    session,
-                    sink -> selects.run(insert.query(), session, sink),
-                    written);
+            insertAll(table, insert.columns(), session, insert.query(), written);
         } catch (TerraneException e) {
             throw partly(written.get(), e);
         }
@@ -155,14 +150,10 @@ public final class InsertExecutor {
         }
     }
 
-    /// @param names of the source's columns; empty for all of the table
+    /// @param names of the query's columns; empty for all of the table
     /// @param written counts the rows, also if this fails
-    void insertAll(
-            Table table,
-            List<String> names,
-            Session session,
-            FileConverter.RowSource source,
-            AtomicLong written)
+    private void insertAll(
+            Table table, List<String> names, Session session, Select query, AtomicLong written)
             throws InterruptedException {
         var result =
                 new ComputedRows<>(
@@ -177,7 +168,7 @@ public final class InsertExecutor {
                             written.addAndGet(writes.write(session.client(), batches, fresh));
                         });
         try {
-            source.read(result);
+            selects.run(query, session, result);
             result.writeRest();
         } catch (ComputedRows.WriteInterruptedException e) {
             throw e.interrupt();

@@ -9,6 +9,10 @@ public interface ResultSink extends RowSink {
     /// @throws terrane.core.TerraneException.Rejected if the client cannot take so many
     void expect(int statements);
 
+    /// Takes something that the user should know about a statement that has succeeded, before its
+    /// [#affectedRows]. A protocol without a place for it drops it.
+    default void notice(String text) {}
+
     /// Takes the result of a statement that has changed rows, or nothing.
     void affectedRows(long count);
 }

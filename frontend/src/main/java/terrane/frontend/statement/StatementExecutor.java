@@ -42,7 +42,7 @@ public final class StatementExecutor {
     private final ObjectExecutor objects;
     private final InsertExecutor inserts;
     private final DeleteExecutor deletes;
-    private final CopyExecutor copies;
+    private final CopyFromExecutor copies;
     private final CopyToExecutor exports;
     private final CopyDatabaseExecutor databaseCopies;
     private final LoadExecutor loads;
@@ -73,7 +73,7 @@ public final class StatementExecutor {
         this.objects = new ObjectExecutor(cache, ddl, queries.selectPlanner(), flows, clock);
         this.inserts = new InsertExecutor(cache, ddl, writes, queries, clock);
         this.deletes = new DeleteExecutor(ddl, writes, queries);
-        this.copies = new CopyExecutor(files, ddl, queries, inserts, clock);
+        this.copies = new CopyFromExecutor(files, ddl, writes, clock);
         this.exports = new CopyToExecutor(files, ddl, queries, clock);
         this.databaseCopies = new CopyDatabaseExecutor(cache, ddl, exports);
         this.loads = new LoadExecutor(cache, ddl, writes, clock);
@@ -180,12 +180,17 @@ public final class StatementExecutor {
                                             databaseCopies.run(
                                                     copy,
                                                     session,
-                                                    file -> copies.run(file, session, keys))));
+                                                    file ->
+                                                            copies.run(
+                                                                    file,
+                                                                    session,
+                                                                    keys,
+                                                                    sink::notice))));
             case Statement.CopyFrom copy ->
                     queries.asProcess(
                             "COPY FROM " + copy.path(),
                             session,
-                            () -> sink.affectedRows(copies.run(copy, session, keys)));
+                            () -> sink.affectedRows(copies.run(copy, session, keys, sink::notice)));
             case Statement.InsertQuery insert ->
                     queries.asProcess(
                             "INSERT INTO %s %s"

@@ -245,6 +245,11 @@ public final class BatchReader {
         return List.copyOf(skipped);
     }
 
+    /// For each column, the first number that was probably meant in another unit of time.
+    public List<String> oddTimes() {
+        return List.copyOf(oddTimes.values());
+    }
+
     /// What the user should know about the rows so far, except for [#skippedColumns].
     public List<String> remarks() {
         var remarks = new ArrayList<>(reader.notices());

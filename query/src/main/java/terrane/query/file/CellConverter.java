@@ -181,7 +181,19 @@ public final class CellConverter {
                             BinaryText.decode(Arrays.copyOfRange(text, start, end), options)));
         } else {
             checkUtf8(text, start, end);
-            parse(ColumnMatcher.stripped(record.string(cell)), isNumber);
+            parseOrNull(ColumnMatcher.stripped(record.string(cell)), isNumber);
+        }
+    }
+
+    /// Programs that quote every field also quote their text for NULL.
+    private void parseOrNull(String text, boolean isNumber) {
+        try {
+            parse(text, isNumber);
+        } catch (TerraneException.Rejected e) {
+            if (!text.equals(nullText)) {
+                throw e;
+            }
+            set(new TypedValue.Null());
         }
     }
 
@@ -292,8 +304,7 @@ public final class CellConverter {
     ///
     /// @param isNumber whether the format says so; its decimal separator is a point then
     private void parse(String text, boolean isNumber) {
-        if (text.isEmpty()
-                || (!nullText.isEmpty() && text.equals(nullText) && type != ColumnType.JSON)) {
+        if (text.isEmpty()) {
             set(new TypedValue.Null());
         } else if (group == Group.TIME) {
             parseTime(text, isNumber);

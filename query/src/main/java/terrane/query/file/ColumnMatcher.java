@@ -273,17 +273,15 @@ final class ColumnMatcher {
                     case TIMESTAMP -> "the time index";
                     case FIELD -> "NOT NULL";
                 };
-        boolean canRename = !reader.options.areFlags() && reader.format() != FileFormat.JSON;
+        var listing = reader.options.areFlags() ? "with --columns a,b" : "as in COPY t (a, b) FROM";
         var advice =
                 skipped.isEmpty()
                         ? "; add it"
-                        : "; the table has no %s: rename the column in the file%s"
-                                .formatted(
-                                        shown(skipped),
-                                        canRename
-                                                ? ", or list the table's columns in the file's"
-                                                        + " order, as in COPY t (a, b) FROM"
-                                                : "");
+                        : "; the table has no %s: rename the column in the file"
+                                .formatted(shown(skipped));
+        if (!skipped.isEmpty() && reader.format() != FileFormat.JSON) {
+            advice += ", or list the table's columns in the file's order, " + listing;
+        }
         return reader.source.refusal(
                 "the file has no column '%s', which is %s%s%s"
                         .formatted(column.name(), role, advice, more));

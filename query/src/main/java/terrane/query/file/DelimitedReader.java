@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.query.file.FieldScanner.Syntax;
 import terrane.query.file.FileRecord.Kind;
+import terrane.query.result.SpreadsheetText;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +27,7 @@ public final class DelimitedReader extends RecordReader {
     private final Syntax syntax;
     private final byte[] nullText;
     private final List<String> names = new ArrayList<>();
+    private final boolean isForSpreadsheets;
     private int titleLines;
     private boolean isPadded;
 
@@ -42,6 +44,7 @@ public final class DelimitedReader extends RecordReader {
             UserFile source, FileFormat format, FileOptions options, InputStream in) {
         super(source, format, options);
         this.in = in;
+        this.isForSpreadsheets = options.isOn(FileOption.SPREADSHEET);
         this.syntax = Syntax.of(format, options.text(FileOption.DELIMITER).orElse("\t"), options);
         this.scanner = new FieldScanner(in, source.label(), syntax);
         this.nullText = options.nullText(format).getBytes(StandardCharsets.UTF_8);
@@ -145,7 +148,20 @@ public final class DelimitedReader extends RecordReader {
                         position()
                                 + " follows the line \\. that ends the rows; remove one of them");
             }
+            if (isForSpreadsheets) {
+                restoreFormulas();
+            }
             return true;
+        }
+    }
+
+    private void restoreFormulas() {
+        for (int cell = 0; cell < record.size(); cell++) {
+            if (record.start(cell) < record.end(cell)
+                    && record.bytes()[record.start(cell)] == '\'') {
+                var text = record.string(cell);
+                record.skip(cell, text.length() - SpreadsheetText.restore(text).length());
+            }
         }
     }
 
@@ -241,7 +257,7 @@ public final class DelimitedReader extends RecordReader {
     }
 
     @Override
-    String position() {
+    public String position() {
         return "line " + scanner.recordLine();
     }
 

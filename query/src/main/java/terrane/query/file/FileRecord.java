@@ -137,6 +137,11 @@ public final class FileRecord {
         }
     }
 
+    /// Takes bytes from the beginning of a cell of text.
+    void skip(int cell, int count) {
+        starts[cell] += count;
+    }
+
     /// Begins a row whose cells are all absent.
     void clear(int cells) {
         sizeBytes = 0;

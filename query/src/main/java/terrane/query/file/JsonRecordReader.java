@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /// Reads objects of JSON: one after the other, or in an array. It reads the file twice, because any
 /// object may have a new key.
@@ -34,6 +35,12 @@ final class JsonRecordReader extends RecordReader {
     private static final int KEYS_MAX = 20_000;
 
     private static final int HEAD_BYTES = 4_096;
+
+    /// The part of the parser's messages that is for programmers.
+    private static final Pattern ADVICE =
+            Pattern.compile(
+                    "(?s)( \\((start marker|for \\w+ starting|not recognized|consider)"
+                            + "|: enable|, from `).*");
 
     private static final JsonFactory JSON =
             JsonFactory.builder()
@@ -136,14 +143,7 @@ final class JsonRecordReader extends RecordReader {
     }
 
     private void refuseSyntax(JacksonException e) {
-        // The parser's advice is for programmers.
-        var problem =
-                "this is no JSON: "
-                        + e.getOriginalMessage()
-                                .replaceFirst(
-                                        "(?s)( \\((start marker|for \\w+ starting|not"
-                                                + " recognized|consider)|: enable|, from `).*",
-                                        "");
+        var problem = "this is no JSON: " + ADVICE.matcher(e.getOriginalMessage()).replaceFirst("");
         if (lines != null) {
             refuseRecord(ErrorCode.INVALID_ARGUMENT, "", problem);
             return;
@@ -264,7 +264,7 @@ final class JsonRecordReader extends RecordReader {
     }
 
     @Override
-    String position() {
+    public String position() {
         return "line " + (lines == null ? objectLine : lines.recordLine());
     }
 

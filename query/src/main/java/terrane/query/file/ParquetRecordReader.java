@@ -181,7 +181,7 @@ final class ParquetRecordReader extends RecordReader {
     }
 
     @Override
-    String position() {
+    public String position() {
         return "row " + rowsRead;
     }
 

@@ -70,7 +70,7 @@ public abstract class RecordReader implements AutoCloseable {
     public abstract void close();
 
     /// Where the current row is, such as `line 3`.
-    abstract String position();
+    public abstract String position();
 
     /// Says which cells are used, before the first row; a reader may leave the others absent.
     ///

@@ -9,6 +9,7 @@ import org.apache.arrow.vector.types.pojo.Schema;
 
 import terrane.core.scan.TextFormat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,6 +27,7 @@ final class JsonResults {
     static final class GreptimeV1 implements ResultWriter {
         private final JsonBuffer out;
         private final JsonRows rows;
+        private final List<String> notices = new ArrayList<>();
 
         GreptimeV1(JsonBuffer out) {
             this.out = out;
@@ -36,7 +38,17 @@ final class JsonResults {
         @Override
         public void affectedRows(int statement, long count) {
             separate(out, statement);
-            out.raw("{\"affectedrows\":").number(count).raw('}');
+            out.raw("{\"affectedrows\":").number(count);
+            for (int i = 0; i < notices.size(); i++) {
+                out.raw(i == 0 ? ",\"notices\":[" : ",").text(notices.get(i));
+            }
+            out.raw(notices.isEmpty() ? "}" : "]}");
+            notices.clear();
+        }
+
+        @Override
+        public void notice(String text) {
+            notices.add(text);
         }
 
         @Override

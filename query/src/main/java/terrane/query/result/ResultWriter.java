@@ -16,6 +16,9 @@ public interface ResultWriter {
     /// @param statement its number, from 0
     void affectedRows(int statement, long count);
 
+    /// Takes a notice for the next [#affectedRows], if the format has a place for it.
+    default void notice(String text) {}
+
     /// Begins a result. If the query starts again, the caller removes what was written since the
     /// last call, and calls this once more.
     ///

@@ -2,7 +2,6 @@ package terrane.query.value;
 
 import terrane.core.table.ColumnType;
 
-import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -61,12 +60,6 @@ public final class Assignment {
 
     /// @return the text itself if it is no integer; `7.0` and `1e3` are integers
     private static SqlValue integer(String text) {
-        var value = new SqlValue.Text(text);
-        if (!(TypeCoercion.cast(value, ColumnType.INT64) instanceof SqlValue.Whole whole)) {
-            return value;
-        }
-        boolean isExact =
-                new BigDecimal(text.strip()).compareTo(new BigDecimal(whole.value())) == 0;
-        return isExact ? whole : value;
+        return TypeCoercion.cast(new SqlValue.Text(text), ColumnType.INT64);
     }
 }

@@ -111,29 +111,33 @@ public final class TypeCoercion {
         return new TypedValue.Bytes(JSON.writeValueAsBytes(floats));
     }
 
-    /// Casts what a query has computed, as an SQL CAST would. What does not fit stays as it is, and
-    /// [#toColumn] refuses it.
+    /// Casts what a query has computed, as an SQL CAST would, but cuts no fraction off an integer
+    /// and takes only 0 and 1 as truth values. What does not fit stays as it is, and [#toColumn]
+    /// refuses it.
     public static SqlValue cast(SqlValue value, ColumnType type) {
         if (value instanceof SqlValue.Null) {
             return value;
         }
         return switch (type.kind()) {
             case STRING -> new SqlValue.Text(plainText(value));
-            case INT8, INT16, INT32, INT64, UINT8, UINT16, UINT32, UINT64 -> castToWhole(value);
+            case INT8, INT16, INT32, INT64, UINT8, UINT16, UINT32, UINT64 ->
+                    castToWhole(value, true);
             case FLOAT32, FLOAT64 -> castToReal(value);
             case BOOLEAN -> castToBool(value);
             case TIMESTAMP_SECOND,
                     TIMESTAMP_MILLISECOND,
                     TIMESTAMP_MICROSECOND,
                     TIMESTAMP_NANOSECOND ->
-                    value instanceof SqlValue.Text ? castToWhole(value) : value;
+                    value instanceof SqlValue.Text ? castToWhole(value, false) : value;
             case BINARY, DECIMAL, JSON, DATE -> value;
         };
     }
 
     private static SqlValue castToBool(SqlValue value) {
-        if (value instanceof SqlValue.Whole whole) {
-            return new SqlValue.Bool(whole.value().signum() != 0);
+        if (value instanceof SqlValue.Whole(var number)
+                && number.signum() >= 0
+                && number.bitLength() <= 1) {
+            return new SqlValue.Bool(number.signum() != 0);
         }
         boolean isTrue = value instanceof SqlValue.Text(String text) && text.matches("(?i)true");
         boolean isFalse = value instanceof SqlValue.Text(String text) && text.matches("(?i)false");
@@ -154,7 +158,8 @@ public final class TypeCoercion {
         };
     }
 
-    private static SqlValue castToWhole(SqlValue value) {
+    /// @param isExact false for a time, which is always cut to its column's unit
+    private static SqlValue castToWhole(SqlValue value, boolean isExact) {
         if (value instanceof SqlValue.Bool bool) {
             return new SqlValue.Whole(bool.value() ? BigInteger.ONE : BigInteger.ZERO);
         }
@@ -166,7 +171,8 @@ public final class TypeCoercion {
         var number = new BigDecimal(text);
         // Compared before it is written out, which would take a gigabyte for 1e999999999.
         long digits = (long) number.precision() - number.scale();
-        if (digits > ColumnType.PRECISION_MAX) {
+        if (digits > ColumnType.PRECISION_MAX
+                || (isExact && number.stripTrailingZeros().scale() > 0)) {
             return value;
         }
         return new SqlValue.Whole(digits <= 0 ? BigInteger.ZERO : number.toBigInteger());
@@ -217,7 +223,12 @@ public final class TypeCoercion {
 
     private static TypedValue whole(SqlValue value, ColumnType type) {
         if (!(value instanceof SqlValue.Whole whole)) {
-            throw mismatch(value, type, "write an integer");
+            boolean isFraction =
+                    value instanceof SqlValue.Real real && Math.abs(real.value() % 1) > 0;
+            throw mismatch(
+                    value,
+                    type,
+                    isFraction ? "write an integer, or round() it" : "write an integer");
         }
         var min = minValue(type);
         var max = maxValue(type);

@@ -132,13 +132,15 @@ class TypeCoercionTest {
     }
 
     @Test
-    void computedValuesAreCastAsSqlDoes() {
+    void computedValuesAreCastWithoutLoss() {
         var number = new SqlValue.Whole(BigInteger.valueOf(7));
         var real = new SqlValue.Real("7.9");
-        assertThat(TypeCoercion.cast(real, ColumnType.INT32)).isEqualTo(number);
+        assertThat(TypeCoercion.cast(real, ColumnType.INT32)).isSameAs(real);
+        assertThat(TypeCoercion.cast(new SqlValue.Real("7.0"), ColumnType.INT32)).isEqualTo(number);
+        assertThat(TypeCoercion.cast(number, ColumnType.BOOLEAN)).isSameAs(number);
         assertThat(TypeCoercion.cast(new SqlValue.Text(" 7 "), ColumnType.INT8)).isEqualTo(number);
         assertThat(TypeCoercion.cast(new SqlValue.Text("7.9"), ColumnType.FLOAT64)).isEqualTo(real);
-        assertThat(TypeCoercion.cast(number, ColumnType.BOOLEAN))
+        assertThat(TypeCoercion.cast(new SqlValue.Whole(BigInteger.ONE), ColumnType.BOOLEAN))
                 .isEqualTo(new SqlValue.Bool(true));
         assertThat(TypeCoercion.cast(number, ColumnType.STRING)).isEqualTo(new SqlValue.Text("7"));
         var huge = new SqlValue.Real(1, "1e99999999");

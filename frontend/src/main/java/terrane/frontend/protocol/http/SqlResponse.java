@@ -88,6 +88,11 @@ final class SqlResponse implements ResultSink {
     }
 
     @Override
+    public void notice(String text) {
+        writer.notice(text);
+    }
+
+    @Override
     public void affectedRows(long count) {
         writer.affectedRows(results++, count);
     }

@@ -53,12 +53,16 @@ final class PacketWriter {
     }
 
     static PacketWriter ok(long affectedRows, int status) {
+        return ok(affectedRows, status, 0);
+    }
+
+    static PacketWriter ok(long affectedRows, int status, int warnings) {
         return new PacketWriter()
                 .u8(0)
                 .length(affectedRows)
                 .length(0)
                 .number(status, 2)
-                .number(0, 2);
+                .number(warnings, 2);
     }
 
     /// Ends the columns of a result, or its rows.
