@@ -297,6 +297,7 @@ public final class FrontendServer implements AutoCloseable {
                             config.tls(),
                             endpoints.limits().budget(),
                             config.queryTimeout(),
+                            port.switches(),
                             VERSION,
                             clock);
             return switch (protocol) {

@@ -228,6 +228,11 @@ public enum SettingKey {
             "frontend.postgres.bind",
             "127.0.0.1:4003",
             "where a frontend listens for PostgreSQL's clients; none: nowhere"),
+    FRONTEND_SESSION_SWITCHES(
+            "frontend.session.switches",
+            "",
+            "which of native_names, native_types and zoned_times are on for the clients of"
+                    + " PostgreSQL and MySQL, with commas between"),
     FRONTEND_OTLP_GRPC_BIND(
             "frontend.otlp.grpc.bind",
             "127.0.0.1:4317",

@@ -13,6 +13,7 @@ import terrane.frontend.FrontendServer;
 import terrane.frontend.protocol.tcp.PortConfig;
 import terrane.frontend.write.WriteLimits;
 import terrane.metasrv.raft.CatalogStore.Member;
+import terrane.query.sql.dialect.SessionVariables;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -22,6 +23,8 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// A frontend.
 ///
@@ -125,10 +128,28 @@ public record FrontendRole(FrontendServer server, Duration drain) implements Ser
             if (!settings.text(key).equals("none")
                     && !isLeftToCollector(protocol, settings.address(key))) {
                 var bind = settings.address(key);
-                ports.put(protocol, new PortConfig(bind, settings.protection(bind)));
+                ports.put(
+                        protocol,
+                        new PortConfig(bind, settings.protection(bind), switches(settings)));
             }
         }
         return ports;
+    }
+
+    private static Set<String> switches(Settings settings) {
+        var names = new TreeSet<String>();
+        for (var name : settings.text(SettingKey.FRONTEND_SESSION_SWITCHES).split(",", -1)) {
+            if (SessionVariables.SWITCHES.contains(name.strip())) {
+                names.add(name.strip());
+            } else if (!name.isBlank()) {
+                throw TerraneException.rejected(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "frontend.session.switches cannot have %s; there are: %s",
+                        TerraneException.quoted(name.strip()),
+                        String.join(", ", SessionVariables.SWITCHES));
+            }
+        }
+        return names;
     }
 
     /// A developer's machine often has a collector of OpenTelemetry at these ports already. That

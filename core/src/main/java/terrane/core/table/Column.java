@@ -46,6 +46,10 @@ public record Column(
     /// The attribute of a column in `PARTITION ON COLUMNS (…) ()`, which makes one region.
     public static final String PARTITION = "partition_column";
 
+    /// The attribute of a column that was declared `TIMESTAMPTZ`. Its values are those of any other
+    /// time; PostgreSQL's clients get them with their offset.
+    public static final String ZONED = "zoned";
+
     public Column {
         attributes = Collections.unmodifiableSortedMap(new TreeMap<>(attributes));
     }
@@ -60,6 +64,11 @@ public record Column(
                 Optional.empty(),
                 Optional.empty(),
                 Collections.emptySortedMap());
+    }
+
+    /// See [#ZONED].
+    public boolean isZoned() {
+        return type.isTimestamp() && attributes.containsKey(ZONED);
     }
 
     public Column renamed(String to) {

@@ -9,6 +9,10 @@ import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.read.QueryService;
 import terrane.frontend.session.Session;
 import terrane.query.execute.SelectDescription;
+import terrane.query.plan.TableLookup;
+import terrane.query.result.QueryResult;
+import terrane.query.sql.dialect.MySqlDialect;
+import terrane.query.sql.parse.CreateTablePrinter;
 import terrane.query.sql.parse.Statement;
 import terrane.query.sql.parse.StatementParser;
 import terrane.query.sql.parse.StatementText;
@@ -46,6 +50,30 @@ public final class StatementDescriber {
         return queries.describe(select, session);
     }
 
+    /// Answers a `SHOW CREATE TABLE` in the form that MySQL's clients take apart. As in MySQL, it
+    /// may name a view.
+    public QueryResult showCreateForMySql(String sql, Session session) throws InterruptedException {
+        var show = (Statement.ShowCreateTable) parse(sql, session);
+        StatementPrivileges.check(show, session);
+        var view = cache.view(show.table());
+        String text =
+                view.isPresent()
+                        ? CreateTablePrinter.print(view.get())
+                        : CreateTablePrinter.printForMySql(tables.existing(show.table()));
+        String kind = view.isPresent() ? "View" : "Table";
+        return QueryResult.ofStrings(
+                List.of(kind, "Create " + kind),
+                List.of(
+                        List.of(
+                                show.table().table(),
+                                MySqlDialect.quote(text, session.variables()))));
+    }
+
+    /// All tables, whoever may read them.
+    public TableLookup tables() {
+        return cache;
+    }
+
     private Statement parse(String sql, Session session) {
         return StatementParser.parse(sql, session.schema(), session.timeZone(), cache.dialect())
                 .getFirst();
@@ -63,7 +91,11 @@ public final class StatementDescriber {
         marks.forEach(_ -> types.add(Optional.empty()));
         var sql = insert.bind(marks.stream().map(SqlValue::text).toList(), 0);
         var statement = parse(sql, session);
-        if (!(statement instanceof Statement.Insert found)) {
+        var constants =
+                statement instanceof Statement.InsertComputed computed
+                        ? computed.constants()
+                        : statement;
+        if (!(constants instanceof Statement.Insert found)) {
             return types;
         }
         StatementPrivileges.check(statement, session);

@@ -10,6 +10,8 @@ import terrane.frontend.protocol.tcp.ConnectionListener;
 import terrane.frontend.protocol.tcp.PortContext;
 import terrane.frontend.session.Session;
 import terrane.query.sql.dialect.MySqlDialect;
+import terrane.query.sql.dialect.ResultNames;
+import terrane.query.sql.dialect.SessionVariables;
 import terrane.query.sql.parse.StatementText;
 
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// Carries out the commands of a client that has logged in.
 final class MySqlCommands implements AutoCloseable {
@@ -78,6 +81,7 @@ final class MySqlCommands implements AutoCloseable {
     private Session newSession(Session.Client client, String schema) {
         var fresh = new Session(client, schema, context.timeout());
         fresh.setConnectionId(id);
+        fresh.variables().switchOn(context.switches());
         fresh.prepared()
                 .setDialect(sql ->
                         MySqlDialect.translate(
@@ -168,7 +172,13 @@ final class MySqlCommands implements AutoCloseable {
     /// @param more is added to the status
     private void execute(StatementText text, String sql, boolean isBinary, int more)
             throws IOException, InterruptedException {
-        var result = new MySqlResult(channel, isBinary, session.timeZone(), status() | more);
+        var result =
+                new MySqlResult(
+                        channel,
+                        isBinary,
+                        session.timeZone(),
+                        status() | more,
+                        columns -> named(text, columns));
         switch (text.word(0)) {
             case "BEGIN", "START" -> isInTransaction = true;
             case "COMMIT", "ROLLBACK" -> isInTransaction = false;
@@ -176,12 +186,36 @@ final class MySqlCommands implements AutoCloseable {
                     result.affectedRows(
                             LocalInfile.load(sql, context, channel, session, sendsFiles));
             default -> {
-                if (!killQuery(text)) {
+                if (isShowCreateTable(text)) {
+                    context.queries()
+                            .pass(context.describer().showCreateForMySql(sql, session), result);
+                } else if (!killQuery(text)) {
                     context.executor().run(sql, List.of(), session, Optional.empty(), result);
                 }
             }
         }
         result.finish(status() | more);
+    }
+
+    private static boolean isShowCreateTable(StatementText text) {
+        return text.word(0).equals("SHOW")
+                && text.word(1).equals("CREATE")
+                && text.word(2).equals("TABLE");
+    }
+
+    /// The columns of a statement with the names that the session wants.
+    private List<Field> named(StatementText text, List<Field> columns) {
+        if (!session.variables().isOn(SessionVariables.NATIVE_NAMES)) {
+            return columns;
+        }
+        var names = ResultNames.MYSQL.of(text.sql(), columns.stream().map(Field::getName).toList());
+        return IntStream.range(0, columns.size())
+                .mapToObj(i ->
+                        new Field(
+                                names.get(i),
+                                columns.get(i).getFieldType(),
+                                columns.get(i).getChildren()))
+                .toList();
     }
 
     /// Drivers cancel a query by `KILL QUERY` with the id of its connection.
@@ -229,7 +263,7 @@ final class MySqlCommands implements AutoCloseable {
         if (!text.word(0).equals("SELECT") && !text.word(0).equals("WITH")) {
             return List.of();
         }
-        return context.describer().select(text.sql(), session).fields();
+        return named(text, context.describer().select(text.sql(), session).fields());
     }
 
     private void describe(List<Field> fields) throws IOException {

@@ -11,6 +11,7 @@ import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.VarBinaryVector;
 import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
 
 import terrane.frontend.statement.ResultSink;
@@ -29,6 +30,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 
 /// Sends the result of one statement. A small one is sent whole; a large one while the query runs.
 final class MySqlResult implements ResultSink {
@@ -49,6 +51,7 @@ final class MySqlResult implements ResultSink {
     private final boolean isBinary;
     private final ZoneId zone;
     private final int status;
+    private final UnaryOperator<List<Field>> naming;
     private final List<byte[]> held = new ArrayList<>();
     private long heldBytes;
     private long affectedRows;
@@ -56,7 +59,14 @@ final class MySqlResult implements ResultSink {
     private boolean hasSent;
 
     /// @param isBinary whether the statement was prepared
-    MySqlResult(PacketChannel channel, boolean isBinary, ZoneId zone, int status) {
+    /// @param naming gives the columns the names that the client sees
+    MySqlResult(
+            PacketChannel channel,
+            boolean isBinary,
+            ZoneId zone,
+            int status,
+            UnaryOperator<List<Field>> naming) {
+        this.naming = naming;
         this.channel = channel;
         this.isBinary = isBinary;
         this.zone = zone;
@@ -81,7 +91,8 @@ final class MySqlResult implements ResultSink {
         heldBytes = 0;
         hasColumns = true;
         hold(new PacketWriter().length(columns.getFields().size()));
-        ArrowCells.decoded(columns).getFields().forEach(field -> hold(MySqlType.describe(field)));
+        naming.apply(ArrowCells.decoded(columns).getFields())
+                .forEach(field -> hold(MySqlType.describe(field)));
         hold(PacketWriter.end(status));
     }
 

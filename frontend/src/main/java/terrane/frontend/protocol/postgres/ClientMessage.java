@@ -51,8 +51,8 @@ sealed interface ClientMessage {
     static ClientMessage decode(int type, byte[] body) {
         var in = new MessageReader(body);
         return switch (type) {
-            case 'Q' -> new Query(in.text());
-            case 'P' -> new Parse(in.text(), in.text(), types(in));
+            case 'Q' -> new Query(in.statement());
+            case 'P' -> new Parse(in.text(), in.statement(), types(in));
             case 'B' -> bind(in);
             case 'D' -> new Describe(isPortal(in), in.text());
             case 'E' -> new Execute(in.text(), Math.max(0, in.int32()));

@@ -3,6 +3,7 @@ package terrane.frontend.protocol.postgres;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.TerraneException;
+import terrane.core.table.ColumnType;
 import terrane.frontend.protocol.postgres.Portal.PreparedStatement;
 import terrane.frontend.protocol.postgres.RunningStatement.ResultColumn;
 import terrane.frontend.protocol.postgres.SessionCommands.Transaction;
@@ -47,6 +48,7 @@ final class MessageHandler {
     private final Map<String, PreparedStatement> statements = new HashMap<>();
     private final Map<String, Portal> portals = new HashMap<>();
     private final InsertBatch inserts = new InsertBatch();
+    private final NamedCursors cursors;
     private boolean isSkipping;
 
     /// Whether a statement of the open transaction may have written something.
@@ -62,6 +64,7 @@ final class MessageHandler {
         this.commands = commands;
         this.output = output;
         this.out = output.messages();
+        this.cursors = new NamedCursors(session.variables());
     }
 
     /// Ends the running query. Another thread calls this.
@@ -75,6 +78,7 @@ final class MessageHandler {
     /// Ends all queries, because the client has gone.
     void close() {
         portals.values().forEach(Portal::close);
+        cursors.closeAll();
         cancel();
     }
 
@@ -105,7 +109,9 @@ final class MessageHandler {
             case ClientMessage.Parse parse -> prepare(parse);
             case ClientMessage.Bind bind -> bind(bind);
             case ClientMessage.Describe(boolean isPortal, var name) -> {
-                if (isPortal) {
+                if (isPortal && cursors.find(name).isPresent()) {
+                    describe(cursors.get(name).columns());
+                } else if (isPortal) {
                     describe(portal(name));
                 } else {
                     describe(statement(name));
@@ -114,6 +120,7 @@ final class MessageHandler {
             case ClientMessage.Execute(var name, int rowsMax) -> execute(portal(name), rowsMax);
             case ClientMessage.Close(boolean isPortal, var name) -> {
                 if (isPortal) {
+                    cursors.find(name).ifPresent(_ -> cursors.close(name));
                     closePortal(name);
                 } else {
                     statements.remove(name);
@@ -162,6 +169,7 @@ final class MessageHandler {
         if (commands.transaction() == Transaction.NONE) {
             portals.values().forEach(Portal::close);
             portals.clear();
+            cursors.endTransaction(true);
         }
         out.begin('Z').int8(commands.transaction().letter()).end();
         output.flush();
@@ -179,7 +187,9 @@ final class MessageHandler {
                 var statement = new PreparedStatement(Optional.of(text), List.of());
                 try (var portal = new Portal(statement, List.of(), List.of())) {
                     checkTransaction(text);
-                    if (!command(text, true)) {
+                    if (CursorCommand.isOne(text)) {
+                        simpleCursorCommand(portal, text, texts.size() > 1);
+                    } else if (!command(text, true)) {
                         start(portal, text.sql()).columns().ifPresent(this::describe);
                         finish(portal, text, 0);
                     }
@@ -216,6 +226,12 @@ final class MessageHandler {
         if (text.word(0).equals("DEALLOCATE") || result.tag().equals("DISCARD ALL")) {
             deallocate(text);
         }
+        if (result.tag().equals("DISCARD ALL")) {
+            cursors.closeAll();
+        } else if (SessionCommands.endsTransaction(text)
+                && commands.transaction() == Transaction.NONE) {
+            cursors.endTransaction(result.tag().equals("COMMIT"));
+        }
         if (result.shown().isPresent()) {
             var shown = result.shown().get();
             if (isDescribed) {
@@ -228,10 +244,7 @@ final class MessageHandler {
             out.end();
         }
         if (result.tag().equals("ROLLBACK") && hasWritten) {
-            out.begin('N').int8('S').text("WARNING").int8('V').text("WARNING");
-            out.int8('C').text("01000").int8('M');
-            out.text("there are no transactions: what was written before ROLLBACK stays");
-            out.int8(0).end();
+            warn("there are no transactions: what was written before ROLLBACK stays");
         }
         hasWritten &= commands.transaction() != Transaction.NONE;
         commands.reported()
@@ -242,6 +255,84 @@ final class MessageHandler {
                 });
         complete(result.tag());
         return true;
+    }
+
+    void warn(String message) {
+        out.begin('N').int8('S').text("WARNING").int8('V').text("WARNING");
+        out.int8('C').text("01000").int8('M').text(message).int8(0).end();
+    }
+
+    /// @param hasOthers whether the text has more statements, which are one transaction then
+    private void simpleCursorCommand(Portal portal, StatementText text, boolean hasOthers)
+            throws IOException, InterruptedException {
+        var command = CursorCommand.parse(text.sql());
+        List<Boolean> areBinary = List.of();
+        if (command instanceof CursorCommand.Fetch fetch && !fetch.isMove()) {
+            var cursor = cursors.get(fetch.name());
+            areBinary = cursor.areBinary();
+            describe(cursor.columns(), areBinary);
+        }
+        cursorCommand(command, new Portal(portal.statement(), List.of(), areBinary), 0, hasOthers);
+    }
+
+    private void cursorCommand(CursorCommand command, Portal portal, int rowsMax, boolean hasOthers)
+            throws IOException, InterruptedException {
+        switch (command) {
+            case CursorCommand.Declare declare -> declare(declare, portal, hasOthers);
+            case CursorCommand.Close(var name) -> {
+                name.ifPresentOrElse(cursors::close, cursors::closeAll);
+                complete(name.isPresent() ? "CLOSE CURSOR" : "CLOSE CURSOR ALL");
+            }
+            case CursorCommand.Fetch fetch -> {
+                var cursor = cursors.get(fetch.name());
+                if (!fetch.isMove()) {
+                    cursor.setFormats(portal.areBinary());
+                }
+                cancellable = cursor.running();
+                var sent = cursor.fetch(fetch, portal, rowsMax, output);
+                if (sent.isSuspended()) {
+                    out.begin('s').end();
+                } else {
+                    complete((fetch.isMove() ? "MOVE " : "FETCH ") + sent.rowCount());
+                }
+            }
+        }
+        cancellable = null;
+    }
+
+    private void declare(CursorCommand.Declare declare, Portal portal, boolean hasOthers)
+            throws InterruptedException {
+        boolean isInTransaction = commands.transaction() != Transaction.NONE;
+        if (!isInTransaction && !hasOthers && !declare.isHeld()) {
+            throw new PostgresException(
+                    "25P01",
+                    "DECLARE CURSOR can only be used in transaction blocks; send BEGIN first, or"
+                            + " declare it WITH HOLD");
+        }
+        var text = StatementText.split(declare.query()).getFirst();
+        var query = new PreparedStatement(Optional.of(text), portal.statement().known());
+        cursors.declare(
+                declare,
+                areBinary -> {
+                    var rows = new Portal(query, List.of(), areBinary);
+                    start(rows, text.sql());
+                    return rows;
+                },
+                isInTransaction);
+        complete("DECLARE CURSOR");
+    }
+
+    /// The columns that a FETCH returns; empty for all other statements.
+    private Optional<List<ResultColumn>> fetched(StatementText text) {
+        return text.word(0).equals("FETCH")
+                        && CursorCommand.parse(text.sql()) instanceof CursorCommand.Fetch fetch
+                ? Optional.of(cursors.get(fetch.name()).columns())
+                : Optional.empty();
+    }
+
+    private ResultStyle style(StatementText text, List<Integer> parameters) {
+        return ResultStyle.of(
+                executed(text).sql(), parameters, session, services.describer().tables());
     }
 
     private void deallocate(StatementText text) {
@@ -284,7 +375,14 @@ final class MessageHandler {
     private RunningStatement start(Portal portal, String sql) {
         var format =
                 new RunningStatement.Format(
-                        portal.statement().results(), portal.areBinary(), session.timeZone());
+                        portal.statement().results(),
+                        portal.areBinary(),
+                        session.timeZone(),
+                        portal.statement()
+                                .text()
+                                .filter(this::hasRows)
+                                .map(text -> style(text, portal.statement().known()))
+                                .orElse(ResultStyle.PLAIN));
         var running = RunningStatement.start(services.executor(), sql, session, format);
         portal.run(running);
         if (portal.statement().text().filter(this::hasRows).isPresent()) {
@@ -397,6 +495,11 @@ final class MessageHandler {
                             types.get(i),
                             ClientMessage.isBinary(bind.areBinary(), i),
                             bind.values().get(i));
+            if (!isInsert
+                    && ParameterText.isQuoted(types.get(i))
+                    && statement.places().needsType(i)) {
+                value = ParameterText.typed(types.get(i), value);
+            }
             // A cast after the parameter binds tighter than a sign.
             values.add(value.startsWith("-") && !isInsert ? "(" + value + ")" : value);
         }
@@ -422,8 +525,15 @@ final class MessageHandler {
         }
         if (text.word(0).equals("INSERT") && types.contains(0)) {
             var columns = services.describer().insertedTypes(text, session);
+            var style = style(text, List.of());
             for (int i = 0; i < types.size(); i++) {
-                var column = columns.get(i).map(type -> PostgresType.ofDuckType(type.duckType()));
+                var column =
+                        columns.get(i)
+                                .map(type ->
+                                        type == ColumnType.JSON
+                                                ? PostgresType.JSON
+                                                : style.zoned(
+                                                        PostgresType.ofDuckType(type.duckType())));
                 types.set(
                         i,
                         types.get(i) != 0 ? types.get(i) : column.map(PostgresType::oid).orElse(0));
@@ -454,6 +564,11 @@ final class MessageHandler {
         var setting = text.flatMap(commands::setting);
         if (setting.isPresent()) {
             describe(List.of(new ResultColumn(setting.get().getKey(), PostgresType.TEXT)));
+            return;
+        }
+        var fetched = text.flatMap(this::fetched);
+        if (fetched.isPresent()) {
+            describe(fetched.get(), portal.areBinary());
             return;
         }
         if (text.filter(this::hasRows).isEmpty()) {
@@ -491,7 +606,8 @@ final class MessageHandler {
                                     List.of(
                                             new ResultColumn(
                                                     setting.get().getKey(), PostgresType.TEXT)))
-                            : hasRows(text.get()) ? description.columns() : Optional.empty();
+                            : hasRows(text.get()) ? description.columns() : fetched(text.get());
+            description.learnParameters();
             types = description.parameters();
             statement.know(description.found());
         }
@@ -521,6 +637,11 @@ final class MessageHandler {
             }
             runInserts();
             if (isSkipping || command(text, false)) {
+                return;
+            }
+            if (CursorCommand.isOne(text)) {
+                cursorCommand(
+                        CursorCommand.parse(text.bind(portal.values(), 0)), portal, rowsMax, false);
                 return;
             }
             start(portal, text.bind(portal.values(), 0));

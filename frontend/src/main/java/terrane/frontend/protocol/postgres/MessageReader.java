@@ -2,9 +2,12 @@ package terrane.frontend.protocol.postgres;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.bytes.Utf8;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /// Reads the parts of one message of a client.
 final class MessageReader {
@@ -53,6 +56,27 @@ final class MessageReader {
 
     /// A text with a zero at its end.
     String text() {
+        return new String(terminated(), StandardCharsets.UTF_8);
+    }
+
+    /// As [#text], for one that may be stored.
+    String statement() {
+        return utf8(terminated(), "the statement");
+    }
+
+    /// @param what for the error message
+    /// @throws TerraneException.Rejected if the bytes are in another encoding
+    static String utf8(byte[] bytes, String what) {
+        if (!Utf8.wellFormed(bytes)) {
+            throw new TerraneException.Rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    what + " is not UTF-8; convert it, for example with iconv -f cp1252 -t utf-8",
+                    new CharacterCodingException());
+        }
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    private byte[] terminated() {
         int begin = in.position();
         int end = begin;
         while (end < in.limit() && in.get(end) != 0) {
@@ -60,7 +84,7 @@ final class MessageReader {
         }
         need(end + 1 - begin);
         in.position(end + 1);
-        return new String(in.array(), begin, end - begin, StandardCharsets.UTF_8);
+        return Arrays.copyOfRange(in.array(), begin, end);
     }
 
     byte[] raw(int length) {

@@ -5,9 +5,10 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.ErrorCode;
 import terrane.core.Quoting;
 import terrane.core.TerraneException;
+import terrane.query.sql.dialect.MySqlDialect;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.UUID;
@@ -19,7 +20,6 @@ final class ParameterText {
             Pattern.compile("[+-]?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([eE][+-]?[0-9]{1,4})?");
 
     private static final int OID = 26;
-    private static final int UUID_TYPE = 2950;
 
     private ParameterText() {}
 
@@ -30,7 +30,32 @@ final class ParameterText {
         if (value == null) {
             return "NULL";
         }
+        var element = PostgresType.ofOid(type).flatMap(PostgresType::element);
+        if (element.isPresent()) {
+            return ArrayParameter.of(element.get(), isBinary, value);
+        }
         return isBinary ? binary(type, value) : text(type, value);
+    }
+
+    /// Whether [#of] writes values of this type in quotes although they are no text, so that they
+    /// take the type of what they are compared with.
+    static boolean isQuoted(int type) {
+        return switch (type) {
+            case 1082, 1083, 1114, 1184, 2950 -> true;
+            default -> false;
+        };
+    }
+
+    /// Gives the result of [#of] its type, for places where it cannot take one.
+    static String typed(int type, String constant) {
+        return isQuoted(type)
+                ? "CAST(%s AS %s)"
+                        .formatted(constant, PostgresType.ofOid(type).orElseThrow().duckType())
+                : constant;
+    }
+
+    private static String interval(String text) {
+        return "CAST(" + Quoting.text(text) + " AS INTERVAL)";
     }
 
     /// Whether clients send numbers of this type.
@@ -42,7 +67,7 @@ final class ParameterText {
     }
 
     private static String text(int type, byte[] value) {
-        var text = new String(value, StandardCharsets.UTF_8);
+        var text = MessageReader.utf8(value, "a parameter");
         if (isNumber(type)) {
             return number(text.strip(), type);
         }
@@ -59,7 +84,7 @@ final class ParameterText {
             }
             return "X'" + text.substring(2) + "'";
         }
-        return Quoting.text(text);
+        return type == PostgresType.INTERVAL.oid() ? interval(text) : Quoting.text(text);
     }
 
     private static String number(String text, int type) {
@@ -90,9 +115,9 @@ final class ParameterText {
             return "X'" + HexFormat.of().formatHex(value) + "'";
         }
         var bytes = ByteBuffer.wrap(value);
-        int size = sizeBytes(type);
-        if (size < 0) {
-            return Quoting.text(new String(value, StandardCharsets.UTF_8));
+        int size = PostgresType.ofOid(type).map(PostgresType::sizeBytes).orElse(-1);
+        if (size < 0 || type == PostgresType.CHAR.oid()) {
+            return Quoting.text(binaryText(type, value));
         }
         if (value.length != size) {
             throw MessageReader.malformed(
@@ -111,23 +136,23 @@ final class ParameterText {
                     Quoting.text(PostgresTimes.time(Math.abs(bytes.getLong() % 86_400_000_000L)));
             case 1114 -> Quoting.text(PostgresTimes.instant(bytes.getLong()).replace("Z", ""));
             case 1184 -> Quoting.text(PostgresTimes.instant(bytes.getLong()));
+            case 1186 ->
+                    interval(
+                            "%3$d months %2$d days %1$d microseconds"
+                                    .formatted(bytes.getLong(), bytes.getInt(), bytes.getInt()));
             default -> Quoting.text(new UUID(bytes.getLong(), bytes.getLong()).toString());
         };
     }
 
-    /// The size of binary values that are no text; -1 for all others.
-    private static int sizeBytes(int type) {
-        return switch (type) {
-            case OID -> Integer.BYTES;
-            case UUID_TYPE -> 2 * Long.BYTES;
-            default -> {
-                for (var known : PostgresType.values()) {
-                    if (known.oid() == type) {
-                        yield known.sizeBytes();
-                    }
-                }
-                yield -1;
-            }
-        };
+    private static String binaryText(int type, byte[] value) {
+        if (PostgresType.ofOid(type).isEmpty() && !MySqlDialect.isText(value)) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED,
+                    "a parameter has a type that Terrane does not know; send it as text: oid=%d",
+                    type);
+        }
+        // The first byte of jsonb is the version of its form.
+        int begin = type == PostgresType.JSONB.oid() && value.length > 0 ? 1 : 0;
+        return MessageReader.utf8(Arrays.copyOfRange(value, begin, value.length), "a parameter");
     }
 }

@@ -2,6 +2,7 @@ package terrane.frontend.protocol.postgres;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.query.sql.dialect.ParameterPlaces;
 import terrane.query.sql.parse.StatementText;
 
 import java.io.IOException;
@@ -23,6 +24,7 @@ final class Portal implements AutoCloseable {
         private final List<Integer> declared;
         private Optional<List<Integer>> parameters = Optional.empty();
         private Optional<List<PostgresType>> results = Optional.empty();
+        private @Nullable ParameterPlaces places;
 
         /// @param text empty if the client sent only comments
         /// @param declared object ids of the parameters' types, as far as the client knows them
@@ -38,6 +40,18 @@ final class Portal implements AutoCloseable {
         /// The object id of a parameter's type; 0 if the client leaves it to the server.
         int declared(int parameter) {
             return parameter < declared.size() ? declared.get(parameter) : 0;
+        }
+
+        /// Object ids of the parameters' types, as far as they are known.
+        List<Integer> known() {
+            return parameters.orElse(declared);
+        }
+
+        ParameterPlaces places() {
+            if (places == null) {
+                places = new ParameterPlaces(text.orElseThrow().sql());
+            }
+            return places;
         }
 
         /// The types of all parameters, once they were found out.
@@ -95,7 +109,7 @@ final class Portal implements AutoCloseable {
     /// Sends more rows. Blocks while the statement runs or the client reads slowly.
     ///
     /// @param rowsMax 0 for all
-    Sent send(int rowsMax, ClientOutput out) throws IOException, InterruptedException {
+    Sent send(long rowsMax, ClientOutput out) throws IOException, InterruptedException {
         long count = 0;
         while (rowsMax == 0 || count < rowsMax) {
             if (sentBytes == rows.size() && !takeMore()) {
@@ -109,6 +123,18 @@ final class Portal implements AutoCloseable {
             out.rows(rows, from, sentBytes - from);
         }
         return new Sent(count, true);
+    }
+
+    /// Passes over rows.
+    ///
+    /// @return how many there were
+    long skip(long rowsMax) throws InterruptedException {
+        long count = 0;
+        while (count < rowsMax && (sentBytes < rows.size() || takeMore())) {
+            sentBytes += rows.lengthOfMessage(sentBytes);
+            count++;
+        }
+        return count;
     }
 
     private boolean takeMore() throws InterruptedException {

@@ -222,8 +222,9 @@ public final class PostgresConnection implements ConnectionListener.Handler {
         var database = parameters.getOrDefault("database", user);
         var session = new Session(client, schema(database, user), context.timeout());
         session.setConnectionId(process);
+        session.variables().switchOn(context.switches());
         var commands = new SessionCommands(session, context.version(), user);
-        commands.start(parameters);
+        var warnings = commands.start(parameters);
         var open =
                 new MessageHandler(
                         new MessageHandler.Services(context.executor(), context.describer()),
@@ -231,6 +232,7 @@ public final class PostgresConnection implements ConnectionListener.Handler {
                         commands,
                         output);
         commands.reported().forEach(open::report);
+        warnings.forEach(open::warn);
         output.messages().begin('K').int32(process).int32(key).end();
         handler = open;
         open.ready();

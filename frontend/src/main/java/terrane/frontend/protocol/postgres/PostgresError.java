@@ -3,6 +3,7 @@ package terrane.frontend.protocol.postgres;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 
+import java.nio.charset.CharacterCodingException;
 import java.util.regex.Pattern;
 
 /// An error as clients get it.
@@ -38,7 +39,8 @@ record PostgresError(String state, String message, int position) {
 
     private static String state(TerraneException e) {
         return switch (e) {
-            case TerraneException.Rejected _ -> state(e.code());
+            case TerraneException.Rejected _ ->
+                    e.getCause() instanceof CharacterCodingException ? "22021" : state(e.code());
             // Both say: nothing was changed, send it again.
             case TerraneException.NotLeader _, TerraneException.Unavailable _ ->
                     switch (e.code()) {

@@ -11,6 +11,8 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
+import java.util.List;
+import java.util.StringJoiner;
 
 /// PostgreSQL's dates and times: microseconds, of which binary values count from 2000 on. Times
 /// that PostgreSQL cannot represent are infinite.
@@ -141,6 +143,31 @@ final class PostgresTimes {
     /// @param micros since midnight
     static String time(long micros) {
         return TIME.format(LocalTime.ofNanoOfDay(micros % (86_400L * MICROS_PER_SECOND) * 1_000));
+    }
+
+    /// As PostgreSQL writes it: `1 year 2 mons -3 days +04:05:06.5`.
+    static String interval(long months, int days, long micros) {
+        var text = new StringJoiner(" ");
+        long[] counts = {months / 12, months % 12, days};
+        var units = List.of(" year", " mon", " day");
+        boolean isAfterNegative = false;
+        for (int i = 0; i < counts.length; i++) {
+            if (counts[i] != 0) {
+                String sign = isAfterNegative && counts[i] > 0 ? "+" : "";
+                text.add(sign + counts[i] + units.get(i) + (counts[i] == 1 ? "" : "s"));
+                isAfterNegative = counts[i] < 0;
+            }
+        }
+        if (micros != 0 || text.length() == 0) {
+            long hour = 3_600 * MICROS_PER_SECOND;
+            text.add(
+                    "%s%02d%s"
+                            .formatted(
+                                    micros < 0 ? "-" : isAfterNegative ? "+" : "",
+                                    Math.abs(micros / hour),
+                                    time(Math.abs(micros % hour)).substring(2)));
+        }
+        return text.toString();
     }
 
     /// @param micros since 2000

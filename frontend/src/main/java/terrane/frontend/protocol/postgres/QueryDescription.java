@@ -3,6 +3,7 @@ package terrane.frontend.protocol.postgres;
 import terrane.frontend.protocol.postgres.RunningStatement.ResultColumn;
 import terrane.frontend.session.Session;
 import terrane.query.execute.SelectDescription;
+import terrane.query.sql.dialect.ParameterPlaces;
 import terrane.query.sql.parse.StatementText;
 
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ final class QueryDescription {
     private final Session session;
     private final StatementText text;
     private final List<Integer> parameters;
+    private final ParameterPlaces places;
 
     /// @param declared object ids of the parameters' types; 0 for those to be found out
     QueryDescription(
@@ -28,6 +30,39 @@ final class QueryDescription {
         this.session = session;
         this.text = text;
         this.parameters = new ArrayList<>(declared);
+        this.places = new ParameterPlaces(parameters.isEmpty() ? "" : text.sql());
+        for (int i = 0; i < parameters.size(); i++) {
+            if (parameters.get(i) == 0) {
+                parameters.set(
+                        i,
+                        places.cast(i)
+                                .flatMap(PostgresType::named)
+                                .map(PostgresType::oid)
+                                .orElse(0));
+            }
+        }
+    }
+
+    private ResultStyle style() {
+        return ResultStyle.of(text.sql(), parameters, session, services.describer().tables());
+    }
+
+    /// Finds the types of the parameters in the query within a statement that returns no rows.
+    void learnParameters() throws InterruptedException {
+        if (!parameters.contains(0)) {
+            return;
+        }
+        String sql = places.unquantified();
+        var query =
+                switch (text.word(0)) {
+                    case "DELETE" -> Optional.of("SELECT 1 " + sql.substring("DELETE".length()));
+                    case "DECLARE" ->
+                            Optional.of(((CursorCommand.Declare) CursorCommand.parse(sql)).query());
+                    default -> Optional.<String>empty();
+                };
+        if (query.isPresent()) {
+            learn(describe(query.get(), true));
+        }
     }
 
     /// The types of the parameters that are known.
@@ -63,15 +98,11 @@ final class QueryDescription {
     }
 
     private Optional<List<ResultColumn>> select() throws InterruptedException {
-        var casts = new ArrayList<String>();
-        for (int i = 0; i < parameters.size(); i++) {
-            casts.add(cast("$" + (i + 1), parameters.get(i)));
-        }
-        var found = services.describer().select(text.bind(casts, 0), session);
+        String sql = parameters.isEmpty() ? text.sql() : places.unquantified();
+        var found = describe(sql, true);
         learn(found);
         if (found.columns().isEmpty()) {
-            var nulls = parameters.stream().map(type -> cast("NULL", type)).toList();
-            found = services.describer().select(text.bind(nulls, 0), session);
+            found = describe(sql, false);
         }
         return found.columns()
                 .map(columns ->
@@ -80,29 +111,43 @@ final class QueryDescription {
                                         new ResultColumn(
                                                 column.name(),
                                                 PostgresType.ofDuckType(column.type())))
-                                .toList());
+                                .toList())
+                .map(style()::columns);
+    }
+
+    /// @param hasParameters false to put NULL in their places
+    private SelectDescription describe(String sql, boolean hasParameters)
+            throws InterruptedException {
+        var casts = new ArrayList<String>();
+        for (int i = 0; i < parameters.size(); i++) {
+            casts.add(cast(hasParameters ? "$" + (i + 1) : "NULL", i));
+        }
+        return services.describer()
+                .select(StatementText.split(sql).getFirst().bind(casts, 0), session);
     }
 
     private void learn(SelectDescription found) {
-        for (int i = 0; i < Math.min(parameters.size(), found.parameters().size()); i++) {
-            var type = found.parameters().get(i);
-            if (parameters.get(i) == 0 && !type.equals("INVALID")) {
-                parameters.set(i, PostgresType.ofDuckType(type).oid());
+        var style = style();
+        for (int i = 0; i < parameters.size(); i++) {
+            var name = i < found.parameters().size() ? found.parameters().get(i) : "INVALID";
+            var type = style.zoned(PostgresType.ofDuckType(name));
+            if (parameters.get(i) == 0 && places.isQuantified(i)) {
+                parameters.set(i, type.array().oid());
+            } else if (parameters.get(i) == 0 && !name.equals("INVALID")) {
+                parameters.set(i, type.oid());
             }
         }
     }
 
-    private static String cast(String value, int type) {
-        var name =
-                switch (type) {
-                    case 16 -> "BOOLEAN";
-                    case 20 -> "BIGINT";
-                    case 21 -> "SMALLINT";
-                    case 23 -> "INTEGER";
-                    case 700 -> "FLOAT";
-                    case 701, 1700 -> "DOUBLE";
-                    default -> "";
-                };
-        return name.isEmpty() ? value : "CAST(%s AS %s)".formatted(value, name);
+    /// Gives a parameter the type that its value will have as a constant. One in quotes has none.
+    private String cast(String value, int parameter) {
+        return PostgresType.ofOid(parameters.get(parameter))
+                .flatMap(
+                        type -> places.isQuantified(parameter) ? type.element() : Optional.of(type))
+                .filter(_ -> places.cast(parameter).isEmpty())
+                .filter(type -> !type.duckType().equals("VARCHAR") && type != PostgresType.BYTEA)
+                .filter(type -> !ParameterText.isQuoted(type.oid()) || places.needsType(parameter))
+                .map(type -> "CAST(%s AS %s)".formatted(value, type.duckType()))
+                .orElse(value);
     }
 }

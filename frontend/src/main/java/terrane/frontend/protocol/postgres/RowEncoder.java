@@ -7,12 +7,15 @@ import org.apache.arrow.vector.DecimalVector;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.Float8Vector;
+import org.apache.arrow.vector.IntervalMonthDayNanoVector;
+import org.apache.arrow.vector.PeriodDuration;
 import org.apache.arrow.vector.TimeMicroVector;
 import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.UInt8Vector;
 import org.apache.arrow.vector.VarBinaryVector;
 import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.complex.ListVector;
 import org.apache.arrow.vector.types.pojo.ArrowType;
 
 import terrane.core.ErrorCode;
@@ -23,12 +26,21 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.StringJoiner;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// Writes rows as PostgreSQL's clients read them. A column keeps the type that the client was told,
 /// also if a query returns another one the next time.
 final class RowEncoder {
+    /// Finds what an element of an array cannot have without quotes.
+    private static final Pattern NEEDS_QUOTES =
+            Pattern.compile("(?i)\\A(?:null)?\\z|[\\s{},\"\\\\]");
+
     private final List<PostgresType> types;
     private final List<Boolean> areBinary;
     private final PostgresTimes times;
@@ -77,6 +89,7 @@ final class RowEncoder {
             case BOOL -> out.int8(bool(vector, row) ? 1 : 0);
             case INT2 -> out.int16((int) whole(vector, row, Short.SIZE));
             case INT4 -> out.int32((int) whole(vector, row, Integer.SIZE));
+            case OID -> out.int32((int) whole(vector, row, Integer.SIZE + 1));
             case INT8 -> out.int64(whole(vector, row, Long.SIZE));
             case FLOAT4 -> out.int32(Float.floatToIntBits((float) real(vector, row)));
             case FLOAT8 -> out.int64(Double.doubleToLongBits(real(vector, row)));
@@ -87,7 +100,20 @@ final class RowEncoder {
                     out.int64(PostgresTimes.microsSince2000(times.local(time(vector, row))));
             case TIMESTAMPTZ -> out.int64(PostgresTimes.microsSince2000(time(vector, row)));
             case BYTEA -> out.raw(bytes(vector, row));
-            case TEXT -> text(vector, row, type, out);
+            case INTERVAL -> {
+                var interval = interval(vector, row);
+                out.int64(micros(interval)).int32(days(interval));
+                out.int32((int) interval.getPeriod().toTotalMonths());
+            }
+            case UUID -> {
+                var uuid = uuid(vector, row);
+                out.int64(uuid.getMostSignificantBits()).int64(uuid.getLeastSignificantBits());
+            }
+            default ->
+                    type.element()
+                            .ifPresentOrElse(
+                                    element -> binaryArray(list(vector), row, element, out),
+                                    () -> anyText(vector, row, out));
         }
     }
 
@@ -103,8 +129,89 @@ final class RowEncoder {
             case TIMESTAMP -> ascii(times.timestamp(time(vector, row), false), out);
             case TIMESTAMPTZ -> ascii(times.timestamp(time(vector, row), true), out);
             case BYTEA -> ascii("\\x" + HexFormat.of().formatHex(bytes(vector, row)), out);
-            case TEXT -> anyText(vector, row, out);
+            case INTERVAL -> {
+                var interval = interval(vector, row);
+                var period = interval.getPeriod();
+                ascii(
+                        PostgresTimes.interval(
+                                period.toTotalMonths(), days(interval), micros(interval)),
+                        out);
+            }
+            default ->
+                    type.element()
+                            .ifPresentOrElse(
+                                    element -> textArray(list(vector), row, element, out),
+                                    () -> anyText(vector, row, out));
         }
+    }
+
+    private void binaryArray(ListVector list, int row, PostgresType type, MessageBuffer out) {
+        var elements = list.getDataVector();
+        int begin = list.getElementStartIndex(row);
+        int end = list.getElementEndIndex(row);
+        boolean hasNull = IntStream.range(begin, end).anyMatch(elements::isNull);
+        out.int32(begin == end ? 0 : 1).int32(hasNull ? 1 : 0).int32(type.oid());
+        if (begin < end) {
+            out.int32(end - begin).int32(1);
+        }
+        for (int i = begin; i < end; i++) {
+            if (elements.isNull(i)) {
+                out.int32(-1);
+            } else {
+                int value = out.beginValue();
+                binary(elements, i, type, out);
+                out.endValue(value);
+            }
+        }
+    }
+
+    private void textArray(ListVector list, int row, PostgresType type, MessageBuffer out) {
+        var elements = list.getDataVector();
+        var texts = new StringJoiner(",", "{", "}");
+        var one = new MessageBuffer();
+        for (int i = list.getElementStartIndex(row); i < list.getElementEndIndex(row); i++) {
+            if (elements.isNull(i)) {
+                texts.add("NULL");
+                continue;
+            }
+            one.cut(0);
+            text(elements, i, type, one);
+            var text = new String(one.bytes(), 0, one.size(), StandardCharsets.UTF_8);
+            texts.add(
+                    NEEDS_QUOTES.matcher(text).find()
+                            ? '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"'
+                            : text);
+        }
+        out.raw(texts.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static ListVector list(FieldVector vector) {
+        if (vector instanceof ListVector list) {
+            return list;
+        }
+        throw otherColumns();
+    }
+
+    private static PeriodDuration interval(FieldVector vector, int row) {
+        if (vector instanceof IntervalMonthDayNanoVector intervals) {
+            return intervals.getObject(row);
+        }
+        throw otherColumns();
+    }
+
+    private static int days(PeriodDuration interval) {
+        return (int) interval.getPeriod().get(ChronoUnit.DAYS);
+    }
+
+    private static long micros(PeriodDuration interval) {
+        return interval.getDuration().toNanos() / 1_000;
+    }
+
+    private static UUID uuid(FieldVector vector, int row) {
+        if (vector instanceof VarCharVector texts && texts.getValueLength(row) == 36) {
+            return UUID.fromString(new String(texts.get(row), StandardCharsets.UTF_8));
+        }
+        throw otherColumns();
     }
 
     private static void ascii(String text, MessageBuffer out) {

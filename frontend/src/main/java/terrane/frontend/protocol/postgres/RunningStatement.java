@@ -37,7 +37,15 @@ final class RunningStatement implements ResultSink {
     ///
     /// @param types that the client was told; empty for those of the result
     /// @param areBinary as [ClientMessage#isBinary] reads it
-    record Format(Optional<List<PostgresType>> types, List<Boolean> areBinary, ZoneId zone) {}
+    record Format(
+            Optional<List<PostgresType>> types,
+            List<Boolean> areBinary,
+            ZoneId zone,
+            ResultStyle style) {
+        Format(Optional<List<PostgresType>> types, List<Boolean> areBinary, ZoneId zone) {
+            this(types, areBinary, zone, ResultStyle.PLAIN);
+        }
+    }
 
     private final Format format;
     private final ReentrantLock lock = new ReentrantLock();
@@ -207,12 +215,12 @@ final class RunningStatement implements ResultSink {
     public void begin(Schema schema) {
         var found =
                 schema.getFields().stream()
-                        .map(field -> new ResultColumn(field.getName(), PostgresType.of(field)))
+                        .map(field -> new ResultColumn(field.getName(), PostgresType.exact(field)))
                         .toList();
         rows.cut(0);
         lock.lock();
         try {
-            var known = columns == null ? asTold(found) : columns;
+            var known = columns == null ? asTold(format.style().columns(found)) : columns;
             if (known.size() != found.size()) {
                 throw RowEncoder.otherColumns();
             }

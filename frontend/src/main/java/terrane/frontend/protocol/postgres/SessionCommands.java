@@ -4,14 +4,20 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.frontend.session.Session;
 import terrane.query.sql.dialect.SessionVariables;
+import terrane.query.sql.parse.Statement.SetVariable;
 import terrane.query.sql.parse.StatementText;
+import terrane.query.value.SqlValue;
 
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// Carries out the statements that concern only a connection: settings, which drivers send without
 /// being asked, and transactions. These do not exist here, but clients open them; so the connection
@@ -33,6 +39,12 @@ final class SessionCommands {
                     "session_authorization",
                     "default_transaction_read_only",
                     "in_hot_standby");
+
+    private static final String TIMEOUT = "statement_timeout";
+
+    /// `-c name=value` or `--name=value` in a connection's `options`; a backslash keeps a blank.
+    private static final Pattern OPTION =
+            Pattern.compile("(?<!\\S)(?:-c\\s*+|--)([^\\s=]++)=((?:\\\\.|\\S)*+)");
 
     /// Whether the connection is in a transaction, as `ReadyForQuery` says it.
     enum Transaction {
@@ -63,6 +75,8 @@ final class SessionCommands {
     private final Session session;
     private final SessionVariables variables;
     private Map<String, String> defaults;
+    private String firstSchema;
+    private Duration firstTimeout;
     private Transaction transaction = Transaction.NONE;
 
     SessionCommands(Session session, String version, String user) {
@@ -70,13 +84,65 @@ final class SessionCommands {
         variables = session.variables();
         variables.set("server_version", Optional.of("16.0 (Terrane " + version + ")"));
         variables.set("session_authorization", Optional.of(user));
+        variables.set("search_path", Optional.of(session.schema()));
         defaults = variables.postgreSql();
+        firstSchema = session.schema();
+        firstTimeout = session.timeout();
     }
 
     /// Sets what the client has asked for at its start, to which RESET returns.
-    void start(Map<String, String> parameters) {
+    ///
+    /// @return a warning for each setting in `options` that has no effect
+    List<String> start(Map<String, String> parameters) {
+        var warnings = new ArrayList<String>();
+        var option = OPTION.matcher(parameters.getOrDefault("options", ""));
+        while (option.find()) {
+            String value = option.group(2).replaceAll("\\\\(.)", "$1");
+            setLeniently(option.group(1).replace('-', '_'), value).ifPresent(warnings::add);
+        }
         parameters.forEach(this::set);
+        Optional.ofNullable(parameters.get(TIMEOUT))
+                .flatMap(value -> setLeniently(TIMEOUT, value))
+                .ifPresent(warnings::add);
         defaults = variables.postgreSql();
+        firstSchema = session.schema();
+        firstTimeout = session.timeout();
+        return warnings;
+    }
+
+    /// Programs connect with settings that are meant for PostgreSQL, so these do not end the login.
+    ///
+    /// @return why it has no effect
+    private Optional<String> setLeniently(String name, String value) {
+        try {
+            if (name.equalsIgnoreCase(TIMEOUT)) {
+                var limit =
+                        value.matches("[0-9]{1,18}")
+                                ? new SqlValue.Whole(new BigInteger(value))
+                                : new SqlValue.Text(value);
+                session.set(new SetVariable(TIMEOUT, limit));
+            } else if (!set(name, value)) {
+                return Optional.of("there is no setting " + TerraneException.quoted(name));
+            }
+            return Optional.empty();
+        } catch (TerraneException.Rejected e) {
+            if (SessionVariables.SWITCHES.contains(name.toLowerCase(Locale.ROOT))) {
+                throw e;
+            }
+            return Optional.of(e.text());
+        }
+    }
+
+    private void resetAll() {
+        defaults.forEach(this::set);
+        session.use(firstSchema);
+        resetTimeout();
+    }
+
+    private void resetTimeout() {
+        var millis = BigInteger.valueOf(firstTimeout.toMillis());
+        session.set(new SetVariable(TIMEOUT, new SqlValue.Whole(millis)));
+        variables.set(TIMEOUT, Optional.ofNullable(defaults.get(TIMEOUT)));
     }
 
     Transaction transaction() {
@@ -125,7 +191,7 @@ final class SessionCommands {
             }
             case "SAVEPOINT", "RELEASE", "UNLISTEN", "DEALLOCATE" -> done(statement.word(0));
             case "DISCARD" -> {
-                defaults.forEach(this::set);
+                resetAll();
                 yield done("DISCARD " + statement.word(1));
             }
             case "RESET" -> reset(statement.words());
@@ -156,7 +222,11 @@ final class SessionCommands {
     private Optional<Result> reset(List<String> words) {
         var name = words.size() > 1 ? words.get(1) : "";
         if (name.equalsIgnoreCase("ALL")) {
-            defaults.forEach(this::set);
+            resetAll();
+            return done("RESET");
+        }
+        if (name.equalsIgnoreCase(TIMEOUT)) {
+            resetTimeout();
             return done("RESET");
         }
         return set(name, "DEFAULT") ? done("RESET") : Optional.empty();

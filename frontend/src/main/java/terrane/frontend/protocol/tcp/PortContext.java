@@ -10,12 +10,14 @@ import terrane.wire.tls.NodeTls;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 /// What the connections of one port need.
 ///
 /// @param tls for encrypted connections, and then for no others
 /// @param budget for large messages
 /// @param timeout of a query, if the client names none
+/// @param switches as in [PortConfig]
 /// @param version of Terrane
 public record PortContext(
         PortLogin login,
@@ -26,5 +28,6 @@ public record PortContext(
         Optional<NodeTls> tls,
         MemoryLimiter budget,
         Duration timeout,
+        Set<String> switches,
         String version,
         Clock clock) {}

@@ -1,6 +1,7 @@
 package terrane.query.sql.dialect;
 
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.query.sql.lex.Lexer;
 import terrane.query.sql.lex.SqlPosition;
 import terrane.query.sql.lex.Token;
@@ -52,9 +53,31 @@ public final class MySqlDialect {
 
     private MySqlDialect(byte[] sql, SessionVariables variables, int connection) {
         this.sql = new String(sql, StandardCharsets.ISO_8859_1);
-        this.hasAnsiQuotes =
-                variables.mySql("sql_mode").orElse("").toUpperCase(Locale.ROOT).contains("ANSI");
+        this.hasAnsiQuotes = hasAnsiQuotes(variables);
         this.connection = connection;
+    }
+
+    private static boolean hasAnsiQuotes(SessionVariables variables) {
+        return variables.mySql("sql_mode").orElse("").toUpperCase(Locale.ROOT).contains("ANSI");
+    }
+
+    /// The other way: writes the names and strings of Terrane's SQL as this session quotes them.
+    public static String quote(String sql, SessionVariables variables) {
+        var text = new TokenText(sql);
+        for (int i = 0; i < text.size(); i++) {
+            var token = text.token(i);
+            if (token.kind() == Token.Kind.STRING) {
+                String escaped =
+                        token.text()
+                                .replace("\\", "\\\\")
+                                .replace("\n", "\\n")
+                                .replace("\r", "\\r");
+                text.replace(i, i, Quoting.text(escaped));
+            } else if (token.kind() == Token.Kind.QUOTED && !hasAnsiQuotes(variables)) {
+                text.replace(i, i, '`' + token.text().replace("`", "``") + '`');
+            }
+        }
+        return text.edited();
     }
 
     /// @param connection its id

@@ -21,6 +21,7 @@ public final class QuerySyntax {
     private static final List<Pass> PASSES =
             List.of(
                     new Pass(NullTreatment.HINT, NullTreatment::rewrite),
+                    new Pass(PostgresConstants.HINT, PostgresConstants::rewrite),
                     new Pass(CallSyntax.HINT, CallSyntax::rewrite),
                     new Pass(ClauseSyntax.HINT, ClauseSyntax::rewrite),
                     new Pass(RangeSyntax.HINT, RangeSyntax::rewrite));

@@ -2,9 +2,15 @@ package terrane.query.sql.dialect;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+
 import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,6 +26,21 @@ public final class SessionVariables {
 
     /// Whether the user may write to every table. Clients cannot set it.
     public static final String CAN_WRITE = "terrane.can_write";
+
+    /// Whether PostgreSQL's clients get all times as `timestamptz`.
+    public static final String ZONED_TIMES = "zoned_times";
+
+    /// Whether PostgreSQL's clients get lists and intervals with these types, and not as text.
+    public static final String NATIVE_TYPES = "native_types";
+
+    /// Whether the columns of results have the names that PostgreSQL or MySQL gives them.
+    public static final String NATIVE_NAMES = "native_names";
+
+    /// Terrane's own variables, which are `on` or `off`.
+    public static final List<String> SWITCHES = List.of(NATIVE_NAMES, NATIVE_TYPES, ZONED_TIMES);
+
+    /// A row of `pg_cursors`.
+    public record OpenCursor(String name, String query, boolean isHeld, boolean isBinary) {}
 
     private static final SortedMap<String, String> MYSQL =
             read(
@@ -42,6 +63,7 @@ public final class SessionVariables {
                     lower_case_table_names 0
                     max_allowed_packet 16777216
                     max_execution_time 0
+                    native_names off
                     net_buffer_length 16384
                     net_read_timeout 60
                     net_write_timeout 60
@@ -92,6 +114,8 @@ public final class SessionVariables {
                     lock_timeout 0
                     max_identifier_length 255
                     max_index_keys 32
+                    native_names off
+                    native_types off
                     row_security off
                     search_path public
                     server_encoding UTF8
@@ -104,9 +128,13 @@ public final class SessionVariables {
                     TimeZone UTC
                     transaction_isolation read uncommitted
                     transaction_read_only off
+                    zoned_times off
                     """);
 
     private final SortedMap<String, String> given = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+    private Set<String> switchedOn = Set.of();
+    private List<OpenCursor> cursors = List.of();
 
     private static SortedMap<String, String> read(String lines) {
         var values = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
@@ -126,8 +154,48 @@ public final class SessionVariables {
     }
 
     /// @param value empty for the default
+    /// @throws TerraneException.Rejected if one of the [#SWITCHES] is neither on nor off
     public void set(String name, Optional<String> value) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        if (SWITCHES.contains(lower)) {
+            boolean isOn =
+                    value.map(text -> parseSwitch(lower, text)).orElse(switchedOn.contains(lower));
+            given.put(lower, isOn ? "on" : "off");
+            return;
+        }
         value.ifPresentOrElse(text -> given.put(name, text), () -> given.remove(name));
+    }
+
+    private static boolean parseSwitch(String name, String value) {
+        return switch (value.toLowerCase(Locale.ROOT)) {
+            case "on", "true", "yes", "1" -> true;
+            case "off", "false", "no", "0" -> false;
+            default ->
+                    throw TerraneException.rejected(
+                            ErrorCode.INVALID_ARGUMENT,
+                            "%s cannot be %s; write on or off",
+                            name,
+                            TerraneException.quoted(value));
+        };
+    }
+
+    /// Makes `on` the value and the default of these [#SWITCHES].
+    public void switchOn(Set<String> names) {
+        switchedOn = names;
+        names.forEach(name -> set(name, Optional.empty()));
+    }
+
+    /// @param name one of the [#SWITCHES]
+    public boolean isOn(String name) {
+        return "on".equals(given.get(name));
+    }
+
+    public List<OpenCursor> cursors() {
+        return cursors;
+    }
+
+    public void setCursors(List<OpenCursor> open) {
+        cursors = open;
     }
 
     /// The value of `@@name`.

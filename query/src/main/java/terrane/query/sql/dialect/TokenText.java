@@ -8,6 +8,7 @@ import terrane.query.sql.lex.Token.Kind;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -78,7 +79,8 @@ final class TokenText {
         return found;
     }
 
-    private int nesting(int index) {
+    /// 1 for a bracket that opens, -1 for one that closes, otherwise 0.
+    int nesting(int index) {
         if (token(index).kind() != Kind.SYMBOL) {
             return 0;
         }
@@ -87,6 +89,52 @@ final class TokenText {
             case ")", "]", "}" -> -1;
             default -> 0;
         };
+    }
+
+    /// Whether this is the ANY, SOME or ALL in `x = ANY(…)`.
+    boolean isQuantifier(int index) {
+        var token = token(index);
+        var operator = token(index - 1);
+        return (token.is("ANY") || token.is("SOME") || token.is("ALL"))
+                && token(index + 1).isSymbol("(")
+                && operator.kind() == Kind.SYMBOL
+                && operator.text().matches("[=<>!]+");
+    }
+
+    /// The [#typeName] to which these tokens are cast, by `::` or CAST; empty if they are not.
+    String castType(int first, int last) {
+        boolean isCall =
+                token(first - 2).is("CAST")
+                        && token(first - 1).isSymbol("(")
+                        && token(last + 1).is("AS");
+        return isCall || token(last + 1).isSymbol("::") ? typeName(last + 2) : "";
+    }
+
+    /// The last token of a type that begins here.
+    int typeEnd(int index) {
+        int last = token(index + 1).isSymbol(".") ? index + 2 : index;
+        last += token(last + 1).is("PRECISION") || token(last + 1).is("VARYING") ? 1 : 0;
+        last = token(last + 1).isSymbol("(") ? end(last + 1) : last;
+        last +=
+                token(last + 2).is("TIME")
+                                && token(last + 3).is("ZONE")
+                                && !token(last + 1).is("AT")
+                        ? 3
+                        : 0;
+        while (token(last + 1).isSymbol("[") && token(last + 2).isSymbol("]")) {
+            last += 2;
+        }
+        return last;
+    }
+
+    /// A type that begins here, in lower case and without schema and length.
+    String typeName(int index) {
+        return text(token(index + 1).isSymbol(".") ? index + 2 : index, typeEnd(index))
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("\\([^)]*\\)|\"", " ")
+                .replaceAll("\\s+", " ")
+                .replaceAll(" ?\\[ ?\\]", "[]")
+                .strip();
     }
 
     /// As it was written; empty if `last` lies before `first`.

@@ -33,6 +33,9 @@ final class CreateTableParser {
     private final Set<String> primaryKey = new LinkedHashSet<>();
     private Optional<String> timeIndex = Optional.empty();
 
+    /// Whether the key is written as for MySQL's clients: with the time index, as rows are unique.
+    private boolean isWholeKey;
+
     private CreateTableParser(Cursor cursor) {
         this.cursor = cursor;
         this.begin = cursor.token();
@@ -140,6 +143,7 @@ final class CreateTableParser {
         var where = cursor.token();
         if (cursor.accept("PRIMARY", "KEY")) {
             addPrimaryKey(where, cursor.list(() -> cursor.identifier("a column name")));
+            isWholeKey = cursor.accept("USING", "BTREE");
         } else if (cursor.accept("TIME", "INDEX")) {
             var names = cursor.list(() -> cursor.identifier("a column name"));
             if (names.size() != 1) {
@@ -194,15 +198,10 @@ final class CreateTableParser {
     }
 
     private List<Column> columns() {
-        var timeIndexName =
-                timeIndex.orElseThrow(() ->
-                        cursor.rejected(
-                                begin,
-                                "a table needs a TIME INDEX, for example"
-                                        + " ts TIMESTAMP(3) TIME INDEX"));
+        var timeIndexName = timeIndex.orElseThrow(() -> cursor.rejected(begin, missingTimeIndex()));
         checkColumnExists(timeIndexName, "TIME INDEX");
         primaryKey.forEach(name -> checkColumnExists(name, "PRIMARY KEY"));
-        if (primaryKey.contains(timeIndexName)) {
+        if (primaryKey.contains(timeIndexName) && !isWholeKey) {
             throw cursor.rejected(
                     begin,
                     "'" + timeIndexName + "' is the TIME INDEX; leave it out of the PRIMARY KEY");
@@ -212,6 +211,17 @@ final class CreateTableParser {
             schemaColumns.add(column(schemaColumns.size() + 1, definition, timeIndexName));
         }
         return schemaColumns;
+    }
+
+    private String missingTimeIndex() {
+        return "a table needs a TIME INDEX"
+                + columns.values().stream()
+                        .filter(column -> column.type().isTimestamp())
+                        .findFirst()
+                        .map(time -> "; write TIME INDEX behind the type of '" + time.name() + "'")
+                        .orElse(", for example ts TIMESTAMP(3) TIME INDEX")
+                + ". If a library such as pandas writes this statement, create the table yourself"
+                + " and let the library append to it";
     }
 
     private Column column(int id, ColumnDefinition definition, String timeIndexName) {

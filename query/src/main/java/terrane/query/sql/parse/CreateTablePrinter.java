@@ -6,6 +6,7 @@ import terrane.core.partition.PartitionExpr;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
+import terrane.core.table.MergeMode;
 import terrane.core.table.Table;
 import terrane.core.table.TableSchema;
 import terrane.query.sql.json.JsonShape;
@@ -14,6 +15,7 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Locale;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -44,7 +46,7 @@ public final class CreateTablePrinter {
                 .formatted(
                         quoted(table.name().table()),
                         String.join(",\n  ", lines),
-                        table.isLogical() ? "" : partitions(table),
+                        table.isLogical() ? "" : partitions(table, "\n"),
                         engine(table),
                         options(schema.writtenOptions()));
     }
@@ -53,22 +55,25 @@ public final class CreateTablePrinter {
         return table.isLogical() || table.isPhysical() ? "metric" : "mito";
     }
 
-    private static String partitions(Table table) {
+    /// @param gap between two lines
+    private static String partitions(Table table, String gap) {
         var rule = table.partitions();
         if (rule.regions().isEmpty()) {
             var columns = table.partitionColumns().stream().map(Quoting::name).toList();
             return columns.isEmpty()
                     ? ""
-                    : "PARTITION ON COLUMNS (%s) (\n)".formatted(String.join(", ", columns));
+                    : "PARTITION ON COLUMNS (%s) (%s)".formatted(String.join(", ", columns), gap);
         }
-        return "PARTITION ON COLUMNS (%s) (\n  %s\n)"
+        return "PARTITION ON COLUMNS (%s) (%s  %s%s)"
                 .formatted(
                         rule.columns().stream()
                                 .map(CreateTablePrinter::quoted)
                                 .collect(Collectors.joining(", ")),
+                        gap,
                         rule.regions().stream()
                                 .map(expr -> print(expr, table.schema()))
-                                .collect(Collectors.joining(",\n  ")));
+                                .collect(Collectors.joining("," + gap + "  ")),
+                        gap);
     }
 
     public static String print(CatalogObject object) {
@@ -102,15 +107,76 @@ public final class CreateTablePrinter {
     }
 
     private static String column(Column column) {
+        return column(column, type(column));
+    }
+
+    private static String column(Column column, String type) {
         return quoted(column.name())
                 + " "
-                + (column.attributes().containsKey(Column.VECTOR)
-                        ? column.typeLabel().toUpperCase(Locale.ROOT)
-                        : column.attributes()
-                                .getOrDefault(JsonShape.ATTRIBUTE, type(column.type())))
+                + type
                 + (column.nullable() ? " NULL" : " NOT NULL")
                 + ColumnDefaults.print(column)
                 + ColumnAttributes.print(column.attributes());
+    }
+
+    private static String type(Column column) {
+        if (column.isZoned()) {
+            return type(column.type()).replace("TIMESTAMP", "TIMESTAMPTZ");
+        }
+        return column.attributes().containsKey(Column.VECTOR)
+                ? column.typeLabel().toUpperCase(Locale.ROOT)
+                : column.attributes().getOrDefault(JsonShape.ATTRIBUTE, type(column.type()));
+    }
+
+    /// As [#print(Table)], with the types and the lines that MySQL's clients take apart: one line
+    /// for each column, one for the key that makes rows unique, and one for all the rest.
+    public static String printForMySql(Table table) {
+        var schema = table.schema();
+        var lines = new ArrayList<String>();
+        for (var column : schema.columns()) {
+            boolean isTimeIndex = column.semantic() == Column.Semantic.TIMESTAMP;
+            lines.add(column(column, mySqlType(column)) + (isTimeIndex ? " TIME INDEX" : ""));
+        }
+        var key = new ArrayList<>(schema.tags().stream().map(tag -> quoted(tag.name())).toList());
+        if (schema.mergeMode() != MergeMode.APPEND) {
+            key.add(quoted(schema.timeIndex().name()));
+            lines.add("PRIMARY KEY (" + String.join(",", key) + ") USING BTREE");
+        } else if (!key.isEmpty()) {
+            // In a line of its own, clients would take it for unique.
+            lines.add(lines.removeLast() + " , PRIMARY KEY (" + String.join(",", key) + ")");
+        }
+        var options = new TreeMap<>(schema.writtenOptions());
+        options.remove(TableSchema.DATABASE_TTL);
+        var with = new StringJoiner(", ", "WITH(", ")").setEmptyValue("");
+        options.forEach((name, value) ->
+                with.add(
+                        (PLAIN.matcher(name).matches() ? name : string(name))
+                                + " = "
+                                + string(value)));
+        return "CREATE TABLE IF NOT EXISTS %s (\n  %s\n) ENGINE=%s %s %s"
+                .formatted(
+                        quoted(table.name().table()),
+                        String.join(",\n  ", lines),
+                        engine(table),
+                        with,
+                        table.isLogical() ? "" : partitions(table, " "))
+                .strip();
+    }
+
+    private static String mySqlType(Column column) {
+        if (column.attributes().containsKey(Column.VECTOR)) {
+            return "text " + type(column);
+        }
+        if (column.attributes().containsKey(JsonShape.ATTRIBUTE)) {
+            return "json " + type(column);
+        }
+        return switch (column.type().kind()) {
+            case STRING -> "text";
+            case BINARY -> "blob";
+            default ->
+                    type(column.type()).toLowerCase(Locale.ROOT).replace(", ", ",")
+                            + (column.isZoned() ? " with time zone" : "");
+        };
     }
 
     public static String type(ColumnType type) {

@@ -9,6 +9,7 @@ import terrane.query.sql.lex.Token.Kind;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Parses column types as in GreptimeDB, MySQL, PostgreSQL and DuckDB.
 final class TypeParser {
@@ -18,6 +19,13 @@ final class TypeParser {
     ///
     /// @param attributes of the column, which get the length of a vector
     static ColumnType parse(Cursor cursor, Map<String, String> attributes) {
+        // For MySQL's clients, SHOW CREATE TABLE has a type that they know before these two.
+        if (cursor.at("JSON", "JSON2") || cursor.at("TEXT", "VECTOR")) {
+            cursor.advance();
+        }
+        if (cursor.at("TIMESTAMP") || cursor.at("TIMESTAMPTZ")) {
+            return timestamp(cursor, attributes);
+        }
         if (cursor.at("JSON2")) {
             attributes.put(JsonShape.ATTRIBUTE, JsonShape.declaration(cursor));
             return ColumnType.JSON;
@@ -37,11 +45,8 @@ final class TypeParser {
             throw expected(cursor);
         }
         String word = token.upper();
-        if (word.equals("TIMESTAMP")) {
-            cursor.advance();
-            return cursor.token().isSymbol("(")
-                    ? timestamp(cursor)
-                    : ColumnType.TIMESTAMP_MILLISECOND;
+        if (word.equals("TIMESTAMP") || word.equals("TIMESTAMPTZ")) {
+            return timestamp(cursor, new TreeMap<>());
         }
         if (word.equals("INTERVAL")) {
             throw cursor.rejected(
@@ -56,6 +61,15 @@ final class TypeParser {
         }
         if (type == ColumnType.FLOAT64) {
             cursor.accept("PRECISION");
+        }
+        if (word.equals("CHARACTER") || word.equals("CHAR")) {
+            cursor.accept("VARYING");
+        }
+        if (word.equals("DATETIME") && cursor.token().isSymbol("(")) {
+            return precision(cursor);
+        }
+        if (word.equals("FLOAT") && cursor.token().isSymbol("(")) {
+            return binaryDigits(cursor);
         }
         if (cursor.token().isSymbol("(")) {
             length(cursor, type);
@@ -72,13 +86,23 @@ final class TypeParser {
                             "TINYTEXT",
                             "MEDIUMTEXT",
                             "LONGTEXT",
-                            "CHAR" ->
+                            "CHAR",
+                            "CHARACTER",
+                            "NVARCHAR",
+                            "UUID" ->
                             ColumnType.STRING;
-                    case "BINARY", "VARBINARY", "BLOB", "BYTEA" -> ColumnType.BINARY;
+                    case "BINARY",
+                            "VARBINARY",
+                            "BLOB",
+                            "TINYBLOB",
+                            "MEDIUMBLOB",
+                            "LONGBLOB",
+                            "BYTEA" ->
+                            ColumnType.BINARY;
                     case "BOOLEAN", "BOOL" -> ColumnType.BOOLEAN;
                     case "TINYINT" -> ColumnType.INT8;
                     case "SMALLINT", "INT2", "INT16" -> ColumnType.INT16;
-                    case "INT", "INTEGER", "INT4", "INT32" -> ColumnType.INT32;
+                    case "INT", "INTEGER", "MEDIUMINT", "INT4", "INT32" -> ColumnType.INT32;
                     // As in PostgreSQL and GreptimeDB: eight bytes, not bits.
                     case "BIGINT", "INT8", "INT64" -> ColumnType.INT64;
                     case "UINT8", "UTINYINT" -> ColumnType.UINT8;
@@ -95,7 +119,7 @@ final class TypeParser {
                             ColumnType.TIMESTAMP_MICROSECOND;
                     case "TIMESTAMP_NS", "TIMESTAMPNANOSECOND" -> ColumnType.TIMESTAMP_NANOSECOND;
                     case "DECIMAL", "DEC", "NUMERIC" -> ColumnType.decimal(38, 10);
-                    case "JSON" -> ColumnType.JSON;
+                    case "JSON", "JSONB" -> ColumnType.JSON;
                     default -> null;
                 });
     }
@@ -126,7 +150,41 @@ final class TypeParser {
         return Integer.parseInt(cursor.advance().text());
     }
 
-    private static ColumnType timestamp(Cursor cursor) {
+    /// `FLOAT(p)`, behind the word.
+    private static ColumnType binaryDigits(Cursor cursor) {
+        var where = cursor.advance();
+        int bits = digits(cursor, "a precision of 1 to 53 bits");
+        cursor.expectSymbol(")");
+        if (bits < 1 || bits > 53) {
+            throw cursor.rejected(where, "FLOAT has a precision of 1 to 53 bits; write DOUBLE");
+        }
+        return bits <= 24 ? ColumnType.FLOAT32 : ColumnType.FLOAT64;
+    }
+
+    /// `TIMESTAMP` alone has milliseconds as in GreptimeDB; the forms that only PostgreSQL has have
+    /// microseconds as there.
+    private static ColumnType timestamp(Cursor cursor, Map<String, String> attributes) {
+        boolean isZoned = cursor.advance().is("TIMESTAMPTZ");
+        var type =
+                cursor.token().isSymbol("(")
+                        ? Optional.of(precision(cursor))
+                        : Optional.<ColumnType>empty();
+        boolean namesZone = !isZoned && (cursor.at("WITH", "TIME") || cursor.at("WITHOUT", "TIME"));
+        if (namesZone) {
+            isZoned = cursor.advance().is("WITH");
+            cursor.advance();
+            cursor.expect("ZONE");
+        }
+        if (isZoned) {
+            attributes.put(Column.ZONED, "");
+        }
+        return type.orElse(
+                isZoned || namesZone
+                        ? ColumnType.TIMESTAMP_MICROSECOND
+                        : ColumnType.TIMESTAMP_MILLISECOND);
+    }
+
+    private static ColumnType precision(Cursor cursor) {
         cursor.expectSymbol("(");
         var type =
                 switch (cursor.token().text()) {

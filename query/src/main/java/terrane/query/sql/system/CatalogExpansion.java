@@ -15,7 +15,6 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,14 +42,24 @@ public final class CatalogExpansion {
     /// PostgreSQL's types that DuckDB does not have, by the one that takes their place.
     private static final Map<String, String> TYPES =
             Map.of(
-                    "oid", "bigint",
-                    "xid", "bigint",
-                    "name", "varchar",
-                    "regclass", "varchar",
-                    "regtype", "varchar",
-                    "regnamespace", "varchar",
-                    "regproc", "varchar",
-                    "regrole", "varchar");
+                    "oid",
+                    "bigint",
+                    "xid",
+                    "bigint",
+                    "name",
+                    "varchar",
+                    "jsonb",
+                    "json",
+                    "regclass",
+                    "varchar",
+                    "regtype",
+                    "varchar",
+                    "regnamespace",
+                    "varchar",
+                    "regproc",
+                    "varchar",
+                    "regrole",
+                    "varchar");
 
     /// Columns of `pg_catalog` with lists, next to which PostgreSQL's clients write `'{0}'`.
     private static final Set<String> LISTS = Set.of("polroles", "conkey", "indkey", "proargtypes");
@@ -181,8 +190,9 @@ public final class CatalogExpansion {
         if (name.equals("@@") && count == 1) {
             return variable(call);
         }
-        if (name.equals("unnest") && count == 1) {
-            return elements(call);
+        if (name.equals("json_build_object") || name.equals("jsonb_build_object")) {
+            SqlNodes.rename(call, "json_object");
+            return changed(call, call);
         }
         if (name.equals("timezone") && count == 0) {
             return changed(call, SqlNodes.text(scope.variables().mySql("time_zone").orElseThrow()));
@@ -284,29 +294,10 @@ public final class CatalogExpansion {
         return changed(node, SqlNodes.text(value));
     }
 
-    /// `x = ANY ('{a,b}')` reaches this as `unnest('{a,b}')`.
-    private JsonNode elements(ObjectNode call) {
-        String text = argument(call).path("literal").path("text").asString("");
-        if (!text.startsWith("{") || !text.endsWith("}")) {
-            return call;
-        }
-        isChanged = true;
-        var values =
-                Arrays.stream(text.substring(1, text.length() - 1).split(",", -1))
-                        .map(element -> value(element.replace("\"", "").strip()))
-                        .toArray(JsonNode[]::new);
-        var list = SqlNodes.call("list_value", values);
-        ((ObjectNode) call.path("arguments").path(0)).set("expression", list);
-        return call;
-    }
-
     private JsonNode cast(ObjectNode cast, String type, Set<String> active)
             throws InterruptedException {
         var child = cast.path("child");
         String text = child.path("literal").path("text").asString("");
-        if (type.equals("list") && text.startsWith("{") && text.endsWith("}")) {
-            return changed(cast, withList(cast, text));
-        }
         if (!type.startsWith("reg")) {
             return cast;
         }
@@ -327,13 +318,6 @@ public final class CatalogExpansion {
         return macro.isPresent() && NAMED_TYPES.contains(type)
                 ? changed(cast, apply(macro.get(), Map.of("_oid", child), active))
                 : cast;
-    }
-
-    /// Writes PostgreSQL's `'{a,b}'` as DuckDB's `'[a,b]'`.
-    private static JsonNode withList(ObjectNode cast, String text) {
-        String list = "[" + text.substring(1, text.length() - 1) + "]";
-        ((ObjectNode) cast.path("child").path("literal")).put("text", list);
-        return cast;
     }
 
     private JsonNode type(ObjectNode type) {
@@ -425,8 +409,25 @@ public final class CatalogExpansion {
                     Optional.of(rows(scope.variables().mySql(), "variable_name, variable_value"));
             case "pg_catalog.terrane_settings" ->
                     Optional.of(rows(scope.variables().postgreSql(), "name, setting"));
+            case "pg_catalog.pg_cursors" -> Optional.of(cursors());
             default -> Optional.empty();
         };
+    }
+
+    private String cursors() {
+        var rows = new StringBuilder("(NULL::VARCHAR, NULL::VARCHAR, false, false)");
+        for (var cursor : scope.variables().cursors()) {
+            rows.append(
+                    ", (%s, %s, %b, %b)"
+                            .formatted(
+                                    Quoting.text(cursor.name()),
+                                    Quoting.text(cursor.query()),
+                                    cursor.isHeld(),
+                                    cursor.isBinary()));
+        }
+        return "SELECT *, false AS is_scrollable FROM (VALUES "
+                + rows
+                + ") AS v(name, \"statement\", is_holdable, is_binary) WHERE name IS NOT NULL";
     }
 
     private static String rows(Map<String, String> values, String columns) {

@@ -18,11 +18,13 @@ CREATE MACRO type_oid(_type) AS
     WHEN 'UInt32' THEN 20 WHEN 'Int8' THEN 21 WHEN 'UInt8' THEN 21 WHEN 'Int16' THEN 21
     WHEN 'UInt16' THEN 23 WHEN 'Int32' THEN 23 WHEN 'Json' THEN 114 WHEN 'Float32' THEN 700
     WHEN 'Float64' THEN 701 WHEN 'Date' THEN 1082 WHEN 'UInt64' THEN 1700
-    ELSE CASE WHEN _type LIKE 'Timestamp%' THEN 1114 WHEN _type LIKE 'Decimal%' THEN 1700
+    ELSE CASE WHEN _type LIKE 'Timestamp%'
+      THEN CASE current_setting('zoned_times') WHEN 'on' THEN 1184 ELSE 1114 END
+      WHEN _type LIKE 'Decimal%' THEN 1700
       ELSE 25 END END AS BIGINT);
 CREATE MACRO type_length(_oid) AS
   CAST(CASE _oid WHEN 16 THEN 1 WHEN 20 THEN 8 WHEN 21 THEN 2 WHEN 23 THEN 4 WHEN 700 THEN 4
-    WHEN 701 THEN 8 WHEN 1082 THEN 4 WHEN 1114 THEN 8 ELSE -1 END AS SMALLINT);
+    WHEN 701 THEN 8 WHEN 1082 THEN 4 WHEN 1114 THEN 8 WHEN 1184 THEN 8 ELSE -1 END AS SMALLINT);
 CREATE MACRO format_type(_oid, _modifier) AS
   CASE CAST(_oid AS BIGINT) WHEN 16 THEN 'boolean' WHEN 17 THEN 'bytea' WHEN 18 THEN '"char"'
     WHEN 19 THEN 'name' WHEN 20 THEN 'bigint' WHEN 21 THEN 'smallint' WHEN 23 THEN 'integer'
@@ -47,7 +49,16 @@ CREATE MACRO regnamespace_name(_oid) AS
   coalesce((SELECT any_value(nspname) FROM pg_catalog.pg_namespace WHERE oid = _oid),
     CAST(_oid AS VARCHAR));
 CREATE MACRO to_regclass(_name) AS
-  (SELECT min(oid) FROM pg_catalog.pg_class WHERE relname = _name);
+  (SELECT min(_id)
+  FROM (SELECT oid AS _id, relname AS _table, relnamespace AS _schema FROM pg_catalog.pg_class) AS _all
+  WHERE _table IN (_name, parse_ident(_name)[-1])
+    AND _schema = schema_oid(coalesce(parse_ident(_name)[-2], current_schema())));
+-- A name without a database means a table of the current one.
+CREATE MACRO pg_table_is_visible(_oid) AS
+  CAST(_oid AS BIGINT) % 2147483648 IN (SELECT CAST(table_id AS BIGINT)
+    FROM information_schema.tables WHERE table_schema = current_schema());
+-- There are no such locks, so a session never has one. Pools call this for each connection they take back.
+CREATE MACRO pg_advisory_unlock_all() AS CAST(NULL AS VARCHAR);
 CREATE MACRO pg_get_userbyid(_oid) AS 'greptime';
 CREATE MACRO pg_encoding_to_char(_encoding) AS 'UTF8';
 CREATE MACRO pg_get_expr(_expression, _relation) AS CAST(_expression AS VARCHAR);
@@ -64,8 +75,12 @@ CREATE MACRO pg_get_indexdef(_oid, _column, _pretty) AS
   CASE WHEN _column = 0 THEN pg_get_indexdef(_oid)
     ELSE (SELECT any_value(names[_column]) FROM pg_catalog.terrane_keys WHERE key_oid = _oid) END;
 CREATE MACRO pg_get_partkeydef(_oid) AS CAST(NULL AS VARCHAR);
-CREATE MACRO pg_get_viewdef(_oid) AS CAST(NULL AS VARCHAR);
-CREATE MACRO pg_get_viewdef(_oid, _pretty) AS CAST(NULL AS VARCHAR);
+CREATE MACRO pg_get_viewdef(_oid) AS
+  (SELECT any_value(_definition)
+  FROM (SELECT table_id AS _id, view_definition AS _definition
+    FROM information_schema.tables JOIN information_schema.views USING (table_schema, table_name)) AS _views
+  WHERE _id = _oid);
+CREATE MACRO pg_get_viewdef(_oid, _pretty) AS pg_get_viewdef(_oid);
 CREATE MACRO pg_get_ruledef(_oid) AS CAST(NULL AS VARCHAR);
 CREATE MACRO pg_get_triggerdef(_oid) AS CAST(NULL AS VARCHAR);
 CREATE MACRO pg_get_function_result(_oid) AS CAST(NULL AS VARCHAR);
@@ -388,7 +403,11 @@ SELECT 0::oid AS oid, '' AS srvname, 0::oid AS srvowner, 0::oid AS srvfdw WHERE 
 CREATE VIEW pg_catalog.pg_partitioned_table AS
 SELECT 0::oid AS partrelid, '' AS partstrat, 0::smallint AS partnatts WHERE false;
 CREATE VIEW pg_catalog.pg_sequence AS
-SELECT 0::oid AS seqrelid, 0::oid AS seqtypid, 0::bigint AS seqstart WHERE false;
+SELECT 0::oid AS seqrelid, 0::oid AS seqtypid, 0::bigint AS seqstart, 0::bigint AS seqincrement,
+  0::bigint AS seqmax, 0::bigint AS seqmin, 0::bigint AS seqcache, false AS seqcycle WHERE false;
+CREATE VIEW pg_catalog.pg_opclass AS
+SELECT 0::oid AS oid, 0::oid AS opcmethod, '' AS opcname, 0::oid AS opcnamespace, 0::oid AS opcowner,
+  0::oid AS opcfamily, 0::oid AS opcintype, false AS opcdefault, 0::oid AS opckeytype WHERE false;
 CREATE VIEW pg_catalog.pg_replication_slots AS
 SELECT '' AS slot_name, '' AS plugin, '' AS slot_type WHERE false;
 CREATE VIEW pg_catalog.pg_matviews AS
