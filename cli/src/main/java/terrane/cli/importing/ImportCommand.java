@@ -1,13 +1,94 @@
 package terrane.cli.importing;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
+import terrane.cli.importing.file.FileFlags;
+import terrane.cli.importing.file.FileImport;
+import terrane.cli.importing.file.TableFlags;
+import terrane.cli.importing.greptime.GreptimeCommand;
+import terrane.cli.importing.greptime.GreptimeImport;
 import terrane.cli.importing.run.ImportOptions;
+import terrane.cli.importing.run.ImportSource;
 
-/// `terrane import`.
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/// `terrane import`: chooses the source by the files, unless a subcommand names it.
 @Command(
         name = "import",
         mixinStandardHelpOptions = true,
-        description = "Brings in files, and the history of other databases.",
-        footer = {"", ImportOptions.EXIT_CODES})
-public final class ImportCommand {}
+        subcommands = {GreptimeCommand.class},
+        customSynopsis = {
+            "terrane import [OPTIONS] FILE...",
+            "   or: terrane import SOURCE [OPTIONS] ..."
+        },
+        commandListHeading = "%nSources that can be named:%n",
+        description = {
+            "Brings in files, and the history of other databases.",
+            "Proposes a table if there is none, and compares the counts at the end. After an"
+                    + " interruption, repeat the command: it continues, and doubles nothing."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  terrane import weather.csv                  # proposes the table weather",
+            "  terrane import --dry-run -t cpu 2025/*.csv.gz",
+            "  terrane import -y --time-unit s events.jsonl",
+            "  terrane import --decimal-separator , --timestamp-format %%d.%%m.%%Y a.csv",
+            "  terrane import /backup                      # an export of GreptimeDB",
+            "",
+            ImportOptions.EXIT_CODES
+        })
+public final class ImportCommand implements Callable<Integer> {
+    @Parameters(
+            paramLabel = "FILE",
+            description =
+                    "CSV, JSON or Parquet files, also packed with gzip or zstd, or folders of them;"
+                            + " or the folder of GreptimeDB's export")
+    private List<Path> paths = new ArrayList<>();
+
+    @Mixin private ImportOptions options = new ImportOptions();
+    @Mixin private TableFlags table = new TableFlags();
+    @Mixin private FileFlags files = new FileFlags();
+    @Spec private CommandSpec command = CommandSpec.create();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return options.run(source());
+    }
+
+    private ImportSource source() {
+        if (paths.isEmpty()) {
+            throw usage("name a file, a folder or a source");
+        }
+        if (paths.stream().noneMatch(GreptimeImport::accepts)) {
+            return new FileImport(paths, table, files.options());
+        }
+        if (paths.size() > 1) {
+            throw usage("import an export of GreptimeDB by itself, without other files");
+        }
+        refuse("table", "an export of GreptimeDB, which names its tables");
+        return new GreptimeImport(paths.getFirst(), options.database(), files.options());
+    }
+
+    /// Refuses the options of a mixin that the source would ignore.
+    private void refuse(String mixin, String source) {
+        var own = command.mixins().getOrDefault(mixin, CommandSpec.create());
+        for (var given : command.commandLine().getParseResult().matchedOptions()) {
+            if (own.findOption(given.longestName()) != null) {
+                throw usage("%s does not apply to %s".formatted(given.longestName(), source));
+            }
+        }
+    }
+
+    private ParameterException usage(String text) {
+        return new ParameterException(command.commandLine(), text);
+    }
+}

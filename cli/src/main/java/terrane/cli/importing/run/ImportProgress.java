@@ -35,24 +35,29 @@ final class ImportProgress {
         this.isTerminal = isTerminal;
         this.clock = clock;
         this.beganNanos = clock.nanos();
+        this.nextNanos = clock.nanosAfter(isTerminal ? TERMINAL_INTERVAL : LINE_INTERVAL);
     }
 
     synchronized void update(long done, long total, long sentRows) {
         rows = sentRows;
-        var interval = isTerminal ? TERMINAL_INTERVAL : LINE_INTERVAL;
         if (firstDone < 0) {
             firstNanos = clock.nanos();
             firstDone = done;
             firstRows = sentRows;
-            nextNanos = clock.nanosAfter(interval);
         } else if (clock.passed(nextNanos)) {
-            nextNanos = clock.nanosAfter(interval);
-            var text = describe(done, total, (clock.nanos() - firstNanos) / 1e9);
-            if (isTerminal) {
-                screen.progress(text);
-            } else {
-                screen.line(text);
-            }
+            preview(describe(done, total, (clock.nanos() - firstNanos) / 1e9));
+        }
+    }
+
+    synchronized void preview(String text) {
+        if (!clock.passed(nextNanos)) {
+            return;
+        }
+        nextNanos = clock.nanosAfter(isTerminal ? TERMINAL_INTERVAL : LINE_INTERVAL);
+        if (isTerminal) {
+            screen.progress(text);
+        } else {
+            screen.line(text);
         }
     }
 

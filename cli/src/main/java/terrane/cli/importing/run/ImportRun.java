@@ -208,6 +208,11 @@ public final class ImportRun implements AutoCloseable {
         progress.update(done, total, rows);
     }
 
+    /// Shows what the import does before or after it sends rows. Cheap enough for every batch.
+    public void preview(String text) {
+        progress.preview(text);
+    }
+
     /// Prints a line to standard error.
     public void note(String text) {
         progress.note(text);

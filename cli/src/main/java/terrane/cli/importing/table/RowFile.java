@@ -4,6 +4,7 @@ import terrane.core.rows.RowBatch;
 import terrane.core.table.TableSchema;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /// A file with rows for a table. It can be read any number of times.
@@ -30,8 +31,11 @@ public interface RowFile {
         /// About how much of [RowFile#sizeBytes] has been read.
         long readBytes();
 
-        /// Tells the user what was skipped; call it at the end.
-        Optional<String> remark();
+        /// What the user should know about the rows so far, such as skipped columns.
+        List<String> remarks();
+
+        /// The rows so far that could not be read, and that the user wants skipped.
+        long badRows();
 
         @Override
         void close();

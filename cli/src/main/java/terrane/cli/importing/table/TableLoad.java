@@ -23,6 +23,7 @@ public final class TableLoad {
     private final List<RowFile> files;
     private final LoadProgress progress;
     private LoadHistory history;
+    private long badRows;
 
     private TableLoad(
             ImportRun run, TargetTable table, List<RowFile> files, LoadProgress progress) {
@@ -120,7 +121,10 @@ public final class TableLoad {
         try (var batches = file.open(table.schema(), from.began())) {
             var sender = new FileSender(table.schema(), from, new FileDestination(file));
             boolean isSent = sender.send(batches, version);
-            batches.remark().filter(_ -> isSent).ifPresent(run::note);
+            if (isSent) {
+                batches.remarks().forEach(run::note);
+                badRows += batches.badRows();
+            }
             return isSent;
         }
     }
@@ -166,6 +170,8 @@ public final class TableLoad {
         if (isAppend() && !canExpire()) {
             return new RowCensus.Counts(rowsInSource(), 0, 0);
         }
+        run.preview(
+                "reading the files of %s again, to count what it keeps".formatted(table.label()));
         try (var census = new RowCensus(table.schema(), firstSecond)) {
             for (var file : files) {
                 var began = history.position(file).orElseThrow().began();
@@ -191,7 +197,7 @@ public final class TableLoad {
                     "replace %s rows of %s by later ones with the same tags and time"
                             .formatted(number(source.replaced()), table.label()));
         }
-        return new CountComparison(table.label(), "rows", rowsInSource(), 0);
+        return new CountComparison(table.label(), "rows", rowsInSource() + badRows, 0);
     }
 
     private CountComparison compare() throws InterruptedException {
@@ -207,7 +213,9 @@ public final class TableLoad {
                         : explain(rule, baseline, inTable);
         history.settle();
         run.save(history.toJson());
-        return new CountComparison(table.label(), "rows", inSource, inTable, reasons);
+        var all = new ArrayList<>(reasons);
+        all.addFirst(new Reason(-badRows, "could not be read, and were skipped"));
+        return new CountComparison(table.label(), "rows", inSource + badRows, inTable, all);
     }
 
     private List<Reason> explain(CountReasons rule, Baseline baseline, long inTable)
