@@ -2,6 +2,7 @@ package terrane.cli.bench;
 
 import picocli.CommandLine.Command;
 
+import terrane.cli.importing.bench.ImportBenchCommand;
 import terrane.cli.process.ExitCode;
 
 /// `terrane bench`.
@@ -15,6 +16,7 @@ import terrane.cli.process.ExitCode;
             IngestCommand.class,
             QueryCommand.class,
             MetasrvCommand.class,
+            ImportBenchCommand.class,
             AllCommand.class
         },
         description = "Measures what the clients of a cluster notice, and how large it can be.",

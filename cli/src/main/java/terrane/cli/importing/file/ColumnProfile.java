@@ -76,7 +76,7 @@ final class ColumnProfile {
 
     /// Takes a cell that is not NULL.
     ///
-    /// @param isString whether the file says that it is no number or truth value
+    /// @param isString whether the file says that it is no number
     /// @param row counted over all files
     void add(String text, boolean isString, long row, Supplier<String> place) {
         count(text, row);
@@ -88,10 +88,7 @@ final class ColumnProfile {
             return;
         }
         var kind = kind(plain);
-        boolean isWord =
-                kind == CellKind.BOOLEAN
-                        || kind == CellKind.PLACEHOLDER
-                        || kind == CellKind.LOCAL_NUMBER;
+        boolean isWord = kind == CellKind.PLACEHOLDER || kind == CellKind.LOCAL_NUMBER;
         hasStrings |= isString;
         note(isString && isWord ? CellKind.TEXT : kind, plain, place);
     }
@@ -167,7 +164,7 @@ final class ColumnProfile {
         if (isOnly(CellKind.INTEGER, CellKind.REAL)) {
             return numbers.type().filter(_ -> !hasStrings).orElse(ColumnType.STRING);
         }
-        if (isOnly(CellKind.BOOLEAN)) {
+        if (isOnly(CellKind.BOOLEAN) && declared.isEmpty()) {
             return ColumnType.BOOLEAN;
         }
         if (isOnly(CellKind.DATE, CellKind.TIMESTAMP)) {

@@ -51,7 +51,7 @@ public final class FileImport implements ImportSource {
     public List<CountComparison> run(ImportRun run) throws InterruptedException {
         if (!passedOver.isEmpty()) {
             run.note(
-                    "passing over %d files whose names say no format, such as %s; --format reads them"
+                    "leaving out %d files of no known format, such as %s; --format reads them"
                             .formatted(passedOver.size(), passedOver.getFirst()));
         }
         var provider = new TableProvider(run);
@@ -111,7 +111,7 @@ public final class FileImport implements ImportSource {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_ARGUMENT,
                     "%s has files with the names of tables. 'terrane import greptime %s' brings"
-                        + " each into its own table, and --table all into one",
+                            + " each into its own table, and --table all into one",
                     folder,
                     folder);
         }

@@ -44,6 +44,7 @@ final class ImportProgress {
             firstNanos = clock.nanos();
             firstDone = done;
             firstRows = sentRows;
+            nextNanos = clock.nanosAfter(isTerminal ? TERMINAL_INTERVAL : LINE_INTERVAL);
         } else if (clock.passed(nextNanos)) {
             preview(describe(done, total, (clock.nanos() - firstNanos) / 1e9));
         }

@@ -19,10 +19,10 @@ final class BatchJoiner {
         var joined = new RowBatchBuilder(batches.getFirst().schemaVersion());
         for (var batch : batches) {
             for (int row = 0; row < batch.rowCount(); row++) {
+                joined.addRow();
                 for (var values : batch.columns()) {
                     copy(values, row, joined.column(values.columnId(), values.type()));
                 }
-                joined.addRow();
             }
         }
         return joined.build();

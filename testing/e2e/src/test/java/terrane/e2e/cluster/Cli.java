@@ -32,13 +32,20 @@ public final class Cli {
     /// Runs a command that may fail, with more variables in its environment.
     public static Outcome attempt(List<String> words, Map<String, String> environment)
             throws IOException, InterruptedException {
+        var process = start(words, environment);
+        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Outcome(process.waitFor(), output);
+    }
+
+    /// Starts a command, whose errors are a part of its output.
+    public static Process start(List<String> words, Map<String, String> environment)
+            throws IOException {
         var command = JvmCommand.of();
         command.addAll(words);
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);
         var process = builder.start();
         process.getOutputStream().close();
-        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Outcome(process.waitFor(), output);
+        return process;
     }
 }
