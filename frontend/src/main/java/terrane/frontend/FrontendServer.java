@@ -55,6 +55,7 @@ import terrane.frontend.statement.StatementExecutor;
 import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.frontend.write.Inserter;
 import terrane.frontend.write.RefusedRows;
+import terrane.frontend.write.RefusedRowsExchange;
 import terrane.frontend.write.WriteGapReporter;
 import terrane.frontend.write.WriteMeters;
 import terrane.frontend.write.WriteService;
@@ -139,13 +140,12 @@ public final class FrontendServer implements AutoCloseable {
         var budget = requestMemory(config.writes().heldBytesMax(), registry);
         new JvmMemoryMetrics().bindTo(registry);
         var inserter = new Inserter(cache, rpcClient, clock, config.writes(), budget, meters, gaps);
-
         database = DuckDatabase.open(config.database(), clock);
         audit = new AuditLog(clock);
         processes = new ProcessManager(() -> address(), config.slowQuery(), registry, clock);
-        var refused = new RefusedRows(() -> address(), registry, clock);
-        var virtual =
-                new ClusterInformationSchema(cache, metasrv, processes, audit, refused::latest);
+        var refused = new RefusedRows(registry, clock);
+        var shared = new RefusedRowsExchange(refused, metasrv, () -> address(), clock);
+        var virtual = new ClusterInformationSchema(cache, metasrv, processes, audit, shared::all);
         var queries =
                 new QueryService(
                         database,
@@ -177,6 +177,7 @@ public final class FrontendServer implements AutoCloseable {
                         metasrv, clock, self, address(), requestGate::setClusterFailure);
         connectionWarmer = new ConnectionWarmer(metasrv, rpcClient, clock);
         schedulers.add(Threads.virtual("flow-scheduler", services.flows()::run));
+        schedulers.add(Threads.virtual("refused-rows", shared::run));
         schedulers.addAll(monitoring.start(config, randomness));
         LOG.log(Level.INFO, () -> "frontend listens: http=" + address());
     }

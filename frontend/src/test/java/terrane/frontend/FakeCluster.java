@@ -12,6 +12,7 @@ import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.core.WalPartition;
 import terrane.core.catalog.Catalog;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.Change;
@@ -20,6 +21,7 @@ import terrane.core.partition.PartitionRule;
 import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchCodec;
 import terrane.core.table.Column;
+import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableAlteration;
 import terrane.core.table.TableName;
@@ -27,10 +29,12 @@ import terrane.core.table.TableRoute;
 import terrane.core.table.TableSchema;
 import terrane.core.wal.IdempotencyKey;
 import terrane.frontend.catalog.RpcClient;
+import terrane.frontend.write.MetricSamples;
 import terrane.wire.Reply;
 import terrane.wire.Request;
 import terrane.wire.message.FrontendRequest;
 import terrane.wire.message.NodeReport;
+import terrane.wire.message.RefusedRowsReport;
 import terrane.wire.message.RegionRequest;
 import terrane.wire.message.UnreadableRecordReport;
 import terrane.wire.rpc.ReplyStream;
@@ -70,6 +74,7 @@ public final class FakeCluster implements RpcClient {
     private List<NodeReport> nodes = List.of();
     private final Deque<Script> scripts = new ArrayDeque<>();
     private final List<FrontendRequest.ReportWriteGap> gaps = new ArrayList<>();
+    private final List<RefusedRowsReport> refused = new ArrayList<>();
     private final List<FrontendRequest<?>> asked = new ArrayList<>();
     private final List<RegionRequest.Write> attempts = new ArrayList<>();
     private final List<RegionRequest.Scan> scans = new ArrayList<>();
@@ -79,7 +84,7 @@ public final class FakeCluster implements RpcClient {
     private final List<TableId> dropped = new ArrayList<>();
     private final Map<RegionId, UnreadableRecordReport> waiting = new LinkedHashMap<>();
 
-    /// Has nothing but users.
+    /// Has users, objects and at most one table.
     private final Catalog catalog = new Catalog();
 
     private long version = 1;
@@ -131,6 +136,35 @@ public final class FakeCluster implements RpcClient {
             lead(hint(region, 1, 1), true);
         }
         return table;
+    }
+
+    /// Creates the default physical table, also in the catalog, which checks logical tables against
+    /// it. It must be the first table, so that both give it the same id.
+    synchronized void createPhysical() {
+        var name = TableName.of(MetricTables.DEFAULT_NAME);
+        var options = new TreeMap<>(Map.of(MetricTables.PHYSICAL, ""));
+        var schema = MetricSamples.SCHEMA.withOptions(options);
+        var table = create(name, schema, PartitionRule.SINGLE);
+        tables.put(name, new Table(table.id(), name, schema, PartitionRule.SINGLE));
+        var placement = new Change.Placement(new ProcedureId(new UUID(1, 1)), node(1));
+        List.<Change>of(
+                        new Change.ConfigureWal(List.of(new WalPartition("wal", 0))),
+                        new Change.RegisterNode(
+                                node(1),
+                                address(1),
+                                address(1),
+                                "0.1",
+                                Instant.EPOCH,
+                                Optional.empty()),
+                        new Change.StorageProven(node(1)),
+                        new Change.CreateTable(
+                                name,
+                                schema,
+                                PartitionRule.SINGLE,
+                                options,
+                                List.of(placement),
+                                Instant.EPOCH))
+                .forEach(catalog::apply);
     }
 
     /// The region has no leader any more, because of an unreadable record.
@@ -302,6 +336,12 @@ public final class FakeCluster implements RpcClient {
                 gaps.add(gap);
                 yield new Reply.Ack();
             }
+            case FrontendRequest.ReportRefusedRows report -> {
+                refused.addAll(report.entries());
+                yield new Reply.Ack();
+            }
+            case FrontendRequest.ListRefusedRows _ ->
+                    new FrontendRequest.RefusedRowsList(List.copyOf(refused));
             case FrontendRequest.MigrateRegion _ ->
                     new FrontendRequest.Submitted(Optional.of(new ProcedureId(new UUID(1, 2))));
             case FrontendRequest.ListNodes _ -> new FrontendRequest.Nodes(nodes, List.of());
@@ -327,7 +367,10 @@ public final class FakeCluster implements RpcClient {
     }
 
     private Reply replace(List<CatalogObject.Replacement> replacements) {
-        var result = catalog.apply(new Change.ReplaceObjects(replacements));
+        var result =
+                catalog.reserveObstacle(replacements)
+                        .<ChangeResult>map(full -> full)
+                        .orElseGet(() -> catalog.apply(new Change.ReplaceObjects(replacements)));
         if (result instanceof ChangeResult.Refused(var code, var text)) {
             throw new TerraneException.Rejected(code, text, null);
         }

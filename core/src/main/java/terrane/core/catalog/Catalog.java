@@ -219,6 +219,11 @@ public final class Catalog {
         return Optional.ofNullable(objects.get(key)).map(ObjectChanges.Stored::object);
     }
 
+    /// See [ObjectChanges#reserveObstacle].
+    public Optional<ChangeResult.Refused> reserveObstacle(List<CatalogObject.Replacement> changes) {
+        return ObjectChanges.reserveObstacle(this, changes);
+    }
+
     public Optional<CatalogObject.Database> database(String name) {
         return object(ObjectKey.database(name)).map(CatalogObject.Database.class::cast);
     }

@@ -14,6 +14,12 @@ final class ObjectChanges {
     /// A frontend gets all of them in one message, beside the tables.
     private static final int SIZE_BYTES_MAX = 5 << 20;
 
+    /// Of these, kept for the leases of about a thousand rule groups.
+    private static final int LEASE_BYTES = 64 << 10;
+
+    /// Kept for databases, views, flows, pipelines and rules when senders have filled the catalog.
+    private static final int DEFINITION_BYTES = 64 << 10;
+
     /// @param changedAt the catalog's version
     record Stored(CatalogObject object, long changedAt, int sizeBytes) {
         static Stored of(CatalogObject object, long changedAt) {
@@ -42,12 +48,8 @@ final class ObjectChanges {
         if (obstacle.isPresent()) {
             return obstacle.get();
         }
-        if (isTooLarge(catalog, open)) {
-            return new ChangeResult.Refused(
-                    ErrorCode.TOO_LARGE,
-                    "logical tables, views, flows, pipelines and rules take too much room; drop"
-                            + " some: bytes_max="
-                            + SIZE_BYTES_MAX);
+        if (isTooLarge(catalog, open, SIZE_BYTES_MAX)) {
+            return full(SIZE_BYTES_MAX);
         }
         for (var change : open) {
             if (change.wanted().isPresent()) {
@@ -62,7 +64,32 @@ final class ObjectChanges {
         return catalog.changed();
     }
 
-    private static boolean isTooLarge(Catalog catalog, List<CatalogObject.Replacement> changes) {
+    /// Says why a leader should not propose changes that [#replace] may take: they would use the
+    /// room that is kept for others. This is no rule of [#replace], because every release must
+    /// compute the same catalog from a Raft log.
+    static Optional<ChangeResult.Refused> reserveObstacle(
+            Catalog catalog, List<CatalogObject.Replacement> changes) {
+        var open =
+                changes.stream()
+                        .filter(change -> change.key().kind() != ObjectKey.Kind.LEASE)
+                        .filter(change -> catalog.object(change.key()).equals(change.expected()))
+                        .toList();
+        boolean hasTables =
+                open.stream().anyMatch(change -> change.key().kind() == ObjectKey.Kind.TABLE);
+        int max = SIZE_BYTES_MAX - LEASE_BYTES - (hasTables ? DEFINITION_BYTES : 0);
+        return isTooLarge(catalog, open, max) ? Optional.of(full(max)) : Optional.empty();
+    }
+
+    private static ChangeResult.Refused full(int bytesMax) {
+        return new ChangeResult.Refused(
+                ErrorCode.TOO_LARGE,
+                "logical tables, views, flows, pipelines and rules take too much room; drop some:"
+                        + " bytes_max="
+                        + bytesMax);
+    }
+
+    private static boolean isTooLarge(
+            Catalog catalog, List<CatalogObject.Replacement> changes, int bytesMax) {
         long growth =
                 changes.stream()
                         .filter(change -> !isProgress(change))
@@ -71,7 +98,7 @@ final class ObjectChanges {
                         .sum();
         return growth > 0
                 && growth + catalog.objects.values().stream().mapToLong(Stored::sizeBytes).sum()
-                        > SIZE_BYTES_MAX;
+                        > bytesMax;
     }
 
     private static long sizeBytes(Optional<CatalogObject> object) {

@@ -4,7 +4,9 @@ import terrane.core.ErrorCode;
 import terrane.core.Randomness;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
+import terrane.core.bytes.ByteWriter;
 import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.CatalogObjectCodec;
 import terrane.core.catalog.ObjectKey;
 import terrane.core.table.AppendSwitch;
 import terrane.core.table.Column;
@@ -44,6 +46,9 @@ public final class DdlClient {
 
     /// Of one change, which must fit into an entry of the Raft log.
     private static final int REPLACEMENTS_MAX = 2_000;
+
+    /// An entry of the Raft log has 512 KiB.
+    private static final int REPLACEMENT_BYTES_MAX = 500 << 10;
 
     private final MetasrvClient metasrv;
     private final CatalogCache cache;
@@ -353,13 +358,26 @@ public final class DdlClient {
         cache.refresh(atMost);
         while (!clock.passed(deadline)) {
             var open = changes.get();
-            var next = open.subList(0, Math.min(open.size(), REPLACEMENTS_MAX));
+            var next = firstChange(open);
             if (open.isEmpty() || (replace(next) && next.size() == open.size())) {
                 return;
             }
         }
         throw TerraneException.unavailable(
                 ErrorCode.OVERLOADED, "other clients change the same all the time; try again");
+    }
+
+    /// As many of the first replacements as fit into one change; at least one.
+    public static List<CatalogObject.Replacement> firstChange(List<CatalogObject.Replacement> all) {
+        var out = new ByteWriter();
+        int count = 0;
+        for (; count < Math.min(all.size(), REPLACEMENTS_MAX); count++) {
+            CatalogObjectCodec.replacement(out, all.get(count));
+            if (count > 0 && out.size() > REPLACEMENT_BYTES_MAX) {
+                break;
+            }
+        }
+        return all.subList(0, count);
     }
 
     /// Looks an object up, asking the metasrv before it says that there is none.

@@ -119,6 +119,8 @@ public final class MetasrvClient {
                             FrontendRequest.ListSnapshots _,
                             FrontendRequest.GetSnapshot _,
                             FrontendRequest.GetCluster _,
+                            FrontendRequest.ReportRefusedRows _,
+                            FrontendRequest.ListRefusedRows _,
                             FrontendRequest.ReportWriteGap _ ->
                             ATTEMPT_TIMEOUT;
                 };

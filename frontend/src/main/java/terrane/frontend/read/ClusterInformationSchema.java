@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /// Provides the tables of `information_schema` about nodes, leaders and procedures, as the metasrv
 /// leader knows them at the time of the query, and those about the queries of this frontend.
@@ -48,11 +47,16 @@ public final class ClusterInformationSchema implements InformationSchemaSource {
     private static final Set<String> MIGRATION_KINDS =
             Set.of("region_migration", "region_drain", "region_return", "region_balancing");
 
+    /// Provides the refused rows of all frontends.
+    public interface RefusedRowSource {
+        List<VirtualRow.RefusedRow> all() throws InterruptedException;
+    }
+
     private final CatalogCache cache;
     private final MetasrvClient metasrv;
     private final ProcessManager processes;
     private final AuditLog audit;
-    private final Supplier<List<VirtualRow.RefusedRow>> refused;
+    private final RefusedRowSource refused;
     private final ObjectMapper json = new ObjectMapper();
 
     public ClusterInformationSchema(
@@ -60,7 +64,7 @@ public final class ClusterInformationSchema implements InformationSchemaSource {
             MetasrvClient metasrv,
             ProcessManager processes,
             AuditLog audit,
-            Supplier<List<VirtualRow.RefusedRow>> refused) {
+            RefusedRowSource refused) {
         this.cache = cache;
         this.metasrv = metasrv;
         this.processes = processes;
@@ -237,8 +241,8 @@ public final class ClusterInformationSchema implements InformationSchemaSource {
     }
 
     @Override
-    public List<VirtualRow.RefusedRow> refusedRows() {
-        return refused.get();
+    public List<VirtualRow.RefusedRow> refusedRows() throws InterruptedException {
+        return refused.all();
     }
 
     @Override

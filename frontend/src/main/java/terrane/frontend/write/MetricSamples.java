@@ -13,7 +13,9 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
+import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
+import terrane.frontend.session.Session;
 import terrane.query.promql.Labels;
 import terrane.query.result.JsonBuffer;
 
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +67,9 @@ public final class MetricSamples {
     /// As many milliseconds fit into a table of nanoseconds.
     private static final long TIME_MAX = Long.MAX_VALUE / 1_000_000;
 
+    /// As many as [RefusedRows] takes in a second.
+    private static final int REFUSALS_MAX = RefusedRows.NEW_ENTRIES_MAX;
+
     /// A metric and the names of some labels, which many series have in common.
     public record Shape(String metric, List<String> labels) {}
 
@@ -86,6 +92,26 @@ public final class MetricSamples {
     private int count;
     private long refusedCount;
     private String reason = "";
+    private String skipReason = "";
+
+    /// Empty for the frontend's own jobs.
+    private final Optional<RefusedRows.Protocol> protocol;
+
+    private final Map<Refusal, Refused> refusals = new LinkedHashMap<>();
+
+    private record Refusal(String metric, String reason) {}
+
+    private record Refused(String series, long count) {}
+
+    /// For samples of the frontend's own jobs, which report their failures themselves.
+    public MetricSamples() {
+        this.protocol = Optional.empty();
+    }
+
+    /// For samples of a sender.
+    public MetricSamples(RefusedRows.Protocol protocol) {
+        this.protocol = Optional.of(protocol);
+    }
 
     /// Begins a series.
     public void series(Labels labels) {
@@ -218,6 +244,7 @@ public final class MetricSamples {
 
     private void skipSeries(String why) {
         shape = -1;
+        skipReason = why;
         refuse(0, why);
     }
 
@@ -226,7 +253,11 @@ public final class MetricSamples {
     /// @param value [SampleSink#ABSENT] for a stale marker
     public void add(long millis, double value) {
         if (shape < 0 || millis > TIME_MAX || millis < -TIME_MAX) {
-            refuse(1, "the time of a sample is out of bounds; send milliseconds since 1970");
+            refuseOfSeries(
+                    shape < 0
+                            ? skipReason
+                            : "the time of a sample is out of bounds; send milliseconds since"
+                                    + " 1970");
             return;
         }
         if (count == times.length) {
@@ -259,9 +290,73 @@ public final class MetricSamples {
     }
 
     /// Counts samples that are left out. The client learns the first reason.
-    public void refuse(long samples, String why) {
+    public void refuse(String metric, long samples, String why) {
+        refuse(samples, why);
+        note(metric, why, () -> metric, samples);
+    }
+
+    private void refuse(long samples, String why) {
         refusedCount += samples;
         reason = reason.isEmpty() ? why : reason;
+    }
+
+    /// Counts a sample of the current series that is left out.
+    public void refuseOfSeries(String why) {
+        refuse(1, why);
+        noteOfSeries(why);
+    }
+
+    /// Notes in [RefusedRows] that something of the current series is not stored, although the
+    /// request succeeds.
+    public void noteOfSeries(String why) {
+        note(metric(), why, () -> shape < 0 ? "" : text(shape, labelText), 1);
+    }
+
+    /// Counts the samples of some shapes as left out.
+    ///
+    /// @param reasons by the numbers of the shapes
+    void refuseShapes(Map<Integer, String> reasons) {
+        reasons.values().forEach(why -> refuse(0, why));
+        for (int i = 0; i < count && !reasons.isEmpty(); i++) {
+            int row = i;
+            var why = reasons.get(shapeOf[row]);
+            if (why != null) {
+                refuse(1, why);
+                var metric = shapes.get(shapeOf[row]).metric();
+                note(metric, why, () -> text(shapeOf[row], labelsOf[row]), 1);
+            }
+        }
+    }
+
+    private String text(int ofShape, int labels) {
+        return shapes.get(ofShape).metric()
+                + new String(labelTexts.shared()[labels], StandardCharsets.UTF_8);
+    }
+
+    private void note(String metric, String why, Supplier<String> series, long samples) {
+        var refusal = new Refusal(metric, why);
+        if (refusals.size() >= REFUSALS_MAX && !refusals.containsKey(refusal)) {
+            refusal = new Refusal("", "further refusals of one request");
+        }
+        refusals.compute(
+                refusal,
+                (_, known) ->
+                        known == null
+                                ? new Refused(series.get(), samples)
+                                : new Refused(known.series, known.count + samples));
+    }
+
+    /// Notes what was left out.
+    void report(RefusedRows to, Session session) {
+        protocol.ifPresent(sender ->
+                refusals.forEach((refusal, refused) ->
+                        to.add(
+                                sender,
+                                session.client(),
+                                TableName.of(session.schema(), refusal.metric),
+                                refusal.reason,
+                                refused.series,
+                                refused.count)));
     }
 
     public long refusedCount() {

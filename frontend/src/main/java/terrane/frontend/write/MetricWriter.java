@@ -48,10 +48,15 @@ final class MetricWriter {
     private final Inserter inserter;
     private final IdempotencyKeyFactory keys;
     private final AuditLog audit;
+    private final RefusedRows refused;
     private final Clock clock;
 
     /// One change at a time: all shards of a sender bring the same new metrics.
     private final ReentrantLock changing = new ReentrantLock();
+
+    /// Whether the last change was refused for want of room. Senders bring the same metrics again
+    /// and again, so the next change begins with one. Guarded by `changing`.
+    private boolean isCatalogFull;
 
     /// Until when a description need not be written again, by its labels and database.
     private final Map<Labels, Long> described = new ConcurrentHashMap<>();
@@ -62,12 +67,14 @@ final class MetricWriter {
             Inserter inserter,
             IdempotencyKeyFactory keys,
             AuditLog audit,
+            RefusedRows refused,
             Clock clock) {
         this.cache = cache;
         this.ddl = ddl;
         this.inserter = inserter;
         this.keys = keys;
         this.audit = audit;
+        this.refused = refused;
         this.clock = clock;
     }
 
@@ -94,7 +101,13 @@ final class MetricWriter {
                 metadata.series(labels);
                 metadata.add(clock.now().toEpochMilli(), 1);
             }
-            writeSamples(metadata, session, physical, deadline);
+            try {
+                writeSamples(metadata, session, physical, deadline);
+            } catch (TerraneException.Rejected e) {
+                if (written == 0) {
+                    throw e; // otherwise the sender must hear what became of its samples
+                }
+            }
             if (described.size() > METADATA_MAX) {
                 described.clear();
             }
@@ -111,29 +124,41 @@ final class MetricWriter {
         return until == null || clock.passed(until);
     }
 
+    /// @throws TerraneException.Rejected if no metric of the request can be written, because of a
+    ///   privilege, the database or the physical table
     private long writeSamples(
             MetricSamples samples, Session session, String physical, WriteDeadline deadline)
             throws InterruptedException {
         var shapes = samples.shapes();
-        if (!session.client()
-                .allows(Privilege.WRITE, new AccessScope.OneDatabase(session.schema()))) {
-            shapes.forEach(shape -> WriteService.check(session.client(), name(shape, session)));
-        }
-        var tables = shapes.stream().map(shape -> find(shape, session)).toList();
-        if (tables.contains(Optional.empty())) {
-            deadline.await(() -> provide(shapes, session, physical));
-            tables = shapes.stream().map(shape -> find(shape, session)).toList();
+        var forbidden = forbidden(shapes, session);
+        var allowed =
+                shapes.stream().filter(each -> !forbidden.containsKey(each.metric())).toList();
+        var failures = new ConcurrentHashMap<String, TerraneException>();
+        if (allowed.stream().anyMatch(shape -> find(shape, session).isEmpty())) {
+            deadline.await(() -> provide(allowed, session, physical, failures));
         }
         var dataIds = new LinkedHashMap<TableId, Map<Integer, String>>();
+        var reasons = new TreeMap<Integer, String>();
+        TerraneException ofRequest = null;
         for (int i = 0; i < shapes.size(); i++) {
-            var table = tables.get(i);
+            var shape = shapes.get(i);
+            var table = find(shape, session).filter(_ -> !forbidden.containsKey(shape.metric()));
+            var failure = forbidden.getOrDefault(shape.metric(), failures.get(shape.metric()));
             if (table.isPresent()) {
                 dataIds.computeIfAbsent(table.get().physical(), _ -> new HashMap<>())
                         .put(i, table.get().dataId());
+            } else if (failure == null) {
+                reasons.put(i, obstacle(shape, session).orElseThrow(MetricWriter::dropped));
             } else {
-                samples.refuse(
-                        0, obstacle(shapes.get(i), session).orElseThrow(MetricWriter::dropped));
+                reasons.put(i, failure.text());
+                // After 413, some senders repeat a request in halves.
+                ofRequest = failure.code() == ErrorCode.TOO_LARGE ? ofRequest : failure;
             }
+        }
+        samples.refuseShapes(reasons);
+        if (dataIds.isEmpty() && ofRequest != null) {
+            samples.report(refused, session);
+            throw ofRequest;
         }
         var rows = new ArrayList<TableRows>();
         dataIds.forEach((id, ofShapes) ->
@@ -142,8 +167,26 @@ final class MetricWriter {
                                 cache.table(id).orElseThrow(MetricWriter::dropped), ofShapes)));
         long written =
                 inserter.writeBatches(inserter.splitStored(rows), keys.fresh(), deadline).rows();
-        samples.refuse(samples.count() - written, "");
+        samples.report(refused, session);
         return written;
+    }
+
+    /// By metric, why the client may not write to it.
+    private static Map<String, TerraneException> forbidden(
+            List<MetricSamples.Shape> shapes, Session session) {
+        var client = session.client();
+        var errors = new HashMap<String, TerraneException>();
+        if (client.allows(Privilege.WRITE, new AccessScope.OneDatabase(session.schema()))) {
+            return errors;
+        }
+        for (var shape : shapes) {
+            try {
+                WriteService.check(client, name(shape, session));
+            } catch (TerraneException.Rejected e) {
+                errors.put(shape.metric(), e);
+            }
+        }
+        return errors;
     }
 
     private static TerraneException dropped() {
@@ -175,11 +218,16 @@ final class MetricWriter {
         return MetricSamples.mistake(shape);
     }
 
-    private void provide(List<MetricSamples.Shape> shapes, Session session, String physical)
+    /// @param failures gets the metrics that could not be created or extended, and why
+    private void provide(
+            List<MetricSamples.Shape> shapes,
+            Session session,
+            String physical,
+            Map<String, TerraneException> failures)
             throws InterruptedException {
         changing.lockInterruptibly();
+        var missing = new TreeMap<TableName, Set<String>>();
         try {
-            var missing = new TreeMap<TableName, Set<String>>();
             for (var shape : shapes) {
                 if (find(shape, session).isEmpty() && obstacle(shape, session).isEmpty()) {
                     missing.computeIfAbsent(name(shape, session), _ -> new TreeSet<>())
@@ -187,11 +235,47 @@ final class MetricWriter {
                 }
             }
             if (!missing.isEmpty()) {
-                ddl.provideLogical(
-                        physical(TableName.of(session.schema(), physical), session), missing);
+                var table = physical(TableName.of(session.schema(), physical), session);
+                provide(table, missing, failures);
             }
+        } catch (TerraneException.Rejected e) {
+            missing.keySet().forEach(name -> failures.put(name.table(), e));
         } finally {
             changing.unlock();
+        }
+    }
+
+    /// Halves a change that the metasrv refuses, to find the metrics that it takes.
+    ///
+    /// @param missing loses the metrics that are dealt with
+    /// @throws TerraneException.Rejected for the rest, if the catalog is full
+    private void provide(
+            Table physical,
+            Map<TableName, Set<String>> missing,
+            Map<String, TerraneException> failures)
+            throws InterruptedException {
+        int count = isCatalogFull ? 1 : missing.size();
+        while (!missing.isEmpty()) {
+            var next = new TreeMap<TableName, Set<String>>();
+            missing.entrySet().stream()
+                    .limit(count)
+                    .forEach(each -> next.put(each.getKey(), each.getValue()));
+            try {
+                ddl.provideLogical(physical, next);
+                isCatalogFull = false;
+                count = 2 * next.size();
+            } catch (TerraneException.Rejected e) {
+                count = Math.max(1, next.size() / 2);
+                if (next.size() > 1) {
+                    continue;
+                }
+                isCatalogFull = e.code() == ErrorCode.TOO_LARGE;
+                if (isCatalogFull || e.code() == ErrorCode.DATABASE_NOT_FOUND) {
+                    throw e;
+                }
+                failures.put(next.firstKey().table(), e);
+            }
+            missing.keySet().removeAll(next.keySet());
         }
     }
 

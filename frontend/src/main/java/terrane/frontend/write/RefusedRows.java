@@ -7,16 +7,17 @@ import terrane.core.Address;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.frontend.session.Session;
-import terrane.query.sql.system.VirtualRow;
+import terrane.wire.message.RefusedRowsReport;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.Optional;
 
 /// Counts the rows that senders have sent and this frontend has refused, and keeps the latest for
 /// `information_schema.refused_rows`. Rows of one protocol, table and reason share an entry, so
@@ -55,18 +56,24 @@ public final class RefusedRows {
 
     private record Key(Protocol protocol, TableName table, String reason) {}
 
+    private record Entry(
+            long version,
+            Instant at,
+            String excerpt,
+            long count,
+            String client,
+            Optional<String> user) {}
+
     private final Map<Protocol, Counter> counters = new EnumMap<>(Protocol.class);
-    private final Supplier<Address> self;
     private final Clock clock;
 
     // Guarded by `latest`, whose first entry has been unchanged the longest.
-    private final LinkedHashMap<Key, VirtualRow.RefusedRow> latest = new LinkedHashMap<>();
+    private final LinkedHashMap<Key, Entry> latest = new LinkedHashMap<>();
     private long intervalEndNanos;
     private int newEntries;
+    private long version;
 
-    /// @param self where clients reach this frontend
-    public RefusedRows(Supplier<Address> self, MeterRegistry registry, Clock clock) {
-        this.self = self;
+    public RefusedRows(MeterRegistry registry, Clock clock) {
         this.clock = clock;
         this.intervalEndNanos = clock.nanos();
         for (var protocol : Protocol.values()) {
@@ -100,19 +107,15 @@ public final class RefusedRows {
                         excerpt(table.table(), NAME_CHARS_MAX));
         var key = new Key(protocol, name, excerpt(reason, TEXT_CHARS_MAX));
         var text = excerpt(row, TEXT_CHARS_MAX);
-        var sender =
-                new VirtualRow.RefusedRow.Origin(
-                        client.connection(), client.login().name(), self.get());
         synchronized (latest) {
             var known = latest.remove(key);
             if (known == null && !admit()) {
                 return;
             }
             long total = count + (known == null ? 0 : known.count());
+            var user = client.login().name();
             latest.put(
-                    key,
-                    new VirtualRow.RefusedRow(
-                            clock.now(), protocol.label(), name, key.reason, text, total, sender));
+                    key, new Entry(++version, clock.now(), text, total, client.connection(), user));
             if (latest.size() > ENTRIES_MAX) {
                 latest.pollFirstEntry();
             }
@@ -137,10 +140,33 @@ public final class RefusedRows {
         return text.length() > charsMax ? kept + "…" : kept.toString();
     }
 
-    /// The entries of this frontend, the oldest first.
-    public List<VirtualRow.RefusedRow> latest() {
+    /// Some entries of this frontend, the oldest first.
+    ///
+    /// @param version of the last of them
+    record Changes(List<RefusedRowsReport> entries, long version) {}
+
+    /// @param seen a version of earlier changes; 0 for all entries
+    Changes since(long seen, Address self) {
         synchronized (latest) {
-            return List.copyOf(latest.values());
+            var entries =
+                    latest.entrySet().stream()
+                            .filter(each -> each.getValue().version > seen)
+                            .map(each -> report(each.getKey(), each.getValue(), self))
+                            .toList();
+            return new Changes(entries, version);
         }
+    }
+
+    private static RefusedRowsReport report(Key key, Entry entry, Address self) {
+        return new RefusedRowsReport(
+                entry.at,
+                key.protocol.label(),
+                key.table,
+                key.reason,
+                entry.excerpt,
+                entry.count,
+                entry.client,
+                entry.user,
+                self);
     }
 }

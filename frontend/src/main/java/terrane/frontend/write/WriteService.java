@@ -63,7 +63,7 @@ public final class WriteService {
         this.keys = keys;
         this.refused = refused;
         this.tables = new AutoSchema(cache, ddl);
-        this.metrics = new MetricWriter(cache, ddl, inserter, keys, audit, clock);
+        this.metrics = new MetricWriter(cache, ddl, inserter, keys, audit, refused, clock);
     }
 
     /// Where protocols note the rows that they refuse.

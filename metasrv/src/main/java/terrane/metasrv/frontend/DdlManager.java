@@ -11,6 +11,7 @@ import terrane.core.catalog.Change;
 import terrane.core.catalog.ChangeResult;
 import terrane.core.catalog.KeptTable;
 import terrane.core.catalog.Leadership;
+import terrane.core.catalog.ObjectKey;
 import terrane.core.catalog.Procedure;
 import terrane.core.catalog.RegionOrigin;
 import terrane.core.catalog.RegionRecord;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -53,6 +55,10 @@ final class DdlManager {
     private static final Duration PAUSE_PER_WAITING = Duration.ofMillis(2);
 
     private final AtomicInteger waitingCount = new AtomicInteger();
+
+    /// Keeps the changes of two frontends from both finding the catalog's last room.
+    private final ReentrantLock changingLogical = new ReentrantLock();
+
     private final CatalogStore store;
     private final PeerAllocator peerAllocator;
     private final SnapshotService snapshots;
@@ -442,13 +448,34 @@ final class DdlManager {
     FrontendRequest.ObjectReplaced replace(List<CatalogObject.Replacement> replacements)
             throws InterruptedException {
         replacements.forEach(each -> checkSchema(each.key().name()));
-        boolean isDone = tryCommit(new Change.ReplaceObjects(replacements));
+        boolean isDone = tryReplace(replacements);
         for (var each : replacements) {
             if (isDone && each.wanted().orElse(null) instanceof CatalogObject.Database database) {
                 passOnTtl(database.name());
             }
         }
         return new FrontendRequest.ObjectReplaced(isDone);
+    }
+
+    private boolean tryReplace(List<CatalogObject.Replacement> replacements)
+            throws InterruptedException {
+        boolean hasTables =
+                replacements.stream().anyMatch(each -> each.key().kind() == ObjectKey.Kind.TABLE);
+        if (hasTables) {
+            changingLogical.lockInterruptibly();
+        }
+        try {
+            var obstacle = store.read(catalog -> catalog.reserveObstacle(replacements));
+            if (obstacle.isPresent()) {
+                throw new TerraneException.Rejected(
+                        obstacle.get().code(), obstacle.get().text(), null);
+            }
+            return tryCommit(new Change.ReplaceObjects(replacements));
+        } finally {
+            if (hasTables) {
+                changingLogical.unlock();
+            }
+        }
     }
 
     /// Datanodes know only the options of tables, so each table gets a copy of its database's ttl.

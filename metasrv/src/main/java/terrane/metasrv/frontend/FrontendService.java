@@ -39,6 +39,7 @@ public final class FrontendService {
     private final CatalogWatch catalogWatch;
     private final ClusterInfo clusterInfo;
     private final QuarantineReporter quarantineReporter;
+    private final RefusedRowsLog refusedRows = new RefusedRowsLog();
 
     /// @param dropKeep how long a dropped table can come back
     public FrontendService(
@@ -121,6 +122,8 @@ public final class FrontendService {
             case FrontendRequest.ListUnreadableRecords _ ->
                     new FrontendRequest.UnreadableRecords(quarantineReporter.all());
             case FrontendRequest.ReportWriteGap r -> recordWriteGap(r);
+            case FrontendRequest.ReportRefusedRows r -> refusedRows.add(r);
+            case FrontendRequest.ListRefusedRows _ -> refusedRows.list();
         };
     }
 

@@ -177,6 +177,16 @@ public sealed interface FrontendRequest<R extends Reply> extends Request<R> {
     record ReportWriteGap(RegionId region, Epoch epoch, Duration gap, long writes)
             implements FrontendRequest<Reply.Ack> {}
 
+    /// Reports entries that are new or have changed. The metasrv keeps them in memory only. An
+    /// older one replies with a failure.
+    record ReportRefusedRows(List<RefusedRowsReport> entries)
+            implements FrontendRequest<Reply.Ack> {}
+
+    /// Asks what all frontends have reported. An older metasrv replies with a failure.
+    record ListRefusedRows() implements FrontendRequest<RefusedRowsList> {}
+
+    record RefusedRowsList(List<RefusedRowsReport> entries) implements Reply {}
+
     record ReplaceObjects(List<CatalogObject.Replacement> replacements)
             implements FrontendRequest<ObjectReplaced> {}
 

@@ -28,7 +28,8 @@ public final class MessageCodec {
                             InstructionCodec.all(),
                             RegionRequestCodec.all(),
                             DatanodeRequestCodec.all(),
-                            FrontendRequestCodec.all())
+                            FrontendRequestCodec.all(),
+                            RefusedRowsCodec.all())
                     .<MessageType<?>>flatMap(types -> types)
                     .toList();
     private static final MessageType<?>[] BY_TAG = new MessageType<?>[256];

@@ -27,8 +27,9 @@ import java.util.stream.Stream;
 /// Every message comes back as it went, its bytes are those of the golden file, and bytes that are
 /// no message are called corrupt and nothing else.
 class MessageCodecTest {
-    /// One for each format level that has added messages.
-    private static final List<String> GOLDEN = List.of("messages-1.golden", "messages-3.golden");
+    /// One for each format level that has added messages, and one for messages that need no level.
+    private static final List<String> GOLDEN =
+            List.of("messages-1.golden", "messages-3.golden", "messages-refused-rows.golden");
 
     /// The golden file's labels of messages whose classes have other names now. Names are not sent.
     private static final Map<Class<?>, String> LABELS =

@@ -3,6 +3,7 @@ package terrane.frontend.job.rules;
 import terrane.core.catalog.CatalogObject.GroupLease;
 import terrane.core.catalog.CatalogObject.Replacement;
 import terrane.core.table.TableName;
+import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.job.LeaseWatch;
 
 import java.time.Duration;
@@ -57,7 +58,8 @@ final class GroupLeases {
         groups.stream()
                 .filter(name -> !leased.contains(name))
                 .forEach(name -> others.add(Replacement.create(new GroupLease(name, self, 0))));
-        return Stream.concat(own.stream(), others.stream()).limit(CHANGES_MAX).toList();
+        return DdlClient.firstChange(
+                Stream.concat(own.stream(), others.stream()).limit(CHANGES_MAX).toList());
     }
 
     /// Whether the changes do more than renew.

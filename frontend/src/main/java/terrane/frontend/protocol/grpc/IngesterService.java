@@ -20,6 +20,7 @@ import terrane.core.table.TableName;
 import terrane.frontend.protocol.tcp.PortContext;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.RefusedRows;
 import terrane.frontend.write.TableRows;
 import terrane.frontend.write.WriteDeadline;
 import terrane.query.sql.parse.TableOptions;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// Takes the rows of GreptimeDB's ingesters, in single requests and in streams.
@@ -98,12 +100,49 @@ final class IngesterService {
                     ErrorCode.UNSUPPORTED,
                     "this service inserts and deletes rows; send statements by Flight SQL or HTTP");
         }
+        var parts = request.message(isDelete ? ROW_DELETES : ROW_INSERTS).all(1);
+        try {
+            return write(parts, request.length(), session, isDelete);
+        } catch (TerraneException.Rejected | IOException e) {
+            boolean isPartly =
+                    e instanceof TerraneException failure
+                            && failure.code() == ErrorCode.PARTLY_WRITTEN;
+            if (!isDelete && !isPartly) {
+                report(parts, session, String.valueOf(e.getMessage()));
+            }
+            throw e;
+        }
+    }
+
+    /// A request is all or nothing. The reason may concern any of its tables, so with several the
+    /// entry is one of the database.
+    private void report(List<ProtoMessage> parts, Session session, String reason)
+            throws IOException {
+        var tables = new TreeSet<String>();
+        long rows = 0;
+        for (var part : parts) {
+            tables.add(part.text(1));
+            rows += part.message(2).all(2).size();
+        }
+        context.writes()
+                .refused()
+                .add(
+                        RefusedRows.Protocol.GRPC,
+                        session.client(),
+                        TableName.of(session.schema(), tables.size() == 1 ? tables.first() : ""),
+                        reason,
+                        "rows of " + String.join(", ", tables),
+                        rows);
+    }
+
+    private long write(List<ProtoMessage> parts, int bytes, Session session, boolean isDelete)
+            throws IOException, InterruptedException {
         var writes = context.writes();
         var deadline = writes.deadline();
         var bound = new ArrayList<TableRows>();
-        try (var _ = reserve(context, request.length())) {
+        try (var _ = reserve(context, bytes)) {
             var tables = new ArrayList<IngesterRows>();
-            for (var part : request.message(isDelete ? ROW_DELETES : ROW_INSERTS).all(1)) {
+            for (var part : parts) {
                 tables.add(new IngesterRows(part));
             }
             var provided = provide(tables, session, isDelete, deadline).iterator();

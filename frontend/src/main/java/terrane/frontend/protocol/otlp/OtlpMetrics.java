@@ -12,6 +12,7 @@ import io.opentelemetry.proto.metrics.v1.SummaryDataPoint;
 
 import terrane.core.scan.SampleSink;
 import terrane.frontend.write.MetricSamples;
+import terrane.frontend.write.RefusedRows;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
 
@@ -68,7 +69,7 @@ final class OtlpMetrics {
     private static final Pattern ANNOTATION = Pattern.compile("\\{[^{}]*}");
     private static final String HEADER = "x-greptime-otlp-metric-";
 
-    private final MetricSamples samples = new MetricSamples();
+    private final MetricSamples samples = new MetricSamples(RefusedRows.Protocol.OTLP_METRICS);
     private final Map<String, String> labelNames = new HashMap<>();
     private final Predicate<String> isPromoted;
     private final boolean hasScopeLabels;
@@ -223,6 +224,7 @@ final class OtlpMetrics {
             }
             case EXPONENTIAL_HISTOGRAM ->
                     samples.refuse(
+                            metric.getName(),
                             metric.getExponentialHistogram().getDataPointsCount(),
                             "exponential histograms are not supported; use explicit buckets:"
                                     + " metric="

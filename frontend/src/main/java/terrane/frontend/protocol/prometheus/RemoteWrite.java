@@ -7,6 +7,7 @@ import com.google.protobuf.WireFormat;
 import terrane.core.bytes.ByteWriter;
 import terrane.frontend.write.MetricSamples;
 import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.RefusedRows;
 import terrane.query.promql.RawSeries;
 
 import java.io.IOException;
@@ -31,7 +32,7 @@ public final class RemoteWrite {
     private static final int VALUE = 1 << 3 | WireFormat.WIRETYPE_FIXED64;
     private static final int TIME = 2 << 3;
 
-    private final MetricSamples samples = new MetricSamples();
+    private final MetricSamples samples = new MetricSamples(RefusedRows.Protocol.PROMETHEUS);
     private final List<ProtoMessage> pairs = new ArrayList<>();
 
     private RemoteWrite() {}
@@ -45,7 +46,7 @@ public final class RemoteWrite {
             for (var label : series.all(1)) {
                 decoder.label(label);
             }
-            decoder.series(series, 4);
+            decoder.series(series, 4, 3);
         }
         for (var metadata : request.all(3)) {
             decoder.samples.describe(
@@ -66,7 +67,7 @@ public final class RemoteWrite {
                 decoder.pairs.add(symbol(symbols, in.readUInt32()));
                 decoder.pairs.add(symbol(symbols, in.readUInt32()));
             }
-            decoder.series(series, 3);
+            decoder.series(series, 3, 4);
             var metadata = series.message(5);
             var metric = decoder.samples.metric();
             if (metadata.length() > 0 && described.add(metric)) {
@@ -117,7 +118,8 @@ public final class RemoteWrite {
         pairs.add(value);
     }
 
-    private void series(ProtoMessage series, int histogramField) throws IOException {
+    private void series(ProtoMessage series, int histogramField, int exemplarField)
+            throws IOException {
         samples.series(pairs);
         var in = series.open();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
@@ -129,10 +131,11 @@ public final class RemoteWrite {
                 in.skipField(tag);
             }
             if (tag == ProtoMessage.sizedTag(histogramField)) {
-                samples.refuse(
-                        1,
+                samples.refuseOfSeries(
                         "native histograms are not supported; send classic ones"
                                 + " (always_scrape_classic_histograms: true)");
+            } else if (tag == ProtoMessage.sizedTag(exemplarField)) {
+                samples.noteOfSeries("exemplars are not stored; send none (send_exemplars: false)");
             }
         }
     }
