@@ -436,9 +436,11 @@ public final class TypeCoercion {
     public static Optional<Long> inUnit(Instant instant, ColumnType type) {
         long units = type.unitsPerSecond();
         try {
-            long seconds = Math.multiplyExact(instant.getEpochSecond(), units);
-            return Optional.of(
-                    Math.addExact(seconds, instant.getNano() / (1_000_000_000L / units)));
+            // The whole seconds of the earliest times do not fit by themselves.
+            int carry = instant.getEpochSecond() < 0 ? 1 : 0;
+            long seconds = Math.multiplyExact(instant.getEpochSecond() + carry, units);
+            long rest = instant.getNano() / (1_000_000_000L / units) - carry * units;
+            return Optional.of(Math.addExact(seconds, rest));
         } catch (ArithmeticException e) {
             return Optional.empty();
         }

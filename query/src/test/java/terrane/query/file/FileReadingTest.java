@@ -347,6 +347,22 @@ class FileReadingTest {
     }
 
     @Test
+    void nanosecondsAreKept() throws Exception {
+        columns = "ts TIMESTAMP(9) TIME INDEX";
+        var earliest = "1677-09-21T00:12:43.145224193Z";
+        assertThat(csv("ts\n" + earliest, "")).containsExactly(earliest);
+        assertThat(parquet("SELECT TIMESTAMP_NS '2026-03-04 10:00:00.123456789' AS ts", ""))
+                .containsExactly("2026-03-04T10:00:00.123456789Z");
+        assertThat(notices).isEmpty();
+        // Sets isAdjustedToUTC in the footer, as pandas does for times with a zone.
+        var local = Files.readString(folder.resolve("f [1].parquet"), ISO_8859_1);
+        var zoned = local.replace("\214\022\034<", "\214\021\034<");
+        assertThat(zoned).isNotEqualTo(local);
+        assertThat(file("f.parquet", zoned.getBytes(ISO_8859_1), ""))
+                .containsExactly("2026-03-04T10:00:00.123456789Z");
+    }
+
+    @Test
     void fastNumbersEqualThoseOfTheJdk() {
         var random = new SplittableRandom(1);
         for (int i = 0; i < 50_000; i++) {
