@@ -58,6 +58,7 @@ final class ClientRecordReader {
     private long lineFeeds;
     private long line;
     private boolean isHeader;
+    private boolean isPadded;
 
     ClientRecordReader(InputStream in, RecordLayout layout) {
         this.in = in;
@@ -82,6 +83,11 @@ final class ClientRecordReader {
         return recordSize;
     }
 
+    /// Makes blanks behind a delimiter no part of the next field.
+    void skipPadding() {
+        isPadded = true;
+    }
+
     /// @param isBeforeRows whether the record is a title or a header, which has no prefix
     /// @return empty at the end
     Optional<List<Cell>> next(boolean isBeforeRows) throws IOException {
@@ -98,6 +104,9 @@ final class ClientRecordReader {
         do {
             if (cells.size() == FIELDS_MAX) {
                 throw refusal("it has too many fields; check the delimiter and the line ends");
+            }
+            while (isPadded && peek(0) == ' ') {
+                take();
             }
             fieldSize = 0;
             cells.add(style == Style.MYSQL ? mySqlField() : postgresField());

@@ -5,8 +5,12 @@ import terrane.core.TerraneException;
 import terrane.core.rows.RowBatch;
 import terrane.core.table.Column;
 import terrane.core.table.Table;
+import terrane.query.file.CellConverter;
+import terrane.query.file.FileOption;
+import terrane.query.file.FileOptions;
 import terrane.query.value.Assignment;
 import terrane.query.value.InsertRows;
+import terrane.query.value.SqlValue;
 import terrane.query.value.TypeCoercion;
 import terrane.query.value.TypedValue;
 
@@ -14,8 +18,10 @@ import java.io.IOException;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/// Converts the next rows of a client as INSERT would, for one write.
+/// Converts the next rows of a client for one write. A value means what it means in a file or an
+/// INSERT.
 public final class LoadBatch {
     /// With the objects that hold them, these take a few megabytes.
     private static final int CELLS_MAX = 100_000;
@@ -29,6 +35,11 @@ public final class LoadBatch {
     public static List<RowBatch> read(ClientRows source, Table table, ZonedDateTime now)
             throws IOException {
         var columns = source.columns();
+        var options = FileOptions.NONE.with(FileOption.TIME_ZONE, now.getZone().getId());
+        var converters =
+                columns.stream()
+                        .map(column -> new CellConverter(column, options, now.toInstant()))
+                        .toList();
         var rows = new ArrayList<TypedValue[]>();
         long bytes = 0;
         while (rows.size() * Math.max(1, columns.size()) < CELLS_MAX && bytes < BYTES_MAX) {
@@ -38,7 +49,11 @@ public final class LoadBatch {
             }
             var values = new TypedValue[columns.size()];
             for (int i = 0; i < values.length; i++) {
-                values[i] = convert(row.get(), i, columns.get(i), now);
+                int index = i;
+                values[i] =
+                        asInFile(row.get().values().get(i), converters.get(i))
+                                .orElseGet(() ->
+                                        asInInsert(row.get(), index, columns.get(index), now));
             }
             rows.add(values);
             bytes += row.get().sizeBytes();
@@ -53,7 +68,19 @@ public final class LoadBatch {
                                 columns.get(index), row -> rows.get(row)[index], from, to));
     }
 
-    private static TypedValue convert(
+    /// @return empty for a value that is no text or is refused, since that error would advise
+    ///   options which these statements lack
+    private static Optional<TypedValue> asInFile(SqlValue value, CellConverter converter) {
+        try {
+            return value instanceof SqlValue.Text(String text) && !text.isBlank()
+                    ? Optional.of(converter.convert(text))
+                    : Optional.empty();
+        } catch (TerraneException.Rejected _) {
+            return Optional.empty();
+        }
+    }
+
+    private static TypedValue asInInsert(
             ClientRows.Row row, int index, Column column, ZonedDateTime now) {
         try {
             var value =

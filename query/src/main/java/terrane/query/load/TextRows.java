@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -41,6 +40,9 @@ public final class TextRows implements ClientRows {
 
     private final byte[] nullText;
     private List<Optional<Column>> fields;
+
+    /// Whether the header has fields without a name, which must be empty in the rows.
+    private boolean hasUnnamed;
 
     private TextRows(ClientTransfer.Load load, Table table, InputStream in) throws IOException {
         this.load = load;
@@ -134,13 +136,18 @@ public final class TextRows implements ClientRows {
             return;
         }
         var named = header.stream().map(this::namesake).toList();
+        long nameCount = header.stream().filter(name -> !name.isBlank()).count();
         boolean isWhole =
-                named.stream().flatMap(Optional::stream).distinct().count() == named.size()
+                named.stream().flatMap(Optional::stream).distinct().count() == nameCount
                         && table.schema().columns().stream()
                                 .filter(TextRows::isNeeded)
                                 .allMatch(column -> named.contains(Optional.of(column)));
         if (isWhole) {
             fields = named;
+            hasUnnamed = nameCount < named.size();
+            if (header.size() > 1 && header.stream().skip(1).allMatch(this::isPadded)) {
+                records.skipPadding();
+            }
         } else if (IntStream.range(0, Math.min(named.size(), fields.size()))
                 .anyMatch(i -> named.get(i).isPresent() && !named.get(i).equals(fields.get(i)))) {
             throw records.refusal(
@@ -150,13 +157,20 @@ public final class TextRows implements ClientRows {
         }
     }
 
+    private boolean isPadded(String name) {
+        return name.startsWith(" ") && table.schema().column(name).isEmpty();
+    }
+
     private static boolean isNeeded(Column column) {
         return column.semantic() != Column.Semantic.FIELD
                 || (!column.nullable() && column.defaultValue().isEmpty());
     }
 
     private Optional<Column> namesake(String name) {
-        return table.schema().column(name).or(() -> table.schema().namesake(name.strip()));
+        var schema = table.schema();
+        return schema.column(name)
+                .or(() -> schema.column(name.strip()))
+                .or(() -> schema.namesake(name.strip()));
     }
 
     private String names() {
@@ -196,23 +210,41 @@ public final class TextRows implements ClientRows {
     private Row row(List<Cell> cells) {
         if (cells.size() != fields.size()) {
             throw records.refusal(
-                    "it has %d fields for the %d columns %s; check %s, or list the columns"
+                    "it has %d field%s for the %d columns %s; %s"
                             .formatted(
                                     cells.size(),
+                                    cells.size() == 1 ? "" : "s",
                                     fields.size(),
                                     names(),
-                                    isMySql
-                                            ? "FIELDS TERMINATED BY and ENCLOSED BY"
-                                            : "FORMAT and DELIMITER"));
+                                    widthAdvice(cells)));
         }
         var values = new ArrayList<SqlValue>(cells.size());
         for (int i = 0; i < cells.size(); i++) {
             var column = fields.get(i);
             if (column.isPresent()) {
                 values.add(value(cells.get(i), column.get()));
+            } else if (hasUnnamed && !cells.get(i).isNull() && cells.get(i).bytes().length > 0) {
+                throw records.refusal(
+                        "field %d has a value, but no name in the header".formatted(i + 1));
             }
         }
         return new Row(values, "line " + records.line(), records.sizeBytes());
+    }
+
+    private String widthAdvice(List<Cell> cells) {
+        var first = new String(cells.getFirst().bytes(), StandardCharsets.UTF_8);
+        for (var delimiter : List.of("\t", ";", ",", "|")) {
+            if (!delimiter.equals(load.layout().delimiter()) && first.contains(delimiter)) {
+                var quoted = delimiter.equals("\t") ? "'\\t'" : "'" + delimiter + "'";
+                return isMySql
+                        ? "write FIELDS TERMINATED BY " + quoted
+                        : "write (FORMAT csv, DELIMITER %s%s)"
+                                .formatted(delimiter.equals("\t") ? "E" : "", quoted);
+            }
+        }
+        return "check %s, or list the columns"
+                .formatted(
+                        isMySql ? "FIELDS TERMINATED BY and ENCLOSED BY" : "FORMAT and DELIMITER");
     }
 
     private SqlValue value(Cell cell, Column column) {
@@ -235,19 +267,17 @@ public final class TextRows implements ClientRows {
         if (text.isEmpty()) {
             return new SqlValue.Null();
         }
+        if (column.type().isTimestamp() && text.equalsIgnoreCase(column.name())) {
+            throw records.refusal(
+                    "this is a header; skip it with "
+                            + (isMySql ? "IGNORE %d LINES" : "the option HEADER %d")
+                                    .formatted(records.line()));
+        }
         if (text.endsWith(" BC")
                 && (column.type().isTimestamp() || column.type() == ColumnType.DATE)) {
             text = text.replaceFirst("^(\\S+)(.*) BC$", "$1 (BC)$2");
         }
-        return column.type() == ColumnType.BOOLEAN ? bool(text) : new SqlValue.Text(text);
-    }
-
-    private static SqlValue bool(String text) {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "t", "true", "y", "yes", "on", "1" -> new SqlValue.Bool(true);
-            case "f", "false", "n", "no", "off", "0" -> new SqlValue.Bool(false);
-            default -> new SqlValue.Text(text);
-        };
+        return new SqlValue.Text(text);
     }
 
     private String text(byte[] bytes, Column column) {

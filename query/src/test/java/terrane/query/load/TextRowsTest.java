@@ -106,6 +106,13 @@ class TextRowsTest {
     }
 
     @Test
+    void blanksAreValuesUnlessTheHeaderHasThemToo() throws IOException {
+        var sql = "COPY t FROM STDIN CSV HEADER";
+        assertThat(read(sql, "ts, a, b\n1, x, \" y\"")).isEqualTo("'x' ' y'");
+        assertThat(read(sql, "ts,a,b\n1, x,y")).isEqualTo("' x' 'y'");
+    }
+
+    @Test
     void mySqlHasItsOwnQuotesAndTerminators() throws IOException {
         assertThat(read(LOAD, "1\t\\N\tNULL\n2\ta\\\nb\rc\t\\0\\Z\n"))
                 .isEqualTo("NULL 'NULL', 'a\nb\rc' '\0\032'");
@@ -120,21 +127,23 @@ class TextRowsTest {
     }
 
     @Test
-    void bytesAndTruthValuesHaveTheFormsOfEachDatabase() throws IOException {
+    void bytesHaveTheFormsOfEachDatabaseAndEmptyValuesAreNull() throws IOException {
         var latin = StandardCharsets.ISO_8859_1;
         assertThat(read(COPY + "CSV", "BINARY", "1,a,\\x00ff\n2,b,a\\\\\\377".getBytes(latin)))
                 .isEqualTo("'a' X'00ff', 'b' X'615cff'");
         assertThat(read(LOAD + "CHARACTER SET latin1", "BINARY", "1\të\t\\0ÿ".getBytes(latin)))
                 .isEqualTo("'ë' X'00ff'");
         assertThat(read(COPY + "CSV", "BOOLEAN", "1,a,t\n2,b, No\n3,c,\"\"".getBytes(latin)))
-                .isEqualTo("'a' TRUE, 'b' FALSE, 'c' NULL");
+                .isEqualTo("'a' 't', 'b' 'No', 'c' NULL");
     }
 
     @Test
     void faultsNameTheirLineAndWhatHelps() {
         assertRefused(COPY + "CSV", "1,\"a\nb\",c\n2,a\n", "line 3: it has 2 fields");
         assertRefused(COPY + "CSV", "1,a,b\n2,a,\"b\n3,a,b\n", "line 2: a quote begins");
-        assertRefused(COPY, "1,a,b\n", "check FORMAT and DELIMITER");
+        assertRefused(COPY, "1,a,b\n", "write (FORMAT csv, DELIMITER ',')");
+        assertRefused(LOAD, "ts\ta\tb\n", "skip it with IGNORE 1 LINES");
+        assertRefused("COPY t FROM STDIN CSV HEADER", "ts,a,\n1,a,\n2,a,b\n", "line 3: field 3");
         assertRefused(COPY, "1\ta\t\\377\n", "line 1, column 'b'");
         assertRefused(COPY, "\\.\n1\ta\tb\n", "rows follow the end mark");
         assertRefused(COPY + "(HEADER match)", "ts\tb\ta\n", "does not name the columns");

@@ -11,6 +11,8 @@ import terrane.frontend.session.PreparedStatements.Prepared;
 import terrane.frontend.session.Session;
 import terrane.frontend.statement.StatementDescriber;
 import terrane.frontend.statement.StatementExecutor;
+import terrane.query.load.ClientCopyParser;
+import terrane.query.load.ClientTransfer;
 import terrane.query.sql.lex.Lexer;
 import terrane.query.sql.lex.Token;
 import terrane.query.sql.parse.StatementText;
@@ -38,7 +40,8 @@ final class MessageHandler {
     private static final int UNKNOWN = 705;
 
     /// What runs statements.
-    record Services(StatementExecutor executor, StatementDescriber describer) {}
+    record Services(
+            StatementExecutor executor, StatementDescriber describer, CopyStatements copies) {}
 
     private final Services services;
     private final Session session;
@@ -189,7 +192,7 @@ final class MessageHandler {
                     checkTransaction(text);
                     if (CursorCommand.isOne(text)) {
                         simpleCursorCommand(portal, text, texts.size() > 1);
-                    } else if (!command(text, true)) {
+                    } else if (!command(text, true) && !copy(text)) {
                         start(portal, text.sql()).columns().ifPresent(this::describe);
                         finish(portal, text, 0);
                     }
@@ -335,6 +338,28 @@ final class MessageHandler {
                 executed(text).sql(), parameters, session, services.describer().tables());
     }
 
+    /// Carries out a COPY whose rows travel on this connection.
+    ///
+    /// @return false if it is another statement
+    private boolean copy(StatementText text) throws IOException, InterruptedException {
+        if (!text.word(0).equals("COPY") || !ClientCopyParser.matches(text.sql())) {
+            return false;
+        }
+        var copies = services.copies();
+        long rowCount =
+                switch (copies.parse(text.sql())) {
+                    case ClientTransfer.Load load -> {
+                        hasWritten = commands.transaction() != Transaction.NONE;
+                        yield copies.load(load);
+                    }
+                    case ClientTransfer.Unload unload ->
+                            copies.unload(unload, running -> cancellable = running);
+                };
+        cancellable = null;
+        complete("COPY " + rowCount);
+        return true;
+    }
+
     private void deallocate(StatementText text) {
         int name = text.word(1).equals("PREPARE") ? 2 : 1;
         if (text.word(name).equals("ALL")) {
@@ -426,7 +451,7 @@ final class MessageHandler {
         var first = text.word(0);
         return switch (first) {
             case "INSERT" -> "INSERT 0 " + count;
-            case "DELETE", "UPDATE" -> first + " " + count;
+            case "DELETE", "UPDATE", "COPY" -> first + " " + count;
             case "TRUNCATE" -> "TRUNCATE TABLE";
             case "CREATE", "DROP", "ALTER", "UNDROP" -> first + " " + text.word(1);
             default -> first;
@@ -636,7 +661,7 @@ final class MessageHandler {
                 return;
             }
             runInserts();
-            if (isSkipping || command(text, false)) {
+            if (isSkipping || command(text, false) || copy(text)) {
                 return;
             }
             if (CursorCommand.isOne(text)) {

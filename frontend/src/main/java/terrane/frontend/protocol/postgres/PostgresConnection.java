@@ -102,9 +102,11 @@ public final class PostgresConnection implements ConnectionListener.Handler {
             socket.setSoTimeout((int) LOGIN_TIMEOUT.toMillis());
             var parameters = start();
             if (parameters.isPresent()) {
-                var open = login(parameters.get());
+                // The login reads past this buffer, which is empty until then.
+                var in = new DataInputStream(new BufferedInputStream(stream));
+                var open = login(parameters.get(), in);
                 socket.setSoTimeout(0);
-                messages(open);
+                messages(open, in);
             }
         } catch (TerraneException e) {
             end(PostgresError.of(e));
@@ -212,7 +214,7 @@ public final class PostgresConnection implements ConnectionListener.Handler {
         return parameters;
     }
 
-    private MessageHandler login(Map<String, String> parameters)
+    private MessageHandler login(Map<String, String> parameters, DataInputStream in)
             throws IOException, InterruptedException {
         var user = parameters.getOrDefault("user", "");
         var host = socket.getInetAddress().getHostAddress();
@@ -227,7 +229,10 @@ public final class PostgresConnection implements ConnectionListener.Handler {
         var warnings = commands.start(parameters);
         var open =
                 new MessageHandler(
-                        new MessageHandler.Services(context.executor(), context.describer()),
+                        new MessageHandler.Services(
+                                context.executor(),
+                                context.describer(),
+                                new CopyStatements(context, session, in, output)),
                         session,
                         commands,
                         output);
@@ -263,8 +268,8 @@ public final class PostgresConnection implements ConnectionListener.Handler {
         }
     }
 
-    private void messages(MessageHandler open) throws IOException, InterruptedException {
-        var in = new DataInputStream(new BufferedInputStream(stream));
+    private void messages(MessageHandler open, DataInputStream in)
+            throws IOException, InterruptedException {
         while (true) {
             isIdle = true;
             int type = isStopping ? -1 : in.read();
@@ -286,6 +291,10 @@ public final class PostgresConnection implements ConnectionListener.Handler {
 
     private void message(MessageHandler open, int type, int length, DataInputStream in)
             throws IOException, InterruptedException {
+        if (type == 'd') {
+            in.skipNBytes(length); // the rest of a COPY that has failed
+            return;
+        }
         if (length > MESSAGE_BYTES_MAX) {
             in.skipNBytes(length);
             open.refuse(

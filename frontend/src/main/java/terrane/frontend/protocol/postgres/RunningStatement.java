@@ -47,7 +47,16 @@ final class RunningStatement implements ResultSink {
         }
     }
 
+    /// Writes one message for each row.
+    interface RowMessages {
+        RowMessages DATA_ROWS = (values, rows, out, _) -> values.write(rows, out);
+
+        /// @param isFirst whether the result has no rows before these
+        void write(RowEncoder values, VectorSchemaRoot rows, MessageBuffer out, boolean isFirst);
+    }
+
     private final Format format;
+    private RowMessages messages = RowMessages.DATA_ROWS;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
@@ -71,7 +80,17 @@ final class RunningStatement implements ResultSink {
 
     static RunningStatement start(
             StatementExecutor executor, String sql, Session session, Format format) {
+        return start(executor, sql, session, format, RowMessages.DATA_ROWS);
+    }
+
+    static RunningStatement start(
+            StatementExecutor executor,
+            String sql,
+            Session session,
+            Format format,
+            RowMessages messages) {
         var statement = new RunningStatement(format);
+        statement.messages = messages;
         var _ = Threads.virtual("postgres-statement", () -> statement.run(executor, sql, session));
         return statement;
     }
@@ -257,7 +276,7 @@ final class RunningStatement implements ResultSink {
         if (open == null) {
             throw new IllegalStateException("rows before their columns");
         }
-        open.write(more, rows);
+        messages.write(open, more, rows, !hasSent && rows.size() == 0);
     }
 
     @Override
