@@ -49,14 +49,14 @@ final class CsvRecords {
     /// Adds a text or a name.
     ///
     /// @param isFirstLine whether readers look for the delimiter here
-    void addText(String given, boolean isFirstLine, StringBuilder line) {
+    void addText(String given, boolean isQuoted, boolean isFirstLine, StringBuilder line) {
         var text = isForSpreadsheets ? SpreadsheetText.protect(given) : given;
         boolean isSafer =
                 text.isEmpty()
                         || isBlank(text.charAt(0))
                         || isBlank(text.charAt(text.length() - 1))
                         || ((isFirstLine || isForSpreadsheets) && hasAny(text, USUAL_DELIMITERS));
-        add(text, isSafer && !quote.isEmpty(), line);
+        add(text, isQuoted || (isSafer && !quote.isEmpty()), line);
     }
 
     private static boolean isBlank(char character) {

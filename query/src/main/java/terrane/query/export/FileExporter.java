@@ -187,6 +187,14 @@ public final class FileExporter implements AutoCloseable {
 
         @Override
         public void add(VectorSchemaRoot rows) {
+            for (var field : rows.getSchema().getFields()) {
+                if (field.getDictionary() != null) { // codes without their texts
+                    throw TerraneException.rejected(
+                            ErrorCode.UNSUPPORTED,
+                            "COPY cannot write an ENUM; cast it to STRING: column=%s",
+                            field.getName());
+                }
+            }
             rowCount += rows.getRowCount();
             try {
                 if (text != null) {

@@ -3,6 +3,7 @@ package terrane.query.export;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.IsoFields;
@@ -33,6 +34,7 @@ final class StrftimeWriter {
                     "+", "%Y-%m-%dT%H:%M:%S%.f%:z");
 
     private final List<Function<ZonedDateTime, String>> parts = new ArrayList<>();
+    private boolean hasOffset;
 
     /// @throws TerraneException.Rejected if the format has an unknown part
     StrftimeWriter(String format) {
@@ -48,6 +50,7 @@ final class StrftimeWriter {
             } else if (SHORT_FORMS.containsKey(code)) {
                 add(SHORT_FORMS.get(code));
             } else {
+                hasOffset |= code.endsWith("z");
                 parts.add(part(code, text.substring(1, text.length() - code.length())));
             }
         }
@@ -114,7 +117,13 @@ final class StrftimeWriter {
         };
     }
 
-    String write(ZonedDateTime time) {
+    String write(ZonedDateTime given) {
+        // An offset is written in minutes, but those of old times may have seconds.
+        int offset = given.getOffset().getTotalSeconds();
+        var time =
+                hasOffset && offset % 60 != 0
+                        ? given.withZoneSameInstant(ZoneOffset.ofTotalSeconds(offset / 60 * 60))
+                        : given;
         var text = new StringBuilder();
         parts.forEach(part -> text.append(part.apply(time)));
         return text.toString();

@@ -9,6 +9,8 @@ import org.apache.arrow.vector.types.pojo.Field;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.query.file.FileFormat;
+import terrane.query.file.FileOption;
+import terrane.query.file.FileOptions;
 
 import tools.jackson.core.io.JsonStringEncoder;
 
@@ -33,6 +35,7 @@ final class TextExport implements Closeable {
     private final ExportFormat format;
     private final List<Field> fields;
     private final List<String> names;
+    private final List<Boolean> areQuoted;
     private final ExportCells cells;
     private final CsvRecords csv;
 
@@ -51,6 +54,7 @@ final class TextExport implements Closeable {
         this.format = format;
         this.fields = fields;
         this.names = distinctNames(fields);
+        this.areQuoted = areQuoted(names, format.options());
         this.cells = new ExportCells(format);
         this.csv = new CsvRecords(format.format(), format.options());
         var charset = format.options().encoding().orElse(StandardCharsets.UTF_8);
@@ -75,13 +79,26 @@ final class TextExport implements Closeable {
         return names;
     }
 
+    private static List<Boolean> areQuoted(List<String> names, FileOptions options) {
+        var given = options.text(FileOption.FORCE_QUOTE).orElse("*");
+        for (var name : given.split(FileOptions.NAME_SEPARATOR, -1)) {
+            if (!name.equals("*") && !names.contains(name)) {
+                throw TerraneException.rejected(
+                        ErrorCode.COLUMN_NOT_FOUND,
+                        "FORCE_QUOTE names a column that the result does not have: column=%s",
+                        name);
+            }
+        }
+        return names.stream().map(name -> options.lists(FileOption.FORCE_QUOTE, name)).toList();
+    }
+
     /// Writes what stands before the rows.
     void begin() throws IOException {
         if (!format.options().hasHeader(format.format())) {
             return;
         }
         for (int i = 0; i < names.size(); i++) {
-            csv.addText(names.get(i), true, line.append(i == 0 ? "" : csv.delimiter()));
+            csv.addText(names.get(i), false, true, line.append(i == 0 ? "" : csv.delimiter()));
         }
         endLine();
     }
@@ -105,9 +122,9 @@ final class TextExport implements Closeable {
             if (vector.isNull(row)) {
                 line.append(csv.nullText());
             } else if (vector instanceof VarCharVector || vector instanceof VarBinaryVector) {
-                csv.addText(cells.text(vector, row), lineCount == 0, line);
+                csv.addText(cells.text(vector, row), areQuoted.get(i), lineCount == 0, line);
             } else {
-                csv.add(cells.text(vector, row), false, line);
+                csv.add(cells.text(vector, row), areQuoted.get(i), line);
             }
         }
     }

@@ -109,7 +109,10 @@ class ClientCopyE2E {
                                 cluster,
                                 """
                                 \\copy psql_errors from 'bad.csv' csv
-                                \\copy (SELECT (CASE WHEN range < 900000 THEN '1234567' ELSE 'x' END)::INT FROM range(1000000)) to 'out'
+                                \\o out
+                                COPY (SELECT (CASE WHEN range < 900000 THEN '1234567' ELSE 'x'
+                                  END)::INT FROM range(1000000)) TO STDOUT;
+                                \\o
                                 COPY psql_errors (host, ts) FROM STDIN;
                                 b\t5
                                 \\.
@@ -201,7 +204,8 @@ class ClientCopyE2E {
                                 LOAD DATA LOCAL INFILE 'missing.txt' INTO TABLE infile;
                                 LOAD DATA LOCAL INFILE 'plain.txt' INTO TABLE infile;
                                 LOAD DATA LOCAL INFILE "saved.csv" REPLACE INTO TABLE `infile`
-                                  CHARACTER SET latin1 FIELDS TERMINATED BY ';' OPTIONALLY ENCLOSED BY '"'
+                                  CHARACTER SET latin1 FIELDS TERMINATED BY ';'
+                                  OPTIONALLY ENCLOSED BY '"'
                                   LINES TERMINATED BY '\\r\\n' IGNORE 1 LINES (host, @x, ts);
                                 SELECT * FROM infile ORDER BY ts;
                                 """))

@@ -201,7 +201,7 @@ final class CopyStatements {
                 out.int8('C').text("01000").int8('M');
                 out.text(
                         "the binary format may have lost nanoseconds, or the offset of a repeated"
-                            + " hour; text and csv keep both");
+                                + " hour; text and csv keep both");
                 out.int8(0).end();
             }
             return rowCount;

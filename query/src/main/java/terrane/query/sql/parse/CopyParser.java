@@ -104,8 +104,8 @@ final class CopyParser {
             throw cursor.unsupported(
                     where,
                     "COPY with STDIN or STDOUT works only on PostgreSQL's port, as in psql's"
-                        + " \\copy; here, name a file, use 'terrane import', or ask /v1/sql for"
-                        + " format=csv");
+                            + " \\copy; here, name a file, use 'terrane import', or ask /v1/sql for"
+                            + " format=csv");
         }
         String path = cursor.string("a path");
         readOptions();
@@ -235,13 +235,14 @@ final class CopyParser {
         }
     }
 
-    /// COPY TO has always accepted PATTERN, which chooses nothing there.
+    /// COPY TO has always accepted PATTERN, which chooses nothing there. COPY FROM accepts
+    /// FORCE_QUOTE, so that a file is read with the options that wrote it.
     private boolean applies(FileOption option) {
         if (option == FileOption.PARALLELISM) {
             return isDatabase;
         }
         return isReading
-                ? option.isForReading()
+                ? option.isForReading() || option == FileOption.FORCE_QUOTE
                 : option.isForWriting() || option == FileOption.PATTERN;
     }
 
