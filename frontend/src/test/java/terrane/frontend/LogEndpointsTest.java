@@ -387,6 +387,7 @@ class LogEndpointsTest {
                     k4 | 9007199254740993, 0.5 | 1 | n=9007199254740993; n__float=0.5; n=1
                     k5 | 1, 0.5 | 'x' | n=1.0; n=0.5; n__text=x
                     k6 | true | 7, 0 | n=1; n__int=7; n=0
+                    k8 | 1 | NaN, -Infinity | n=1; n__float=NaN; n__float=-Infinity
                     k7 | 18446744073709551615 | 1 | n=18446744073709551615; n=1
                     """)
     void valuesThatDoNotFitGoToASibling(String table, String first, String later, String stored)

@@ -8,6 +8,7 @@ import terrane.frontend.write.log.LogValues;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
@@ -25,9 +26,11 @@ public final class LogBodies {
     /// The field that has a line of plain text.
     static final String MESSAGE = "message";
 
+    /// Python writes NaN and Infinity into its JSON.
     private static final ObjectReader VALUES =
             JsonMapper.shared()
                     .readerFor(Object.class)
+                    .with(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
                     .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private static final Pattern NEXT_OBJECT = Pattern.compile("[\\r\\n](?=\\{)");
