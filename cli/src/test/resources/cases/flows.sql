@@ -228,3 +228,17 @@ DROP FLOW picked;
 DROP FLOW counted;
 
 DROP FLOW doubled;
+
+-- A sink that its user has typed takes what a plain INSERT would refuse.
+CREATE TABLE halves (ts TIMESTAMP TIME INDEX, v DOUBLE);
+
+CREATE TABLE wholes (mean INT, seen BOOLEAN, w TIMESTAMP TIME INDEX);
+
+CREATE FLOW cutting SINK TO wholes AS SELECT avg(v) AS mean, count(*) AS seen, date_bin('1 hour', ts) AS w FROM halves GROUP BY w;
+
+INSERT INTO halves VALUES (1, 1.5), (2, 2);
+
+ADMIN flush_flow('cutting');
+
+SELECT mean, seen FROM wholes;
+| 1 | true |

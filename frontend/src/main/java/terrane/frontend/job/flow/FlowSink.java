@@ -162,7 +162,7 @@ final class FlowSink {
 
     /// The result of a query with the sink's names, and its keys as the sink will have them.
     String rows(String sql, TimeRange times) {
-        var items = columns.stream().map(column -> isKey(column) ? cast(column) : name(column));
+        var items = columns.stream().map(column -> isKey(column) ? cast(column) : field(column));
         var rows =
                 "SELECT %s FROM (%s\n) AS computed(%s)"
                         .formatted(list(items), sql, list(columns.stream().map(FlowSink::name)));
@@ -191,6 +191,24 @@ final class FlowSink {
                         ? time(name(column), column.type())
                         : "CAST(%s AS %s)".formatted(name(column), column.type().duckType());
         return value + " AS " + name(column);
+    }
+
+    /// INSERT refuses a fraction for an integer, and 7 for a truth value. A flow would stop at such
+    /// a row, so it converts to the types that its user gave the sink.
+    private String field(Column column) {
+        var from = query.columns().get(columns.indexOf(column)).type();
+        if (isInteger(column.type())
+                && (from.widensTo(ColumnType.FLOAT64) || from.scale() > 0)
+                && !isInteger(from)) {
+            return "trunc(%1$s) AS %1$s".formatted(name(column));
+        }
+        return column.type().equals(ColumnType.BOOLEAN) && isInteger(from)
+                ? "%1$s <> 0 AS %1$s".formatted(name(column))
+                : name(column);
+    }
+
+    private static boolean isInteger(ColumnType type) {
+        return type.widensTo(ColumnType.INT64) || type.equals(ColumnType.UINT64);
     }
 
     /// SQL for the time that an integer stands for.
