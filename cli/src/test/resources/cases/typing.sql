@@ -132,3 +132,12 @@ SELECT s[1] FROM string_to_array('a,b', ',') s;
 
 SELECT hex('ä\x00'::BYTEA);
 | C3A400 |
+
+-- An ENUM sorts by its definition, and comes back as text.
+SELECT s::ENUM('low', 'high') AS level, s FROM (VALUES ('high'), ('low')) v(s) ORDER BY level;
+columns: level | s
+| low | low |
+| high | high |
+
+SELECT CAST(k AS ENUM('b', 'a')), n::VARCHAR::ENUM('7', '1') IS NULL AS e FROM (SELECT k, 7 AS n FROM whole WHERE k = 'a');
+| a | false |

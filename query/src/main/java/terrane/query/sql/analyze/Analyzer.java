@@ -34,6 +34,7 @@ public final class Analyzer {
     private final TableLookup tables;
     private final String schema;
     private final Rewriter rewriter;
+    private boolean hasEnum;
 
     /// @param schema of tables without one in their name
     public Analyzer(Binder binder, TableLookup tables, String schema, Rewriter rewriter) {
@@ -48,12 +49,24 @@ public final class Analyzer {
     /// @param query has no views any more; it is changed
     /// @throws Binder.Interrupted if this thread is interrupted
     public Analysis analyze(QueryNode query, ZoneId zone) {
-        query(query, NameScope.EMPTY, zone);
+        var fields = query(query, NameScope.EMPTY, zone);
+        if (hasEnum) {
+            fields.get().stream()
+                    .filter(field -> field.type().name().startsWith("ENUM"))
+                    .forEach(field -> returnAsText(query, field, zone));
+        }
         if (analysis.isChanged()) {
             query.become(query); // rules may have put one node in several places
         }
         TreeNotes.removeAll(query.node());
         return analysis;
+    }
+
+    /// A result would have the numbers of an ENUM's values, without their texts.
+    private void returnAsText(QueryNode query, Field field, ZoneId zone) {
+        var text = Expr.column(List.of(field.name())).cast("VARCHAR");
+        var rows = RelationNode.subquery(query.copy(), "__rows");
+        site(NameScope.EMPTY, zone).replace(query, QueryNode.replacing(field.name(), text, rows));
     }
 
     private Supplier<List<Field>> query(QueryNode query, NameScope outer, ZoneId outerZone) {
@@ -169,6 +182,7 @@ public final class Analyzer {
         if (expression.is(Kind.FUNCTION) && !expression.receiver().isEmpty()) {
             chainedCall(expression, site);
         }
+        hasEnum |= expression.is(Kind.CAST) && expression.typeName().equalsIgnoreCase("ENUM");
         if (expression.is(Kind.SUBQUERY)) {
             query(expression.subquery(), site.scope(), site.zone());
         }
