@@ -80,7 +80,7 @@ final class ColumnProfile {
     /// @param row counted over all files
     void add(String text, boolean isString, long row, Supplier<String> place) {
         count(text, row);
-        if (kinds.containsKey(CellKind.TEXT)) {
+        if (isText()) {
             return;
         }
         var plain = text.strip();
@@ -98,7 +98,12 @@ final class ColumnProfile {
         note(CellKind.DOCUMENT, text, place);
     }
 
-    /// Takes a cell whose type is declared, and whose text is of no interest.
+    /// Whether no further cell can give it another type than STRING.
+    boolean isText() {
+        return kinds.containsKey(CellKind.TEXT);
+    }
+
+    /// Takes a cell whose text is of no interest.
     void count() {
         values++;
     }

@@ -102,7 +102,11 @@ final class FileProfile {
                     case WHOLE -> rows >= ColumnProfile.SAMPLE_ROWS;
                     case ABSENT, NULL, REPEATED, BARE, TEXT, NUMBER, DOCUMENT -> false;
                 };
-        if (isTyped && column.declared().isPresent()) {
+        boolean isSettled =
+                rows >= ColumnProfile.SAMPLE_ROWS
+                        && (kind == FileRecord.Kind.BARE || kind == FileRecord.Kind.TEXT)
+                        && column.isText();
+        if (isSettled || (isTyped && column.declared().isPresent())) {
             column.count();
             return;
         }

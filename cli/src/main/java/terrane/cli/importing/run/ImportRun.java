@@ -10,6 +10,7 @@ import terrane.core.Invariant;
 import terrane.core.TerraneException;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
+import terrane.core.time.Threads;
 
 import tools.jackson.databind.JsonNode;
 
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// What a source may use while it runs. Thread-safe.
@@ -92,7 +94,9 @@ public final class ImportRun implements AutoCloseable {
             if (!shared.hasSent().get()) {
                 throw e;
             }
-            note("stopped; what was sent stays. Repeat the command to continue from there");
+            note(
+                    "stopped; what was sent stays. Repeat the command%s to continue from there"
+                            .formatted(isRestart() ? " without --restart" : ""));
             if (e instanceof TerraneException.Rejected wrong
                     && wrong.code() == ErrorCode.INVALID_ARGUMENT) {
                 // The exit code of a wrong argument promises that the command did nothing.
@@ -232,7 +236,7 @@ public final class ImportRun implements AutoCloseable {
     ///
     /// @throws TerraneException.Rejected otherwise
     @SuppressWarnings("SystemConsoleNull") // as in Screen
-    public void confirm(String proposal, String question) {
+    public void confirm(String proposal, String question) throws InterruptedException {
         if (isDryRun()) {
             return;
         }
@@ -247,8 +251,12 @@ public final class ImportRun implements AutoCloseable {
                     "%s Add --yes to agree; there is no terminal to ask at",
                     question);
         }
-        var answer = console.readLine("%s [y/N] ", question);
-        if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).matches("y(es)?")) {
+        // Ctrl-C interrupts this thread, which would not wake it from a read.
+        var answer = new ArrayBlockingQueue<Optional<String>>(1);
+        Runnable ask =
+                () -> answer.add(Optional.ofNullable(console.readLine("%s [y/N] ", question)));
+        Threads.platform("question", ask).start();
+        if (!answer.take().orElse("").strip().toLowerCase(Locale.ROOT).matches("y(es)?")) {
             throw TerraneException.rejected(ErrorCode.CANCELLED, "stopped at your wish");
         }
     }
