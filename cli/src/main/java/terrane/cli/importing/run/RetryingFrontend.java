@@ -48,7 +48,14 @@ final class RetryingFrontend {
     /// Names the cluster, whichever of its frontends answers. A wrong address or login fails at
     /// once.
     String cluster() throws InterruptedException {
-        client.query("SELECT 1");
+        try {
+            client.query("SELECT 1");
+        } catch (TerraneException e) {
+            // A frontend that is there, but slow or not ready, is worth waiting for.
+            if (e instanceof TerraneException.Rejected || e.code() == ErrorCode.UNREACHABLE) {
+                throw e;
+            }
+        }
         return query("ADMIN cluster_identity()", "public").rows().getFirst().getFirst().asString();
     }
 
