@@ -15,12 +15,14 @@ import terrane.frontend.write.IdempotencyKeyFactory.RequestKeys;
 import terrane.frontend.write.LogicalRows;
 import terrane.frontend.write.TableRows;
 import terrane.frontend.write.WriteService;
+import terrane.query.sql.parse.Statement.ComputedValue;
 import terrane.query.sql.parse.Statement.Insert;
 import terrane.query.sql.parse.Statement.InsertComputed;
 import terrane.query.sql.parse.Statement.InsertQuery;
 import terrane.query.sql.parse.Statement.Select;
 import terrane.query.value.ArrowValues;
 import terrane.query.value.Assignment;
+import terrane.query.value.CastConstant;
 import terrane.query.value.InsertRows;
 import terrane.query.value.SqlValue;
 
@@ -100,12 +102,14 @@ public final class InsertExecutor {
     }
 
     /// Computes the values that are no constants, then inserts as usual.
-    StatementResult insert(InsertComputed insert, Session session, RequestKeys keys)
+    StatementResult insert(InsertComputed written, Session session, RequestKeys keys)
             throws InterruptedException {
-        var constants = insert.constants();
+        var constants = written.constants();
         var columns = columns(ddl.existing(constants.table()), constants.columns());
+        var insert = withoutCasts(written, columns);
         var values = new ArrayList<SqlValue>();
-        for (var query : insert.queries(cache.dialect())) {
+        for (var query :
+                insert.computed().isEmpty() ? List.<Select>of() : insert.queries(cache.dialect())) {
             var result =
                     new ComputedRows<>(
                             rows -> ArrowValues.row(rows, 0),
@@ -191,6 +195,26 @@ public final class InsertExecutor {
         return names.isEmpty()
                 ? table.schema().columns().stream().map(Optional::of).toList()
                 : names.stream().map(table.schema()::column).toList();
+    }
+
+    /// Makes constants of the values that are a [CastConstant].
+    private static InsertComputed withoutCasts(
+            InsertComputed insert, List<Optional<Column>> columns) {
+        var known = new ArrayList<ComputedValue>();
+        var values = new ArrayList<SqlValue>();
+        var rest = new ArrayList<ComputedValue>();
+        for (var place : insert.computed()) {
+            var column =
+                    place.column() < columns.size()
+                            ? columns.get(place.column())
+                            : Optional.<Column>empty();
+            var value = column.flatMap(found -> CastConstant.of(place.sql(), found.type()));
+            value.ifPresent(values::add);
+            (value.isPresent() ? known : rest).add(place);
+        }
+        var constants =
+                new InsertComputed(insert.constants(), known, insert.schema()).insert(values);
+        return new InsertComputed(constants, rest, insert.schema());
     }
 
     private static SqlValue cast(SqlValue value, List<Optional<Column>> columns, int index) {

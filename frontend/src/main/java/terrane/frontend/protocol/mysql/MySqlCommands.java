@@ -4,6 +4,7 @@ import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
 
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.core.table.TableName;
 import terrane.frontend.protocol.tcp.ConnectionListener;
@@ -52,6 +53,7 @@ final class MySqlCommands implements AutoCloseable {
     private final boolean sendsFiles;
     private final Map<Long, MySqlStatement> statements = new HashMap<>();
     private long lastStatement;
+    private List<String> warnings = List.of();
     private Session session;
     private boolean hasMultiStatements;
 
@@ -179,6 +181,8 @@ final class MySqlCommands implements AutoCloseable {
                         session.timeZone(),
                         status() | more,
                         columns -> named(text, columns));
+        boolean showsWarnings = text.word(0).equals("SHOW") && text.word(1).equals("WARNINGS");
+        warnings = showsWarnings ? warnings : List.of();
         switch (text.word(0)) {
             case "BEGIN", "START" -> isInTransaction = true;
             case "COMMIT", "ROLLBACK" -> isInTransaction = false;
@@ -190,11 +194,20 @@ final class MySqlCommands implements AutoCloseable {
                     context.queries()
                             .pass(context.describer().showCreateForMySql(sql, session), result);
                 } else if (!killQuery(text)) {
-                    context.executor().run(sql, List.of(), session, Optional.empty(), result);
+                    var meant = warnings.isEmpty() ? sql : warningsQuery();
+                    context.executor().run(meant, List.of(), session, Optional.empty(), result);
                 }
             }
         }
+        warnings = showsWarnings ? warnings : result.notices();
         result.finish(status() | more);
+    }
+
+    /// Answers SHOW WARNINGS with the notices of the statement before it.
+    private String warningsQuery() {
+        var rows = warnings.stream().map(text -> "('Warning', 1105, " + Quoting.text(text) + ")");
+        return "SELECT * FROM (VALUES %s) AS w(\"Level\", \"Code\", \"Message\")"
+                .formatted(String.join(", ", rows.toList()));
     }
 
     private static boolean isShowCreateTable(StatementText text) {

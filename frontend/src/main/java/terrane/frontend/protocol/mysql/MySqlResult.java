@@ -55,6 +55,7 @@ final class MySqlResult implements ResultSink {
     private final List<byte[]> held = new ArrayList<>();
     private long heldBytes;
     private long affectedRows;
+    private final List<String> notices = new ArrayList<>();
     private boolean hasColumns;
     private boolean hasSent;
 
@@ -78,6 +79,15 @@ final class MySqlResult implements ResultSink {
         if (statements > 1) {
             throw PacketReader.malformed("a statement has become several");
         }
+    }
+
+    @Override
+    public void notice(String text) {
+        notices.add(text);
+    }
+
+    List<String> notices() {
+        return List.copyOf(notices);
     }
 
     @Override
@@ -217,6 +227,6 @@ final class MySqlResult implements ResultSink {
         channel.write(
                 hasColumns
                         ? PacketWriter.end(lastStatus)
-                        : PacketWriter.ok(affectedRows, lastStatus));
+                        : PacketWriter.ok(affectedRows, lastStatus, notices.size()));
     }
 }

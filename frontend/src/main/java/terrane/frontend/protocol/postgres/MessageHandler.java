@@ -13,6 +13,7 @@ import terrane.frontend.statement.StatementDescriber;
 import terrane.frontend.statement.StatementExecutor;
 import terrane.query.load.ClientCopyParser;
 import terrane.query.load.ClientTransfer;
+import terrane.query.sql.dialect.ParameterPlaces;
 import terrane.query.sql.lex.Lexer;
 import terrane.query.sql.lex.Token;
 import terrane.query.sql.parse.StatementText;
@@ -271,7 +272,7 @@ final class MessageHandler {
         var command = CursorCommand.parse(text.sql());
         List<Boolean> areBinary = List.of();
         if (command instanceof CursorCommand.Fetch fetch && !fetch.isMove()) {
-            var cursor = cursors.get(fetch.name());
+            var cursor = cursor(fetch);
             areBinary = cursor.areBinary();
             describe(cursor.columns(), areBinary);
         }
@@ -287,7 +288,7 @@ final class MessageHandler {
                 complete(name.isPresent() ? "CLOSE CURSOR" : "CLOSE CURSOR ALL");
             }
             case CursorCommand.Fetch fetch -> {
-                var cursor = cursors.get(fetch.name());
+                var cursor = cursor(fetch);
                 if (!fetch.isMove()) {
                     cursor.setFormats(portal.areBinary());
                 }
@@ -325,11 +326,26 @@ final class MessageHandler {
         complete("DECLARE CURSOR");
     }
 
+    /// A portal of the protocol is a cursor too: asyncpg skips its rows with MOVE.
+    private NamedCursors.Open cursor(CursorCommand.Fetch fetch) throws InterruptedException {
+        var portal = portals.get(fetch.name());
+        if (portal == null
+                || cursors.find(fetch.name()).isPresent()
+                || fetch.direction() == CursorCommand.Direction.ABSOLUTE
+                || portal.statement().text().filter(this::hasRows).isEmpty()) {
+            return cursors.get(fetch.name());
+        }
+        if (portal.running().isEmpty()) {
+            start(portal, portal.statement().text().orElseThrow().bind(portal.values(), 0));
+        }
+        return NamedCursors.Open.of(fetch.name(), portal);
+    }
+
     /// The columns that a FETCH returns; empty for all other statements.
-    private Optional<List<ResultColumn>> fetched(StatementText text) {
+    private Optional<List<ResultColumn>> fetched(StatementText text) throws InterruptedException {
         return text.word(0).equals("FETCH")
                         && CursorCommand.parse(text.sql()) instanceof CursorCommand.Fetch fetch
-                ? Optional.of(cursors.get(fetch.name()).columns())
+                ? Optional.of(cursor(fetch).columns())
                 : Optional.empty();
     }
 
@@ -437,6 +453,10 @@ final class MessageHandler {
             return;
         }
         cancellable = null;
+        for (var notice : running.notices()) {
+            out.begin('N').int8('S').text("NOTICE").int8('V').text("NOTICE");
+            out.int8('C').text("00000").int8('M').text(notice.replace('\0', ' ')).int8(0).end();
+        }
         complete(
                 tag(
                         executed(text),
@@ -459,7 +479,7 @@ final class MessageHandler {
     }
 
     private void prepare(ClientMessage.Parse parse) {
-        var texts = StatementText.split(parse.sql());
+        var texts = StatementText.split(ParameterPlaces.withDoubles(parse.sql()));
         if (texts.size() > 1) {
             throw new PostgresException(
                     "42601", "cannot insert multiple commands into a prepared statement");
@@ -591,7 +611,7 @@ final class MessageHandler {
             describe(List.of(new ResultColumn(setting.get().getKey(), PostgresType.TEXT)));
             return;
         }
-        var fetched = text.flatMap(this::fetched);
+        var fetched = text.isPresent() ? fetched(text.get()) : Optional.<List<ResultColumn>>empty();
         if (fetched.isPresent()) {
             describe(fetched.get(), portal.areBinary());
             return;

@@ -54,6 +54,14 @@ final class NamedCursors {
             this.portal = starter.apply(List.of(declared.isBinary()));
         }
 
+        /// A portal of the protocol as a cursor, for one statement. It has sent its rows itself.
+        static Open of(String name, Portal running) throws InterruptedException {
+            var cursor = new Open(new CursorCommand.Declare(name, false, false, ""), _ -> running);
+            cursor.columns = cursor.running().columns().orElse(List.of());
+            cursor.hasSent = true;
+            return cursor;
+        }
+
         List<ResultColumn> columns() {
             return columns;
         }

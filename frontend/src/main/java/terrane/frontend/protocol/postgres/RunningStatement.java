@@ -66,6 +66,7 @@ final class RunningStatement implements ResultSink {
     private @Nullable MessageBuffer part;
     private @Nullable TerraneException failure;
     private long affectedRows;
+    private final List<String> notices = new ArrayList<>();
     private boolean isDone;
     private boolean isCancelled;
 
@@ -212,6 +213,26 @@ final class RunningStatement implements ResultSink {
         lock.lock();
         try {
             return affectedRows;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// What the client should know about the statement, after its end.
+    List<String> notices() {
+        lock.lock();
+        try {
+            return List.copyOf(notices);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void notice(String text) {
+        lock.lock();
+        try {
+            notices.add(text);
         } finally {
             lock.unlock();
         }

@@ -9,10 +9,13 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// What the text around `$1`, `$2`, … says about their types. Parameters are counted from 0.
 @NullMarked
 public final class ParameterPlaces {
+    private static final Pattern FLOAT = Pattern.compile("(?i)::\\s*+float\\b");
+
     private final Map<Integer, String> casts = new HashMap<>();
     private final Set<Integer> quantified = new HashSet<>();
     private final Set<Integer> operands = new HashSet<>();
@@ -33,6 +36,23 @@ public final class ParameterPlaces {
             }
         }
         unquantified = sql.edited();
+    }
+
+    /// Writes `$1::FLOAT` as `$1::DOUBLE`: PostgreSQL's `FLOAT` has eight bytes, DuckDB's four.
+    public static String withDoubles(String statement) {
+        if (!FLOAT.matcher(statement).find()) {
+            return statement;
+        }
+        var sql = new TokenText(statement);
+        for (int i = 0; i < sql.size(); i++) {
+            if (sql.token(i).isSymbol("$")
+                    && sql.token(i + 2).isSymbol("::")
+                    && sql.token(i + 3).is("FLOAT")
+                    && !sql.token(i + 4).isSymbol("(")) {
+                sql.replace(i + 3, i + 3, "DOUBLE");
+            }
+        }
+        return sql.edited();
     }
 
     private void add(TokenText sql, int index, int parameter, boolean isInItems) {

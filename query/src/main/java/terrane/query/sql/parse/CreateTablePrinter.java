@@ -129,7 +129,8 @@ public final class CreateTablePrinter {
     }
 
     /// As [#print(Table)], with the types and the lines that MySQL's clients take apart: one line
-    /// for each column, one for the key that makes rows unique, and one for all the rest.
+    /// for each column, one for the key that makes rows unique, one for the options and one for the
+    /// partitions.
     public static String printForMySql(Table table) {
         var schema = table.schema();
         var lines = new ArrayList<String>();
@@ -153,7 +154,7 @@ public final class CreateTablePrinter {
                         (PLAIN.matcher(name).matches() ? name : string(name))
                                 + " = "
                                 + string(value)));
-        return "CREATE TABLE IF NOT EXISTS %s (\n  %s\n) ENGINE=%s %s %s"
+        return "CREATE TABLE IF NOT EXISTS %s (\n  %s\n) ENGINE=%s %s\n%s"
                 .formatted(
                         quoted(table.name().table()),
                         String.join(",\n  ", lines),

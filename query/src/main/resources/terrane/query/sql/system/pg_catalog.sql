@@ -53,6 +53,10 @@ CREATE MACRO to_regclass(_name) AS
   FROM (SELECT oid AS _id, relname AS _table, relnamespace AS _schema FROM pg_catalog.pg_class) AS _all
   WHERE _table IN (_name, parse_ident(_name)[-1])
     AND _schema = schema_oid(coalesce(parse_ident(_name)[-2], current_schema())));
+CREATE MACRO to_regtype(_name) AS
+  (SELECT min(_id)
+  FROM (SELECT oid AS _id, typname AS _short, format_type(oid, NULL) AS _long FROM pg_catalog.pg_type) AS _types
+  WHERE parse_ident(_name)[-1] IN (_short, _long));
 -- A name without a database means a table of the current one.
 CREATE MACRO pg_table_is_visible(_oid) AS
   CAST(_oid AS BIGINT) % 2147483648 IN (SELECT CAST(table_id AS BIGINT)

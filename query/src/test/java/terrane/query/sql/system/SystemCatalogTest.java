@@ -69,6 +69,8 @@ class SystemCatalogTest {
             "Cpu", Cpu]]
             select has_table_privilege('cpu', 'SELECT'), has_table_privilege('cpu', \
             'INSERT')|[[true, false]]
+            select to_regtype('integer'), to_regtype('hstore'), to_regclass('public.cpu'), \
+            to_regclass('other.cpu')|[[23, null, 1024, null]]
             select polname from pg_policy where polroles = '{0}'|[]
             select string_agg(word, ',') from pg_catalog.pg_get_keywords() where word <> all \
             ('{clone,kill,snapshot}'::text[])|[[undrop]]
