@@ -12,8 +12,13 @@ import terrane.cli.importing.file.FileImport;
 import terrane.cli.importing.file.TableFlags;
 import terrane.cli.importing.greptime.GreptimeCommand;
 import terrane.cli.importing.greptime.GreptimeImport;
+import terrane.cli.importing.history.lines.LineOptions;
+import terrane.cli.importing.history.lines.LinesCommand;
+import terrane.cli.importing.history.metrics.PrometheusCommand;
+import terrane.cli.importing.history.metrics.VictoriaMetricsCommand;
 import terrane.cli.importing.run.ImportOptions;
 import terrane.cli.importing.run.ImportSource;
+import terrane.query.file.FileOption;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +29,12 @@ import java.util.concurrent.Callable;
 @Command(
         name = "import",
         mixinStandardHelpOptions = true,
-        subcommands = {GreptimeCommand.class},
+        subcommands = {
+            GreptimeCommand.class,
+            LinesCommand.class,
+            PrometheusCommand.class,
+            VictoriaMetricsCommand.class
+        },
         customSynopsis = {
             "terrane import [OPTIONS] FILE...",
             "   or: terrane import SOURCE [OPTIONS] ..."
@@ -43,6 +53,8 @@ import java.util.concurrent.Callable;
             "  terrane import -y --time-unit s events.jsonl",
             "  terrane import --decimal-separator , --timestamp-format %%d.%%m.%%Y a.csv",
             "  terrane import /backup                      # an export of GreptimeDB",
+            "  terrane import --precision s points.lp      # line protocol",
+            "  terrane import prometheus http://prometheus:9090",
             "",
             ImportOptions.EXIT_CODES
         })
@@ -51,12 +63,13 @@ public final class ImportCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description =
                     "CSV, JSON or Parquet files, also packed with gzip or zstd, or folders of them;"
-                            + " or the folder of GreptimeDB's export")
+                            + " line protocol; or the folder of GreptimeDB's export")
     private List<Path> paths = new ArrayList<>();
 
     @Mixin private ImportOptions options = new ImportOptions();
     @Mixin private TableFlags table = new TableFlags();
     @Mixin private FileFlags files = new FileFlags();
+    @Mixin private LineOptions lines = new LineOptions();
     @Spec private CommandSpec command = CommandSpec.create();
 
     @Override
@@ -68,6 +81,11 @@ public final class ImportCommand implements Callable<Integer> {
         if (paths.isEmpty()) {
             throw usage("name a file, a folder or a source");
         }
+        if (!files.options().has(FileOption.FORMAT)
+                && paths.stream().anyMatch(LineOptions::accepts)) {
+            return lineSource();
+        }
+        refuse("lines", "these files; for line protocol use 'terrane import lines'");
         if (paths.stream().noneMatch(GreptimeImport::accepts)) {
             return new FileImport(paths, table, files.options());
         }
@@ -78,11 +96,21 @@ public final class ImportCommand implements Callable<Integer> {
         return new GreptimeImport(paths.getFirst(), options.database(), files.options());
     }
 
+    private ImportSource lineSource() {
+        if (!paths.stream().allMatch(LineOptions::accepts)) {
+            throw usage("import line protocol without other files, or use 'terrane import lines'");
+        }
+        refuse("table", "line protocol, which names its tables");
+        refuse("files", "line protocol", "--encoding");
+        return lines.source(paths, files.options().text(FileOption.ENCODING), options);
+    }
+
     /// Refuses the options of a mixin that the source would ignore.
-    private void refuse(String mixin, String source) {
+    private void refuse(String mixin, String source, String... allowed) {
         var own = command.mixins().getOrDefault(mixin, CommandSpec.create());
         for (var given : command.commandLine().getParseResult().matchedOptions()) {
-            if (own.findOption(given.longestName()) != null) {
+            if (own.findOption(given.longestName()) != null
+                    && !List.of(allowed).contains(given.longestName())) {
                 throw usage("%s does not apply to %s".formatted(given.longestName(), source));
             }
         }
