@@ -76,7 +76,8 @@ public final class FileRecord {
         return new String(bytes, starts[cell], ends[cell] - starts[cell], StandardCharsets.UTF_8);
     }
 
-    byte[] bytes() {
+    /// Has the UTF-8 of the cells that are text, each from [#start] to [#end].
+    public byte[] bytes() {
         return bytes;
     }
 
@@ -84,11 +85,11 @@ public final class FileRecord {
         return sizeBytes;
     }
 
-    int start(int cell) {
+    public int start(int cell) {
         return starts[cell];
     }
 
-    int end(int cell) {
+    public int end(int cell) {
         return ends[cell];
     }
 

@@ -93,6 +93,26 @@ final class ColumnProfile {
         note(isString && isWord ? CellKind.TEXT : kind, plain, place);
     }
 
+    /// Takes a cell behind the sample without making a string of it, if it is a short number or a
+    /// time of a kind that the column has.
+    ///
+    /// @return false if it needs [#add]
+    boolean addCommon(byte[] text, int from, int to) {
+        if (!thousands.isEmpty()) {
+            return false;
+        }
+        var kind = numbers.addShort(text, from, to);
+        if (kind == CellKind.TEXT && times.isKnownTime(text, from, to)) {
+            kind = CellKind.TIMESTAMP;
+        }
+        if (kind == CellKind.TEXT || !kinds.containsKey(kind)) {
+            return false;
+        }
+        values++;
+        longestChars = Math.max(longestChars, to - from);
+        return true;
+    }
+
     void addDocument(String text, long row, Supplier<String> place) {
         count(text, row);
         note(CellKind.DOCUMENT, text, place);

@@ -110,6 +110,13 @@ final class FileProfile {
             column.count();
             return;
         }
+        if (rows >= ColumnProfile.SAMPLE_ROWS
+                && (kind == FileRecord.Kind.BARE
+                        || kind == FileRecord.Kind.NUMBER
+                        || (kind == FileRecord.Kind.TEXT && !hasTypes))
+                && column.addCommon(record.bytes(), record.start(cell), record.end(cell))) {
+            return;
+        }
         var text = record.text(cell);
         if (text != null && kind == FileRecord.Kind.DOCUMENT) {
             column.addDocument(text, rows, place);

@@ -68,6 +68,30 @@ final class NumberRange {
         return CellKind.REAL;
     }
 
+    /// As [#add], for a number of a few digits with perhaps a minus and a fraction.
+    ///
+    /// @return TEXT for anything else, which then does not count
+    CellKind addShort(byte[] text, int from, int to) {
+        int first = from < to && text[from] == '-' ? from + 1 : from;
+        int pointAt = to;
+        for (int at = first; at < to; at++) {
+            if (text[at] == point && pointAt == to) {
+                pointAt = at;
+            } else if (text[at] < '0' || text[at] > '9') {
+                return CellKind.TEXT;
+            }
+        }
+        int whole = pointAt - first;
+        if (whole == 0 || to - first > EXACT_DIGITS_MAX || (whole > 1 && text[first] == '0')) {
+            return CellKind.TEXT;
+        }
+        hasNegative |= first > from;
+        hasFraction |= pointAt < to;
+        wholeDigits = Math.max(wholeDigits, whole);
+        fractionDigits = Math.max(fractionDigits, to - pointAt - 1);
+        return pointAt < to ? CellKind.REAL : CellKind.INTEGER;
+    }
+
     private void addInteger(String text, int digits) {
         if (digits > LONG_DIGITS_MAX && digits <= ColumnType.PRECISION_MAX) {
             bits = Math.max(bits, new BigInteger(text).bitLength());

@@ -32,6 +32,10 @@ final class TimeShapes {
     private String known = "";
 
     private CellKind knownKind = CellKind.TEXT;
+
+    /// The most digits behind the seconds that a text of that shape can have.
+    private int knownDigits;
+
     private int fractionDigits;
 
     TimeShapes(FileOptions options) {
@@ -55,11 +59,28 @@ final class TimeShapes {
         if (!hasKnownShape(text)) {
             knownKind = convert(text);
             known = text;
+            knownDigits = fractionDigits(text.replace('0', '1'));
         }
         if (knownKind == CellKind.TIMESTAMP) {
             fractionDigits = Math.max(fractionDigits, fractionDigits(text));
         }
         return knownKind;
+    }
+
+    /// Whether the text is one more time like the last one, and needs no finer type.
+    boolean isKnownTime(byte[] text, int from, int to) {
+        if (knownKind != CellKind.TIMESTAMP || to - from != known.length()) {
+            return false;
+        }
+        for (int i = 0; i < known.length(); i++) {
+            char c = known.charAt(i);
+            char found = (char) text[from + i];
+            if (found != c && !(isDigit(c) && isDigit(found))) {
+                return false;
+            }
+        }
+        return knownDigits <= 3
+                || timestamp(knownDigits).unitsPerSecond() <= type().unitsPerSecond();
     }
 
     private boolean hasKnownShape(String text) {

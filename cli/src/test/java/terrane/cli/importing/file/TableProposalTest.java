@@ -79,6 +79,9 @@ class TableProposalTest {
                     """)
     void columnGetsATypeThatKeepsEveryValue(String values, String type) throws Exception {
         assertThat(propose("t.csv", withValues(values))).contains(", v " + type + ",");
+        // Behind the sample, cells are looked at in a faster way.
+        var late = (values.split("~", -1)[0] + "~").repeat(ColumnProfile.SAMPLE_ROWS) + values;
+        assertThat(propose("t.csv", withValues(late))).contains(", v " + type + ",");
     }
 
     @ParameterizedTest
