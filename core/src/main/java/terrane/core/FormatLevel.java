@@ -13,8 +13,14 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// The level of every catalog that names none.
     public static final FormatLevel RELEASE_2 = new FormatLevel(2);
 
+    /// Has idle ranges, and topics that replace lost ones.
+    public static final FormatLevel RECOVERY = new FormatLevel(3);
+
+    /// Has native histograms, downsampling, and any number of metric names.
+    public static final FormatLevel METRICS = new FormatLevel(4);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = new FormatLevel(3);
+    public static final FormatLevel CURRENT = METRICS;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

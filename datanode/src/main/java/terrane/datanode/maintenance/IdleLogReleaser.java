@@ -45,9 +45,6 @@ public final class IdleLogReleaser implements AutoCloseable {
 
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
 
-    /// The first level whose datanodes read ranges.
-    private static final FormatLevel RANGES_LEVEL = new FormatLevel(3);
-
     /// Without ranges, every so many rounds create manifest versions: every three hours by default,
     /// which is one request an hour for each region.
     private static final int ROUNDS_PER_VERSION = 18;
@@ -172,7 +169,7 @@ public final class IdleLogReleaser implements AutoCloseable {
         if (!canWriteRanges) {
             canWriteRanges =
                     StorageMark.read(dependencies.store())
-                            .filter(mark -> mark.level().isAtLeast(RANGES_LEVEL))
+                            .filter(mark -> mark.level().isAtLeast(FormatLevel.RECOVERY))
                             .isPresent();
         }
         return canWriteRanges;

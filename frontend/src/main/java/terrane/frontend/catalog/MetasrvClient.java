@@ -26,6 +26,7 @@ public final class MetasrvClient {
     private final List<Address> members;
     private final RpcClient rpcClient;
     private final Clock clock;
+    private final ClusterLevel level;
 
     /// The member to ask next, which is the leader as far as this client knows. Races do no harm:
     /// every value is a member or was named by one.
@@ -36,6 +37,12 @@ public final class MetasrvClient {
         this.rpcClient = rpcClient;
         this.clock = clock;
         this.next = this.members.getFirst();
+        this.level = new ClusterLevel(() -> ClusterLevel.ask(this), clock);
+    }
+
+    /// Says which forms this frontend may write.
+    public ClusterLevel level() {
+        return level;
     }
 
     /// Sends a request that can safely be repeated.

@@ -9,17 +9,13 @@ import org.junit.jupiter.api.Test;
 import terrane.core.Address;
 import terrane.core.access.Access;
 import terrane.core.table.TableName;
-import terrane.core.time.Clock;
+import terrane.frontend.SleepClock;
 import terrane.frontend.session.Session;
 import terrane.wire.message.RefusedRowsReport;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Future;
-import java.util.concurrent.locks.Condition;
 
 class RefusedRowsTest {
     private static final Address SELF = new Address("frontend", 4000);
@@ -27,41 +23,6 @@ class RefusedRowsTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final SleepClock clock = new SleepClock();
     private final RefusedRows refused = new RefusedRows(registry, clock);
-
-    /// Moves only when it is asked to sleep.
-    private static final class SleepClock implements Clock {
-        private long nanos;
-
-        @Override
-        public long nanos() {
-            return nanos;
-        }
-
-        @Override
-        public Instant now() {
-            return Instant.EPOCH.plusNanos(nanos);
-        }
-
-        @Override
-        public void sleep(Duration duration) {
-            nanos += duration.toNanos();
-        }
-
-        @Override
-        public boolean await(Condition condition, Duration duration) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public <T> T poll(BlockingQueue<T> queue, Duration duration) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public <T> T get(Future<T> future, Duration duration) {
-            throw new UnsupportedOperationException();
-        }
-    }
 
     private void add(String reason, String row) {
         var client = Session.Client.ofTask("test", Optional.empty(), () -> Access.OPEN);

@@ -138,7 +138,7 @@ public final class LostLogWatcher {
         if ((regions.isEmpty() && !isForNewTables) || !isForThisKafka(replacement)) {
             return;
         }
-        if (!store.read(Catalog::formatLevel).isAtLeast(FormatLevel.CURRENT)) {
+        if (!store.read(Catalog::formatLevel).isAtLeast(FormatLevel.RECOVERY)) {
             LOG.log(
                     hasToldLevel ? Level.DEBUG : Level.ERROR,
                     "a lost topic can be replaced only at format level 3; run terrane upgrade:"

@@ -1,0 +1,77 @@
+package terrane.frontend.catalog;
+
+import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
+import terrane.core.TerraneException;
+import terrane.core.time.Clock;
+import terrane.wire.message.FrontendRequest.GetCluster;
+
+import java.time.Duration;
+
+/// The format level of the cluster, as a frontend knows it. A level never falls, so the metasrv is
+/// asked only while the known one is too low.
+public final class ClusterLevel {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /// For so long [#has] goes by an answer that was too low.
+    private static final Duration ANSWER_AGE_MAX = Duration.ofSeconds(2);
+
+    private final Source source;
+    private final Clock clock;
+
+    private volatile FormatLevel known = FormatLevel.RELEASE_2;
+    private volatile long askAgainNanos;
+
+    interface Source {
+        FormatLevel level() throws InterruptedException;
+    }
+
+    ClusterLevel(Source source, Clock clock) {
+        this.source = source;
+        this.clock = clock;
+        this.askAgainNanos = clock.nanos();
+    }
+
+    static FormatLevel ask(MetasrvClient metasrv) throws InterruptedException {
+        try {
+            return new FormatLevel(metasrv.call(new GetCluster(), TIMEOUT).formatLevel());
+        } catch (TerraneException.Corrupt e) {
+            // The metasrv leader is of a release that does not know the request.
+            return FormatLevel.RELEASE_2;
+        }
+    }
+
+    /// For requests that come often. It may miss a raise of the last seconds.
+    ///
+    /// @throws TerraneException if it must ask, and no metasrv replies
+    public boolean has(FormatLevel wanted) throws InterruptedException {
+        return known.isAtLeast(wanted)
+                || (clock.passed(askAgainNanos) && refresh().isAtLeast(wanted));
+    }
+
+    /// @param feature for people: `downsampling`
+    /// @throws TerraneException.Rejected if the cluster has a lower level now
+    public void require(FormatLevel wanted, String feature) throws InterruptedException {
+        if (!known.isAtLeast(wanted) && !refresh().isAtLeast(wanted)) {
+            throw TerraneException.rejected(
+                    ErrorCode.FORMAT_TOO_OLD,
+                    "%s needs format level %s, and the cluster has %s; start every process with"
+                            + " this release, then run 'terrane upgrade'",
+                    feature,
+                    wanted,
+                    known);
+        }
+    }
+
+    private FormatLevel refresh() throws InterruptedException {
+        return learn(source.level());
+    }
+
+    private synchronized FormatLevel learn(FormatLevel level) {
+        if (level.isAtLeast(known)) {
+            known = level;
+        }
+        askAgainNanos = clock.nanosAfter(ANSWER_AGE_MAX);
+        return known;
+    }
+}
