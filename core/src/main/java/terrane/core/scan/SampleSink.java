@@ -1,5 +1,7 @@
 package terrane.core.scan;
 
+import terrane.core.histogram.NativeHistogram;
+
 import java.util.List;
 
 /// Gets the rows of a scan as samples: times in milliseconds, and the values of one field.
@@ -26,6 +28,9 @@ public interface SampleSink {
 
     /// Takes the next samples of a series, in order of time. Other series may come in between.
     void add(int series, long[] times, double[] values, int from, int to);
+
+    /// Takes the next sample of a series, which is a native histogram.
+    void add(int series, long time, NativeHistogram histogram);
 
     /// Is called after the last sample.
     void end();

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import terrane.core.WalOffset;
+import terrane.core.histogram.NativeHistogram;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.PackedBatch;
 import terrane.core.rows.RowBatch;
@@ -139,6 +140,11 @@ class SampleScanTest {
             for (int i = from; i < to; i++) {
                 byNumber.get(series).add(Map.entry(times[i], values[i]));
             }
+        }
+
+        @Override
+        public void add(int series, long time, NativeHistogram histogram) {
+            throw new AssertionError("the table has no histograms");
         }
 
         @Override

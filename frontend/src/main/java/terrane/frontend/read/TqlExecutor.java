@@ -251,7 +251,7 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
                 switch (column.id()) {
                     case TqlColumns.TIME_COLUMN -> cells.add(steps.time(step));
                     case TqlColumns.VALUE_COLUMN ->
-                            cells.add(text.isPresent() ? text.get() : of.values()[step]);
+                            cells.add(text.isPresent() ? text.get() : value(of, step));
                     default -> {
                         var label = of.labels().value(column.name());
                         cells.add(label.isEmpty() ? null : label);
@@ -259,6 +259,11 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
                 }
             }
             return cells;
+        }
+
+        /// A native histogram is no number.
+        private static @Nullable Double value(StepSeries series, int step) {
+            return series.hasFloat(step) ? series.values()[step] : null;
         }
 
         @Override

@@ -3,8 +3,17 @@ package terrane.query.promql;
 import static terrane.core.scan.SampleSink.ABSENT;
 import static terrane.core.scan.SampleSink.isAbsent;
 
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.histogram.NativeHistogram;
+import terrane.query.promql.histogram.HistogramSums;
+import terrane.query.promql.histogram.PromAnnotations;
+import terrane.query.promql.histogram.StepSink;
+
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// An aggregation that takes series one by one, so that regions can compute parts of it. The state
 /// of a group is an array with one section for each number that it keeps of a step; the first has
@@ -34,13 +43,85 @@ public enum Accumulator {
                 .findFirst();
     }
 
-    double[] newState(int steps, QueryMemory memory) {
-        memory.add(8L * sections * steps);
-        return new double[sections * steps];
+    /// What one group has got so far.
+    static final class Group implements StepSink {
+        private final Accumulator accumulator;
+        private final int steps;
+        private final PromAnnotations annotations;
+        private final double[] state;
+        private @Nullable HistogramSums histograms;
+
+        Group(Accumulator accumulator, int steps, QueryMemory memory, PromAnnotations annotations) {
+            memory.add(8L * accumulator.sections * steps);
+            this.accumulator = accumulator;
+            this.steps = steps;
+            this.annotations = annotations;
+            this.state = new double[accumulator.sections * steps];
+        }
+
+        /// Continues the state that a region has of floats.
+        Group(Accumulator accumulator, double[] state, PromAnnotations annotations) {
+            this.accumulator = accumulator;
+            this.steps = state.length / accumulator.sections;
+            this.annotations = annotations;
+            this.state = state;
+        }
+
+        private HistogramSums histograms() {
+            if (histograms == null) {
+                histograms = new HistogramSums(steps, annotations);
+            }
+            return histograms;
+        }
+
+        @Override
+        public void add(double[] values, int from, int to) {
+            accumulator.add(state, values, from, to);
+        }
+
+        @Override
+        public long add(int step, NativeHistogram histogram) {
+            switch (accumulator) {
+                case SUM, AVG -> {
+                    long bytes = histograms == null ? 8L * steps : 0;
+                    return bytes + histograms().add(step, histogram);
+                }
+                case COUNT, GROUP -> state[step]++;
+                case MIN, MAX, STDDEV, STDVAR ->
+                        annotations.ignoreHistogram(accumulator.name().toLowerCase(Locale.ROOT));
+            }
+            return 0;
+        }
+
+        /// What a region sends: the state of the floats, and then that of the histograms if it has
+        /// any.
+        Stream<RawSeries> states(Labels labels) {
+            var floats = new RawSeries(labels, new long[0], state);
+            return histograms == null
+                    ? Stream.of(floats)
+                    : Stream.of(floats, histograms.state(labels));
+        }
+
+        /// Adds one of the [#states] that another region has of the same group.
+        void merge(RawSeries other) {
+            if (other.hasHistograms()) {
+                histograms().merge(other);
+            } else {
+                accumulator.merge(state, other.values());
+            }
+        }
+
+        StepSeries result(Labels labels, boolean isNameDropped) {
+            var result = new StepSeries(labels, isNameDropped, accumulator.result(state));
+            if (histograms != null) {
+                histograms.addTo(result, accumulator == AVG);
+            }
+            return result;
+        }
     }
 
     /// Adds some steps of a series.
-    void add(double[] state, double[] values, int from, int to) {
+    private void add(double[] state, double[] values, int from, int to) {
         if (this == SUM) {
             addToSums(state, values, from, to);
             return;
@@ -100,8 +181,7 @@ public enum Accumulator {
         }
     }
 
-    /// Adds the state that another region has of the same group.
-    double[] merge(double[] state, double[] other) {
+    private void merge(double[] state, double[] other) {
         int steps = state.length / sections;
         double[] all = Arrays.copyOf(other, AVG.sections * steps);
         for (int step = 0; step < steps; step++) {
@@ -116,10 +196,9 @@ public enum Accumulator {
                         all[step + 3 * steps]);
             }
         }
-        return state;
     }
 
-    double[] result(double[] state) {
+    private double[] result(double[] state) {
         double[] values = new double[state.length / sections];
         Arrays.setAll(
                 values, step -> state[step] == 0 ? ABSENT : result(state, step, values.length));

@@ -3,6 +3,8 @@ package terrane.query.promql;
 import static terrane.core.scan.SampleSink.ABSENT;
 
 import terrane.query.promql.PromExpr.Grouping;
+import terrane.query.promql.histogram.HistogramText;
+import terrane.query.promql.histogram.PromAnnotations;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Aggregates series that are in the frontend's memory.
-record Aggregations(Grouping grouping, int steps, QueryMemory memory) {
+record Aggregations(Grouping grouping, int steps, QueryMemory memory, PromAnnotations annotations) {
     static Map<Labels, List<StepSeries>> groups(List<StepSeries> all, Predicate<String> isKept) {
         return all.stream()
                 .collect(
@@ -27,14 +29,16 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory) {
                                 Collectors.toList()));
     }
 
+    /// @param samples gives a series with the samples of a group
     private List<StepSeries> reduce(
-            List<StepSeries> all, Function<List<StepSeries>, double[]> values) {
+            List<StepSeries> all, Function<List<StepSeries>, StepSeries> samples) {
         return groups(all, grouping::isKept).entrySet().stream()
                 .map(group ->
-                        new StepSeries(
-                                group.getKey(),
-                                group.getValue().stream().anyMatch(StepSeries::isNameDropped),
-                                values.apply(group.getValue())))
+                        samples.apply(group.getValue())
+                                .with(
+                                        group.getKey(),
+                                        group.getValue().stream()
+                                                .anyMatch(StepSeries::isNameDropped)))
                 .toList();
     }
 
@@ -42,15 +46,36 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory) {
         return reduce(
                 all,
                 members -> {
-                    double[] state = accumulator.newState(steps, memory);
-                    members.forEach(series -> accumulator.add(state, series.values(), 0, steps));
-                    return accumulator.result(state);
+                    var group = new Accumulator.Group(accumulator, steps, memory, annotations);
+                    members.forEach(series -> add(series, group));
+                    return group.result(Labels.EMPTY, false);
                 });
     }
 
+    private void add(StepSeries series, Accumulator.Group group) {
+        group.add(series.values(), 0, steps);
+        for (int step = 0; series.hasHistograms() && step < steps; step++) {
+            var histogram = series.histogram(step);
+            if (histogram != null) {
+                QueryMemory.checkInterrupt();
+                memory.add(group.add(step, histogram));
+            }
+        }
+    }
+
+    /// Leaves the histograms out, and says so.
+    List<StepSeries> floats(String aggregation, List<StepSeries> all) {
+        if (all.stream().noneMatch(StepSeries::hasHistograms)) {
+            return all;
+        }
+        annotations.ignoreHistogram(aggregation);
+        return all.stream().map(series -> series.filter(series::hasFloat)).toList();
+    }
+
     List<StepSeries> quantile(double[] quantiles, List<StepSeries> all) {
+        annotations.checkQuantiles(quantiles);
         return reduce(
-                all,
+                floats("quantile", all),
                 members -> {
                     double[] result = members.getFirst().values();
                     Arrays.setAll(
@@ -64,7 +89,7 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory) {
                                         ? ABSENT
                                         : Statistics.quantile(quantiles[step], values);
                             });
-                    return result;
+                    return members.getFirst();
                 });
     }
 
@@ -107,10 +132,10 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory) {
                     if (kept.size() < count) {
                         kept.add(series);
                     } else if (count > 0 && order.compare(series, kept.element()) < 0) {
-                        kept.remove().values()[step] = ABSENT;
+                        kept.remove().remove(step);
                         kept.add(series);
                     } else {
-                        series.values()[step] = ABSENT;
+                        series.remove(step);
                     }
                 });
     }
@@ -123,12 +148,7 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory) {
         return all.stream()
                 .map(series -> {
                     double place = Integer.toUnsignedLong(series.labels().hashCode()) / 0x1p32;
-                    return series.map(
-                            false,
-                            (value, step) ->
-                                    place < ratios[step] || place >= 1 + ratios[step]
-                                            ? value
-                                            : ABSENT);
+                    return series.filter(step -> place < ratios[step] || place >= 1 + ratios[step]);
                 })
                 .toList();
     }
@@ -138,9 +158,14 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory) {
         var counts = new LinkedHashMap<Labels, StepSeries>();
         for (int step = 0; step < steps; step++) {
             for (var series : present(all, step).toList()) {
+                var histogram = series.histogram(step);
+                var text =
+                        histogram == null
+                                ? PromValues.plain(series.values()[step])
+                                : HistogramText.of(histogram);
                 var labels =
                         series.labels()
-                                .with(label, PromValues.plain(series.values()[step]))
+                                .with(label, text)
                                 .filter(name ->
                                         grouping.isKept(name)
                                                 || (!grouping.isWithout() && name.equals(label)));

@@ -2,7 +2,9 @@ package terrane.query.promql;
 
 import static terrane.core.scan.SampleSink.ABSENT;
 
+import terrane.core.histogram.NativeHistogram.ResetHint;
 import terrane.core.scan.TimeRange;
+import terrane.query.promql.Buckets.Statistic;
 import terrane.query.promql.PromExpr.Aggregation;
 import terrane.query.promql.PromExpr.Binary;
 import terrane.query.promql.PromExpr.Call;
@@ -15,6 +17,8 @@ import terrane.query.promql.PromExpr.Shift;
 import terrane.query.promql.PromExpr.Subquery;
 import terrane.query.promql.PromExpr.Text;
 import terrane.query.promql.PromExpr.ValueType;
+import terrane.query.promql.histogram.HistogramStatistics;
+import terrane.query.promql.histogram.PromAnnotations;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,6 +44,7 @@ public final class Evaluator {
     private final long lookback;
     private final QueryMemory memory;
     private final Comparator<Labels> topTies;
+    private final PromAnnotations annotations;
 
     public Evaluator(MetricStore store, Steps steps, long lookback, QueryMemory memory) {
         this(store, steps, lookback, memory, Comparator.naturalOrder());
@@ -52,11 +57,27 @@ public final class Evaluator {
             long lookback,
             QueryMemory memory,
             Comparator<Labels> topTies) {
+        this(store, steps, lookback, memory, topTies, new PromAnnotations());
+    }
+
+    private Evaluator(
+            MetricStore store,
+            Steps steps,
+            long lookback,
+            QueryMemory memory,
+            Comparator<Labels> topTies,
+            PromAnnotations annotations) {
+        this.annotations = annotations;
         this.topTies = topTies;
         this.store = store;
         this.steps = steps;
         this.lookback = lookback;
         this.memory = memory;
+    }
+
+    /// The warnings and infos of what was evaluated so far.
+    public PromAnnotations annotations() {
+        return annotations;
     }
 
     /// @return for a scalar one series without labels. Sorted by labels, unless an instant query
@@ -70,9 +91,7 @@ public final class Evaluator {
         var result =
                 StepSeries.merge(
                         vector(expression).stream()
-                                .map(series ->
-                                        new StepSeries(
-                                                series.finalLabels(), false, series.values())));
+                                .map(series -> series.with(series.finalLabels(), false)));
         return steps.count() == 1
                 ? result
                 : result.stream().sorted(Comparator.comparing(StepSeries::labels)).toList();
@@ -84,9 +103,7 @@ public final class Evaluator {
         if (expression instanceof Subquery subquery) {
             var inner = inner(subquery);
             long[] times = inner.steps.times();
-            found =
-                    inner.evaluate(subquery.inner()).stream()
-                            .map(series -> new RawSeries(series.labels(), times, series.values()));
+            found = inner.evaluate(subquery.inner()).stream().map(series -> series.at(times));
         } else {
             var selection = (Selection) expression;
             if (selection.edges() != Edges.PLAIN) {
@@ -113,7 +130,8 @@ public final class Evaluator {
         var computed =
                 switch (expression) {
                     case Constant(double value) -> generate(_ -> value);
-                    case Negation(var operand) -> map(vector(operand), (value, _) -> -value);
+                    case Negation(var operand) ->
+                            vector(operand).stream().map(Evaluator::negate).toList();
                     case Selection _ -> select(pushdown(expression).orElseThrow());
                     case Call call -> call(call);
                     case Aggregation aggregation -> aggregate(aggregation);
@@ -150,6 +168,12 @@ public final class Evaluator {
 
     private static List<StepSeries> map(List<StepSeries> all, StepSeries.Mapping mapping) {
         return all.stream().map(series -> series.map(true, mapping)).toList();
+    }
+
+    private static StepSeries negate(StepSeries series) {
+        series.map(true, (value, _) -> -value);
+        series.replaceHistograms(histogram -> histogram.times(-1));
+        return series.with(series.labels(), true);
     }
 
     /// A function over a selector.
@@ -195,6 +219,9 @@ public final class Evaluator {
                     "the %s modifier cannot be used with %s"
                             .formatted(edges.name().toLowerCase(Locale.ROOT), function.label()));
         }
+        if (function == RollupFunction.QUANTILE_OVER_TIME) {
+            annotations.checkQuantiles(parameters.getFirst());
+        }
         var ends = shift.apply(steps);
         if (function == RollupFunction.PREDICT_LINEAR) {
             // It predicts from the step on, not from the window's end.
@@ -214,14 +241,20 @@ public final class Evaluator {
 
     private Stream<RawSeries> read(Selection selection, Fragment.Task task)
             throws InterruptedException {
-        return store.read(selection.matchers(), task, memory).stream()
-                .sorted(Comparator.comparing(RawSeries::labels));
+        var all = store.read(selection.matchers(), task, memory);
+        all.forEach(series -> series.annotations().forEach(annotations::add));
+        return all.stream().sorted(Comparator.comparing(RawSeries::labels));
     }
 
     private List<StepSeries> select(Pushdown part) throws InterruptedException {
         boolean isNameDropped = part.rollup().function().isNameDropped();
         return read(part.selection(), new Fragment.Values(part.rollup()))
-                .map(series -> new StepSeries(series.labels(), isNameDropped, series.values()))
+                .map(series ->
+                        new StepSeries(
+                                series.labels(),
+                                isNameDropped,
+                                series.values(),
+                                series.histograms()))
                 .toList();
     }
 
@@ -241,7 +274,8 @@ public final class Evaluator {
                 new Steps(first * subquery.step(), subquery.step(), (int) count),
                 lookback,
                 memory,
-                topTies);
+                topTies,
+                annotations);
     }
 
     private List<StepSeries> overSubquery(Call call, Subquery subquery)
@@ -255,7 +289,8 @@ public final class Evaluator {
                                 subquery.range(),
                                 Edges.PLAIN,
                                 scalars(call.arguments())),
-                        memory);
+                        memory,
+                        annotations);
         var inner = inner(subquery);
         long[] times = inner.steps.times();
         var results = new ArrayList<StepSeries>();
@@ -265,23 +300,44 @@ public final class Evaluator {
                             series.labels(),
                             series.isNameDropped() || function.isNameDropped(),
                             steps.count());
-            var progress =
-                    new SampleWindow.Progress((values, from, to) ->
-                            System.arraycopy(values, from, result.values(), from, to - from));
-            window.add(progress, times, series.values(), 0, times.length, false);
+            var progress = new SampleWindow.Progress(series.labels().value(Labels.NAME), result);
+            pass(series, times, window, progress);
             window.end(progress);
             results.add(result);
         }
         return results;
     }
 
+    private static void pass(
+            StepSeries series, long[] times, SampleWindow window, SampleWindow.Progress progress) {
+        int from = 0;
+        for (int step = 0; series.hasHistograms() && step < times.length; step++) {
+            var histogram = series.histogram(step);
+            if (histogram != null) {
+                window.add(progress, times, series.values(), from, step, false);
+                // Several steps may have the one sample that tells of a reset.
+                var hint = histogram.isGauge() ? ResetHint.GAUGE : ResetHint.UNKNOWN;
+                window.add(progress, times[step], histogram.withHint(hint));
+                from = step + 1;
+            }
+        }
+        window.add(progress, times, series.values(), from, times.length, false);
+    }
+
     private List<StepSeries> aggregate(Aggregation aggregation) throws InterruptedException {
         var operand = aggregation.arguments().getLast();
         var parameter = aggregation.arguments().getFirst();
-        var local = new Aggregations(aggregation.grouping(), steps.count(), memory);
+        var local = new Aggregations(aggregation.grouping(), steps.count(), memory, annotations);
         return switch (aggregation.operator()) {
-            case "topk" -> local.first(scalar(parameter), -1, topTies, vector(operand));
-            case "bottomk" -> local.first(scalar(parameter), 1, Labels::compareTo, vector(operand));
+            case "topk" ->
+                    local.first(
+                            scalar(parameter), -1, topTies, local.floats("topk", vector(operand)));
+            case "bottomk" ->
+                    local.first(
+                            scalar(parameter),
+                            1,
+                            Labels::compareTo,
+                            local.floats("bottomk", vector(operand)));
             case "limitk" -> local.first(scalar(parameter), 0, Labels::compareTo, vector(operand));
             case "limit_ratio" -> Aggregations.share(scalar(parameter), vector(operand));
             case "quantile" -> local.quantile(scalar(parameter), vector(operand));
@@ -298,35 +354,36 @@ public final class Evaluator {
 
     private List<StepSeries> mergeGroups(Pushdown part, Accumulator accumulator, Grouping grouping)
             throws InterruptedException {
-        var states = new LinkedHashMap<Labels, double[]>();
-        read(part.selection(), new Fragment.Groups(part.rollup(), accumulator, grouping))
-                .forEach(group -> states.merge(group.labels(), group.values(), accumulator::merge));
-        return states.entrySet().stream()
-                .map(group ->
-                        new StepSeries(
-                                group.getKey(),
-                                part.rollup().function().isNameDropped(),
-                                accumulator.result(group.getValue())))
+        var groups = new LinkedHashMap<Labels, Accumulator.Group>();
+        var task = new Fragment.Groups(part.rollup(), accumulator, grouping);
+        // Each region sends a group's floats before its histograms, and sorting keeps that.
+        for (var state : read(part.selection(), task).toList()) {
+            var group = groups.get(state.labels());
+            if (group == null) {
+                groups.put(
+                        state.labels(),
+                        new Accumulator.Group(accumulator, state.values(), annotations));
+            } else {
+                group.merge(state);
+            }
+        }
+        boolean isNameDropped = part.rollup().function().isNameDropped();
+        return groups.entrySet().stream()
+                .map(group -> group.getValue().result(group.getKey(), isNameDropped))
                 .toList();
     }
 
     private List<StepSeries> binary(Binary binary) throws InterruptedException {
         var left = vector(binary.left());
         var right = vector(binary.right());
+        var match = new VectorMatch(binary, steps.count(), memory, annotations);
         boolean isLeftScalar = binary.left().type() == ValueType.SCALAR;
         if (!isLeftScalar && binary.right().type() != ValueType.SCALAR) {
-            return new VectorMatch(binary, steps.count(), memory).apply(left, right);
+            return match.apply(left, right);
         }
-        double[] scalar = (isLeftScalar ? left : right).getFirst().values();
-        StepSeries.Mapping mapping =
-                (value, step) ->
-                        isLeftScalar
-                                ? VectorMatch.value(binary, scalar[step], value, value)
-                                : VectorMatch.value(binary, value, scalar[step], value);
+        var scalar = (isLeftScalar ? left : right).getFirst();
         return (isLeftScalar ? right : left)
-                .stream()
-                        .map(series -> series.map(!VectorMatch.isFilter(binary), mapping))
-                        .toList();
+                .stream().map(series -> match.apply(series, scalar, isLeftScalar)).toList();
     }
 
     private List<StepSeries> call(Call call) throws InterruptedException {
@@ -353,8 +410,8 @@ public final class Evaluator {
                         .toList();
         return switch (call.function()) {
             case "absent" -> absent(call, series);
-            case "sort" -> series.stream().sorted(Aggregations.byValue(1, 0)).toList();
-            case "sort_desc" -> series.stream().sorted(Aggregations.byValue(-1, 0)).toList();
+            case "sort" -> sort(series, 1);
+            case "sort_desc" -> sort(series, -1);
             case "sort_by_label" -> LabelFunctions.sort(series, texts);
             case "sort_by_label_desc" -> LabelFunctions.sort(series, texts).reversed();
             case "label_replace" -> LabelFunctions.replace(series, texts, memory);
@@ -376,6 +433,18 @@ public final class Evaluator {
         };
     }
 
+    private static List<StepSeries> sort(List<StepSeries> all, int sign) {
+        return all.stream()
+                .map(series -> series.hasHistograms() ? series.filter(series::hasFloat) : series)
+                .sorted(Aggregations.byValue(sign, 0))
+                .toList();
+    }
+
+    private StepSeries timestamps(StepSeries series) {
+        Arrays.setAll(series.values(), step -> series.has(step) ? steps.time(step) / 1e3 : ABSENT);
+        return new StepSeries(series.labels(), true, series.values());
+    }
+
     /// @param series the times of the steps if the call names none
     private List<StepSeries> compute(
             String function, List<StepSeries> series, List<double[]> scalars) {
@@ -387,12 +456,15 @@ public final class Evaluator {
             case "scalar" ->
                     generate(step -> {
                         var present =
-                                series.stream().filter(each -> each.has(step)).limit(2).toList();
+                                series.stream()
+                                        .filter(each -> each.hasFloat(step))
+                                        .limit(2)
+                                        .toList();
                         return present.size() == 1 ? present.getFirst().values()[step] : Double.NaN;
                     });
             case "min_of" -> generate(step -> Math.min(first[step], last[step]));
             case "max_of" -> generate(step -> Math.max(first[step], last[step]));
-            case "timestamp" -> map(series, (_, step) -> steps.time(step) / 1e3);
+            case "timestamp" -> series.stream().map(this::timestamps).toList();
             case "clamp" ->
                     map(
                             series,
@@ -405,22 +477,13 @@ public final class Evaluator {
                             (value, step) ->
                                     ValueFunctions.round(
                                             value, scalars.isEmpty() ? 1 : first[step]));
-            case "histogram_quantile" ->
-                    Buckets.evaluate(
-                            series, memory, (buckets, step) -> buckets.quantile(first[step]));
-            case "histogram_fraction" ->
-                    Buckets.evaluate(
-                            series,
-                            memory,
-                            (buckets, step) -> buckets.fraction(first[step], last[step]));
-            // These ignore all but native histograms, which Terrane refuses to store.
-            case "histogram_avg",
-                    "histogram_count",
-                    "histogram_sum",
-                    "histogram_stddev",
-                    "histogram_stdvar" ->
-                    List.of();
+            case "histogram_quantile" -> buckets(series, new Statistic.Quantile(first, _ -> true));
+            case "histogram_fraction" -> buckets(series, new Statistic.Fraction(first, last));
             default -> {
+                var statistic = HistogramStatistics.named(function);
+                if (statistic.isPresent()) {
+                    yield series.stream().map(each -> each.measure(statistic.get())).toList();
+                }
                 var operator =
                         ValueFunctions.math(function)
                                 .or(() -> ValueFunctions.calendar(function))
@@ -439,6 +502,13 @@ public final class Evaluator {
                         generate(step -> present.get(step) ? ABSENT : 1).getFirst().values()));
     }
 
+    private List<StepSeries> buckets(List<StepSeries> series, Statistic statistic) {
+        if (statistic instanceof Statistic.Quantile(var quantiles, _)) {
+            annotations.checkQuantiles(quantiles);
+        }
+        return Buckets.evaluate(series, statistic, memory, annotations);
+    }
+
     private List<StepSeries> quantiles(
             List<StepSeries> buckets, String label, List<double[]> quantiles) {
         LabelFunctions.checkName(label);
@@ -446,19 +516,12 @@ public final class Evaluator {
         for (double[] ofSteps : quantiles) {
             for (double quantile : Arrays.stream(ofSteps).distinct().toArray()) {
                 var text = PromValues.format(quantile).replaceFirst("^-?\\d+$", "$0.0");
-                Buckets.evaluate(
-                                buckets,
-                                memory,
-                                (each, step) ->
-                                        Double.compare(ofSteps[step], quantile) == 0
-                                                ? each.quantile(quantile)
-                                                : ABSENT)
-                        .forEach(series ->
-                                results.add(
-                                        new StepSeries(
-                                                series.labels().with(label, text),
-                                                true,
-                                                series.values())));
+                var statistic =
+                        new Statistic.Quantile(
+                                ofSteps, step -> Double.compare(ofSteps[step], quantile) == 0);
+                for (var series : buckets(buckets, statistic)) {
+                    results.add(series.with(series.labels().with(label, text), true));
+                }
             }
         }
         return StepSeries.merge(results.stream());

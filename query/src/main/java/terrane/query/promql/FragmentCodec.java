@@ -2,6 +2,7 @@ package terrane.query.promql;
 
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
+import terrane.core.histogram.HistogramCodec;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableCodec;
 import terrane.query.promql.PromExpr.Edges;
@@ -17,6 +18,12 @@ public final class FragmentCodec {
 
     /// A longer series is sent in pieces.
     private static final int PIECE_SAMPLES = 1 << 16;
+
+    /// A piece without values whose place is one of these adds something to the last series. Only a
+    /// region that has read native histograms sends them.
+    private static final int HISTOGRAM = 1;
+
+    private static final int ANNOTATIONS = 2;
 
     private FragmentCodec() {}
 
@@ -136,14 +143,37 @@ public final class FragmentCodec {
         for (var series : result) {
             int length = series.values().length;
             for (int from = 0; from == 0 || from < length; from += PIECE_SAMPLES) {
-                if (out.size() >= PART_BYTES) {
-                    parts.send(out.toBytes());
-                    out = new ByteWriter();
-                }
+                out = withRoom(out, parts);
                 piece(out, series, from, Math.min(length, from + PIECE_SAMPLES));
+            }
+            for (int place = 0; series.hasHistograms() && place < length; place++) {
+                out = withRoom(out, parts);
+                histogram(out, series, place);
+            }
+            if (!series.annotations().isEmpty()) {
+                out.varint(ANNOTATIONS).varint(0).list(series.annotations(), ByteWriter::string);
             }
         }
         parts.send(out.toBytes());
+    }
+
+    private static ByteWriter withRoom(ByteWriter out, PartSink parts) throws InterruptedException {
+        if (out.size() < PART_BYTES) {
+            return out;
+        }
+        parts.send(out.toBytes());
+        return new ByteWriter();
+    }
+
+    private static void histogram(ByteWriter out, RawSeries series, int place) {
+        var histogram = series.histogram(place);
+        if (histogram != null) {
+            boolean isRepeated = series.histograms().isRepeated(place);
+            out.varint(HISTOGRAM).varint(0).varint(place).bool(isRepeated);
+            if (!isRepeated) {
+                HistogramCodec.write(out, histogram);
+            }
+        }
     }
 
     private static void piece(ByteWriter out, RawSeries series, int from, int to) {
@@ -165,6 +195,10 @@ public final class FragmentCodec {
         while (in.remaining() > 0) {
             int from = in.varint32();
             int count = in.count(Double.BYTES);
+            if (from > 0 && count == 0) {
+                receiveMore(in, from, result, memory);
+                continue;
+            }
             if (from == 0) {
                 var labels = Labels.ofJson(in.string());
                 int times = in.varint32();
@@ -177,6 +211,22 @@ public final class FragmentCodec {
             if (series.times().length > 0) {
                 System.arraycopy(in.longs(count), 0, series.times(), from, count);
             }
+        }
+    }
+
+    private static void receiveMore(
+            ByteReader in, int kind, List<RawSeries> result, QueryMemory memory) {
+        var series = result.getLast();
+        switch (kind) {
+            case HISTOGRAM -> {
+                int place = in.varint32();
+                var histogram = in.bool() ? series.histogram(place - 1) : HistogramCodec.read(in);
+                memory.add(series.histograms().set(place, histogram));
+            }
+            case ANNOTATIONS ->
+                    result.set(
+                            result.size() - 1, series.withAnnotations(in.list(ByteReader::string)));
+            default -> throw in.corrupt("unknown piece " + kind);
         }
     }
 }

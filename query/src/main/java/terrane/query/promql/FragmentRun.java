@@ -4,7 +4,10 @@ import static terrane.core.scan.SampleSink.isAbsent;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.SampleSink;
+import terrane.query.promql.histogram.PromAnnotations;
+import terrane.query.promql.histogram.StepSink;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,10 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.DoubleStream;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /// Computes a [Fragment] from the samples of a region. For one thread at a time.
 ///
@@ -32,7 +33,9 @@ public final class FragmentRun implements SampleSink {
     private final Fragment fragment;
     private final QueryMemory memory;
     private final Predicate<Labels> isWanted;
-    private final Map<Labels, RawSeries> results = new LinkedHashMap<>();
+    private final PromAnnotations annotations = new PromAnnotations();
+    private final Map<Labels, StepSeries> results = new LinkedHashMap<>();
+    private final Map<Labels, Accumulator.Group> groups = new LinkedHashMap<>();
     private final List<SampleWindow.Progress> rollups = new ArrayList<>();
     private final List<Collected> collected = new ArrayList<>();
     private final Set<String> listed = new HashSet<>();
@@ -46,13 +49,22 @@ public final class FragmentRun implements SampleSink {
     /// one twin after the other, so they wait here until they can be put in order.
     private final Map<Integer, Collected> twins = new TreeMap<>();
 
-    private record Collected(Labels labels, LongStream.Builder times, DoubleStream.Builder values) {
+    /// @param histograms by their times
+    private record Collected(
+            Labels labels,
+            LongStream.Builder times,
+            DoubleStream.Builder values,
+            Map<Long, NativeHistogram> histograms) {
         Collected(Labels labels) {
-            this(labels, LongStream.builder(), DoubleStream.builder());
+            this(labels, LongStream.builder(), DoubleStream.builder(), new HashMap<>());
         }
 
         RawSeries build() {
-            return new RawSeries(labels, times.build().toArray(), values.build().toArray());
+            var series = new RawSeries(labels, times.build().toArray(), values.build().toArray());
+            for (int i = 0; !histograms.isEmpty() && i < series.times().length; i++) {
+                series.histograms().set(i, histograms.get(series.times()[i]));
+            }
+            return series;
         }
     }
 
@@ -63,10 +75,10 @@ public final class FragmentRun implements SampleSink {
         var rollup =
                 switch (fragment.task()) {
                     case Fragment.Values values -> values.rollup();
-                    case Fragment.Groups groups -> groups.rollup();
+                    case Fragment.Groups grouped -> grouped.rollup();
                     case Fragment.Listing _, Fragment.Samples _ -> null;
                 };
-        this.window = rollup == null ? null : new SampleWindow(rollup, memory);
+        this.window = rollup == null ? null : new SampleWindow(rollup, memory, annotations);
         this.keepsStaleMarkers =
                 fragment.source() instanceof Fragment.Source.Physical
                         && (rollup == null || rollup.needsStaleMarkers());
@@ -142,22 +154,9 @@ public final class FragmentRun implements SampleSink {
                 collected.add(new Collected(labels));
                 yield collected.size() - 1;
             }
-            case Fragment.Values(var rollup) -> {
-                double[] values =
-                        result(
-                                labels,
-                                () ->
-                                        memory.series(Labels.EMPTY, false, rollup.ends().count())
-                                                .values());
-                yield begin((computed, from, to) -> copyPresent(computed, values, from, to));
-            }
-            case Fragment.Groups(var rollup, var accumulator, var grouping) -> {
-                double[] state =
-                        result(
-                                labels.filter(grouping::isKept),
-                                () -> accumulator.newState(rollup.ends().count(), memory));
-                yield begin((computed, from, to) -> accumulator.add(state, computed, from, to));
-            }
+            case Fragment.Values(var rollup) ->
+                    begin(labels, result(labels, rollup.ends().count()));
+            case Fragment.Groups grouped -> begin(labels, group(labels, grouped));
         };
     }
 
@@ -174,28 +173,24 @@ public final class FragmentRun implements SampleSink {
         return value.isEmpty() || listed.contains(value);
     }
 
-    private static void copyPresent(double[] source, double[] target, int from, int to) {
-        for (int step = from; step < to; step++) {
-            if (!isAbsent(source[step])) {
-                target[step] = source[step];
-            }
-        }
-    }
-
-    private int begin(SampleWindow.Output output) {
+    private int begin(Labels labels, StepSink output) {
         memory.add(SERIES_BYTES);
-        rollups.add(new SampleWindow.Progress(output));
+        rollups.add(new SampleWindow.Progress(labels.value(Labels.NAME), output));
         return rollups.size() - 1;
     }
 
-    private double[] result(Labels labels, Supplier<double[]> values) {
-        return results.computeIfAbsent(
-                        labels,
-                        _ -> {
-                            memory.add(labels.sizeBytes());
-                            return new RawSeries(labels, new long[0], values.get());
-                        })
-                .values();
+    private StepSeries result(Labels labels, int steps) {
+        return results.computeIfAbsent(labels, _ -> memory.series(labels, false, steps));
+    }
+
+    private Accumulator.Group group(Labels member, Fragment.Groups task) {
+        return groups.computeIfAbsent(
+                member.filter(task.grouping()::isKept),
+                labels -> {
+                    memory.add(labels.sizeBytes());
+                    return new Accumulator.Group(
+                            task.accumulator(), task.rollup().ends().count(), memory, annotations);
+                });
     }
 
     private void list(Fragment.Listing listing, Labels labels) {
@@ -206,7 +201,7 @@ public final class FragmentRun implements SampleSink {
             shown = Labels.of(names);
         }
         if (shown.size() > 0 && results.size() < listing.limit()) {
-            result(shown, () -> new double[0]);
+            result(shown, 0);
             listed.add(labels.value(listing.only()));
         }
     }
@@ -219,6 +214,21 @@ public final class FragmentRun implements SampleSink {
         } else {
             pass(series, times, values, from, to);
         }
+    }
+
+    /// Only physical tables have histograms, so the series has no twin.
+    @Override
+    public void add(int series, long time, NativeHistogram histogram) {
+        if (window != null) {
+            window.add(rollups.get(series), time, histogram);
+            return;
+        }
+        QueryMemory.checkInterrupt();
+        memory.add(96 + histogram.sizeBytes());
+        var samples = collected.get(series);
+        samples.times().add(time);
+        samples.values().add(ABSENT);
+        samples.histograms().put(time, histogram);
     }
 
     private void pass(int series, long[] times, double[] values, int from, int to) {
@@ -253,8 +263,17 @@ public final class FragmentRun implements SampleSink {
 
     /// Call this once, after the scan.
     public List<RawSeries> result() {
-        var samples =
-                collected.stream().map(Collected::build).filter(each -> each.times().length > 0);
-        return Stream.concat(results.values().stream(), samples).toList();
+        var all = new ArrayList<RawSeries>();
+        long[] noTimes = {};
+        results.values().forEach(series -> all.add(series.at(noTimes)));
+        groups.forEach((labels, group) -> group.states(labels).forEach(all::add));
+        collected.stream()
+                .map(Collected::build)
+                .filter(each -> each.times().length > 0)
+                .forEach(all::add);
+        if (!all.isEmpty()) {
+            all.set(0, all.getFirst().withAnnotations(annotations.all()));
+        }
+        return all;
     }
 }

@@ -80,14 +80,13 @@ final class InfoJoin {
             var newest = newest(infos, step);
             if (series.has(step) && (isOptional || !newest.isEmpty())) {
                 parts.computeIfAbsent(
-                                        newest,
-                                        _ ->
-                                                memory.series(
-                                                        enrich(series.labels(), newest),
-                                                        series.isNameDropped(),
-                                                        series.values().length))
-                                .values()[step] =
-                        series.values()[step];
+                                newest,
+                                _ ->
+                                        memory.series(
+                                                enrich(series.labels(), newest),
+                                                series.isNameDropped(),
+                                                series.values().length))
+                        .copy(series, step);
             }
         }
         return parts.values();

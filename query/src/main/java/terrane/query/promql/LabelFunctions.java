@@ -98,10 +98,9 @@ public final class LabelFunctions {
                     "the value of a label gets too long: chars_max=" + VALUE_CHARS_MAX);
         }
         memory.add(length);
-        return new StepSeries(
+        return series.with(
                 series.labels().with(name, String.join("", parts)),
-                series.isNameDropped() && !name.equals(Labels.NAME),
-                series.values());
+                series.isNameDropped() && !name.equals(Labels.NAME));
     }
 
     /// Sorts so that `host2` comes before `host10`.

@@ -56,7 +56,7 @@ public final class QueryMemory implements AutoCloseable {
     }
 
     /// Ends a long computation if its query was ended.
-    static void checkInterrupt() {
+    public static void checkInterrupt() {
         if (Thread.currentThread().isInterrupted()) {
             throw TerraneException.rejected(ErrorCode.CANCELLED, "the query was cancelled");
         }

@@ -19,17 +19,40 @@ public record Rollup(
         Edges edges,
         List<double[]> parameters) {
     /// How long before its end a window needs samples.
-    long before() {
+    public long before() {
         return range + (range == 0 || edges != Edges.PLAIN ? lookback : 0);
     }
 
     /// How long after its end a window needs samples.
-    long after() {
+    public long after() {
         return edges == Edges.SMOOTHED ? lookback : 0;
     }
 
     TimeRange times() {
         return new TimeRange(ends.start() - before() + 1, ends.end() + after());
+    }
+
+    /// What the change between two samples is multiplied by, to extend it to the edges of their
+    /// window if the series seems to go on there.
+    ///
+    /// @param count the samples from the first to the last
+    /// @param start the first value of a counter; negative for a gauge
+    public double extrapolation(
+            long firstTime, long lastTime, int count, long end, double start, double change) {
+        double sampled = (double) (lastTime - firstTime);
+        double gaps = count - 1;
+        double toStart = (double) (firstTime - (end - range));
+        double toEnd = (double) (end - lastTime);
+        if (toStart * gaps >= 1.1 * sampled) {
+            toStart = sampled / gaps / 2;
+        }
+        if (change > 0 && start >= 0 && sampled * start < toStart * change) {
+            toStart = sampled * start / change; // it was never below zero
+        }
+        if (toEnd * gaps >= 1.1 * sampled) {
+            toEnd = sampled / gaps / 2;
+        }
+        return (sampled + toStart + toEnd) / sampled;
     }
 
     boolean needsStaleMarkers() {

@@ -5,7 +5,11 @@ import static terrane.core.scan.SampleSink.isAbsent;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.histogram.NativeHistogram;
 import terrane.query.promql.PromExpr.Edges;
+import terrane.query.promql.histogram.HistogramWindow;
+import terrane.query.promql.histogram.PromAnnotations;
+import terrane.query.promql.histogram.StepSink;
 
 import java.util.Arrays;
 
@@ -17,6 +21,7 @@ final class SampleWindow {
 
     private final Rollup rollup;
     private final QueryMemory memory;
+    private final PromAnnotations annotations;
     private final double[] results;
 
     /// For each step where its samples begin and end.
@@ -34,25 +39,25 @@ final class SampleWindow {
     /// Whether a value is less than the one before it.
     private boolean hasResets;
 
-    /// Gets the results of some steps.
-    interface Output {
-        void add(double[] results, int from, int to);
-    }
-
     /// How far one series is computed.
     static final class Progress {
-        private final Output output;
+        private final String metric;
+        private final StepSink output;
+        private @Nullable HistogramWindow histograms;
         private long[] times = {};
         private double[] values = {};
         private int nextStep;
 
-        Progress(Output output) {
+        /// @param metric its name, for warnings
+        Progress(String metric, StepSink output) {
+            this.metric = metric;
             this.output = output;
         }
     }
 
-    SampleWindow(Rollup rollup, QueryMemory memory) {
+    SampleWindow(Rollup rollup, QueryMemory memory, PromAnnotations annotations) {
         this.rollup = rollup;
+        this.annotations = annotations;
         this.memory = memory;
         memory.add(16L * rollup.ends().count());
         this.results = new double[rollup.ends().count()];
@@ -72,6 +77,19 @@ final class SampleWindow {
         append(moreTimes, moreValues, from, to, keepsStaleMarkers);
     }
 
+    void add(Progress series, long time, NativeHistogram histogram) {
+        select(series);
+        if (series.histograms == null) {
+            series.histograms =
+                    new HistogramWindow(rollup, series.metric, series.output, memory, annotations);
+        }
+        series.histograms.add(time, histogram);
+        if (series.histograms.isDue()) {
+            compute(series, time);
+            current = null;
+        }
+    }
+
     /// Computes the remaining steps of a series.
     void end(Progress series) {
         select(series);
@@ -84,7 +102,10 @@ final class SampleWindow {
         if (series.equals(before)) {
             return;
         }
-        if (before != null && count > 0) {
+        if (before != null && before.histograms != null) {
+            long last = count > 0 ? times[count - 1] : Long.MIN_VALUE;
+            compute(before, Math.max(last, before.histograms.lastTime()));
+        } else if (before != null && count > 0) {
             compute(before, times[count - 1]);
         }
         current = series;
@@ -122,11 +143,17 @@ final class SampleWindow {
         QueryMemory.checkInterrupt();
         var ends = rollup.ends();
         long before = rollup.before();
-        int step = findWindows(series.nextStep, known);
+        int step =
+                findWindows(series.nextStep, known, series.histograms == null ? count : count + 1);
         if (rollup.function() == RollupFunction.RATE && rollup.edges() == Edges.PLAIN) {
             computeRates(series.nextStep, step);
         } else {
             computeOthers(series.nextStep, step);
+        }
+        if (series.histograms != null) {
+            var floats =
+                    new HistogramWindow.Floats(times, values, firstSamples, endSamples, results);
+            series.histograms.compute(series.nextStep, step, floats);
         }
         int from = step > series.nextStep ? firstSamples[step - 1] : 0;
         series.output.add(results, series.nextStep, step);
@@ -143,15 +170,16 @@ final class SampleWindow {
 
     /// Finds the samples of each step whose window is complete.
     ///
+    /// @param limit the search ends with a window that begins at this sample
     /// @return the first step that is not
-    private int findWindows(int firstStep, long known) {
+    private int findWindows(int firstStep, long known, int limit) {
         var ends = rollup.ends();
         long before = rollup.before();
         long after = rollup.after();
         int from = 0;
         int to = 0;
         int step = firstStep;
-        for (; step < results.length && from < count && ends.time(step) + after < known; step++) {
+        for (; step < results.length && from < limit && ends.time(step) + after < known; step++) {
             from = behind(from, ends.time(step) - before);
             to = behind(to, ends.time(step) + after);
             firstSamples[step] = from;
@@ -265,8 +293,7 @@ final class SampleWindow {
 
     /// The change within a window, extended to its edges if the series seems to go on there.
     private double extrapolated(int from, int to, long end, boolean isCounter, double factor) {
-        double sampled = (double) (times[to - 1] - times[from]);
-        if (sampled == 0) {
+        if (times[to - 1] == times[from]) {
             return ABSENT;
         }
         double change =
@@ -275,22 +302,10 @@ final class SampleWindow {
                         + (isCounter && hasResets
                                 ? resets(values[from], from, to, values[to - 1])
                                 : 0);
-        double gaps = to - from - 1;
-        double toStart = (double) (times[from] - (end - rollup.range()));
-        double toEnd = (double) (end - times[to - 1]);
-        if (toStart * gaps >= 1.1 * sampled) {
-            toStart = sampled / gaps / 2;
-        }
-        if (isCounter
-                && change > 0
-                && values[from] >= 0
-                && sampled * values[from] < toStart * change) {
-            toStart = sampled * values[from] / change; // it was never below zero
-        }
-        if (toEnd * gaps >= 1.1 * sampled) {
-            toEnd = sampled / gaps / 2;
-        }
-        return change * ((sampled + toStart + toEnd) / sampled * factor);
+        double start = isCounter ? values[from] : -1;
+        double extension =
+                rollup.extrapolation(times[from], times[to - 1], to - from, end, start, change);
+        return change * (extension * factor);
     }
 
     /// What a counter has lost by starting again.

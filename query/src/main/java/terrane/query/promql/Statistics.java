@@ -3,14 +3,14 @@ package terrane.query.promql;
 import java.util.Arrays;
 
 /// Sums, means and quantiles of some values.
-final class Statistics {
+public final class Statistics {
     /// Values are multiplied by this if their sum overflows although their mean does not.
-    static final double SCALE = 0x1p-32;
+    public static final double SCALE = 0x1p-32;
 
     private Statistics() {}
 
     /// What `one + other` has lost by rounding (Knuth). NaN if the sum is not finite.
-    static double error(double one, double other, double sum) {
+    public static double error(double one, double other, double sum) {
         double part = sum - one;
         return (one - (sum - part)) + (other - part);
     }

@@ -5,6 +5,8 @@ import static terrane.core.scan.SampleSink.ABSENT;
 import terrane.query.promql.PromExpr.Binary;
 import terrane.query.promql.PromExpr.Cardinality;
 import terrane.query.promql.PromExpr.Matching;
+import terrane.query.promql.histogram.HistogramOperator;
+import terrane.query.promql.histogram.PromAnnotations;
 
 import java.util.BitSet;
 import java.util.HashMap;
@@ -14,19 +16,21 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
 
-/// Applies a binary operator to two instant vectors.
+/// Applies a binary operator to two instant vectors, or to one and a scalar.
 final class VectorMatch {
     private final Binary binary;
     private final Matching matching;
     private final int steps;
     private final QueryMemory memory;
+    private final HistogramOperator ofHistograms;
     private final boolean isSwapped;
     private final Map<Labels, StepSeries> results = new LinkedHashMap<>();
 
     /// The steps at which a match group or a result has had a match.
     private final Map<Labels, BitSet> matched = new HashMap<>();
 
-    VectorMatch(Binary binary, int steps, QueryMemory memory) {
+    VectorMatch(Binary binary, int steps, QueryMemory memory, PromAnnotations annotations) {
+        this.ofHistograms = new HistogramOperator(binary, memory, annotations);
         this.binary = binary;
         this.matching = binary.matching();
         this.steps = steps;
@@ -35,13 +39,29 @@ final class VectorMatch {
     }
 
     /// @param kept the result of a comparison that holds
-    static double value(Binary binary, double left, double right, double kept) {
+    private double value(double left, double right, double kept) {
         double value = binary.operator().apply(left, right);
-        return !isFilter(binary) ? value : value == 1 ? kept : ABSENT;
+        return !isFilter() ? value : value == 1 ? kept : ABSENT;
     }
 
-    static boolean isFilter(Binary binary) {
+    private boolean isFilter() {
         return binary.operator().isComparison() && !binary.isBool();
+    }
+
+    /// Applies the operator to a series and a scalar, which is on the left or on the right.
+    StepSeries apply(StepSeries series, StepSeries scalar, boolean isLeftScalar) {
+        var left = isLeftScalar ? scalar : series;
+        var right = isLeftScalar ? series : scalar;
+        QueryMemory.checkInterrupt();
+        double[] values = series.values();
+        for (int step = 0; step < steps; step++) {
+            if (series.hasFloat(step)) {
+                values[step] = value(left.values()[step], right.values()[step], values[step]);
+            } else if (series.histogram(step) != null) {
+                ofHistograms.apply(left, right, step, series);
+            }
+        }
+        return series.with(series.labels(), series.isNameDropped() || !isFilter());
     }
 
     List<StepSeries> apply(List<StepSeries> left, List<StepSeries> right) {
@@ -83,9 +103,7 @@ final class VectorMatch {
         return all.stream()
                 .map(series -> {
                     var present = matched.getOrDefault(group(series), new BitSet());
-                    return series.map(
-                            false,
-                            (value, step) -> present.get(step) == needsMatch ? value : ABSENT);
+                    return series.filter(step -> present.get(step) == needsMatch);
                 });
     }
 
@@ -163,8 +181,7 @@ final class VectorMatch {
                         _ ->
                                 memory.series(
                                         labels,
-                                        binary.isBool()
-                                                || (isFilter(binary) && many.isNameDropped()),
+                                        binary.isBool() || (isFilter() && many.isNameDropped()),
                                         steps));
         double[] left = (isSwapped ? one : many).values();
         double[] right = (isSwapped ? many : one).values();
@@ -185,7 +202,11 @@ final class VectorMatch {
                         "vector cannot contain metrics with the same labelset: " + labels);
             }
             used.set(step);
-            result.values()[step] = value(binary, left[step], right[step], left[step]);
+            if (many.hasFloat(step) && one.hasFloat(step)) {
+                result.values()[step] = value(left[step], right[step], left[step]);
+            } else {
+                ofHistograms.apply(isSwapped ? one : many, isSwapped ? many : one, step, result);
+            }
         }
     }
 

@@ -4,7 +4,6 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
-import terrane.core.scan.SampleSink;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
@@ -24,11 +23,11 @@ import terrane.query.promql.PromExpr;
 import terrane.query.promql.PromValues;
 import terrane.query.promql.RawSeries;
 import terrane.query.promql.Steps;
+import terrane.query.promql.histogram.PromAnnotations;
 import terrane.query.promql.parse.PromParser;
 
 import tools.jackson.core.JsonGenerator;
 
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -114,11 +113,19 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
     }
 
     static void success(ApiCall call, List<String> warnings, Consumer<JsonGenerator> data) {
+        success(call, warnings, List.of(), data);
+    }
+
+    private static void success(
+            ApiCall call, List<String> warnings, List<String> infos, Consumer<JsonGenerator> data) {
         call.streamJson(json -> {
             json.writeStartObject().writeStringProperty("status", "success").writeName("data");
             data.accept(json);
             if (!warnings.isEmpty()) {
                 json.writePOJOProperty("warnings", warnings);
+            }
+            if (!infos.isEmpty()) {
+                json.writePOJOProperty("infos", infos);
             }
             json.writeEndObject();
         });
@@ -184,8 +191,14 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
     private void answer(ApiCall call, PromExpr expression, Evaluator evaluator, Steps steps)
             throws InterruptedException {
         boolean isRange = steps.interval() > 0;
+        var annotations = evaluator.annotations();
         if (!isRange && expression instanceof PromExpr.Text(var text)) {
-            result(call, "string", 1, json -> point(json, steps.start(), text));
+            result(
+                    call,
+                    "string",
+                    1,
+                    annotations,
+                    json -> SeriesJson.point(json, steps.start(), text));
             return;
         }
         boolean isRaw = !isRange && expression.type() == PromExpr.ValueType.RANGE_VECTOR;
@@ -194,30 +207,37 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
                 isRaw
                         ? evaluator.samples(expression)
                         : evaluator.evaluate(expression).stream()
-                                .map(series ->
-                                        new RawSeries(series.labels(), times, series.values()))
+                                .map(series -> series.at(times))
                                 .toList();
         if (!isRange && expression.type() == PromExpr.ValueType.SCALAR) {
-            result(call, "scalar", 1, json -> points(json, all.getFirst()));
+            result(call, "scalar", 1, annotations, json -> SeriesJson.points(json, all.getFirst()));
             return;
         }
         result(
                 call,
                 isRange || isRaw ? "matrix" : "vector",
                 all.size(),
+                annotations,
                 json -> {
                     json.writeStartArray();
                     all.stream()
                             .limit(limit(call))
-                            .forEach(series -> write(json, series, isRange || isRaw));
+                            .forEach(series -> SeriesJson.write(json, series, isRange || isRaw));
                     json.writeEndArray();
                 });
     }
 
-    private void result(ApiCall call, String type, int size, Consumer<JsonGenerator> result) {
+    private void result(
+            ApiCall call,
+            String type,
+            int size,
+            PromAnnotations annotations,
+            Consumer<JsonGenerator> result) {
         success(
                 call,
-                warnings(call, size),
+                Stream.concat(warnings(call, size).stream(), annotations.warnings().stream())
+                        .toList(),
+                annotations.infos(),
                 json -> {
                     json.writeStartObject()
                             .writeStringProperty("resultType", type)
@@ -225,37 +245,6 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
                     result.accept(json);
                     json.writeEndObject();
                 });
-    }
-
-    private static void write(JsonGenerator json, RawSeries series, boolean isMatrix) {
-        json.writeStartObject().writeObjectPropertyStart("metric");
-        series.labels().toMap().forEach(json::writeStringProperty);
-        json.writeEndObject();
-        if (isMatrix) {
-            points(json.writeArrayPropertyStart("values"), series);
-            json.writeEndArray();
-        } else {
-            points(json.writeName("value"), series);
-        }
-        json.writeEndObject();
-    }
-
-    private static void points(JsonGenerator json, RawSeries series) {
-        for (int i = 0; i < series.times().length; i++) {
-            if (!SampleSink.isAbsent(series.values()[i])) {
-                point(json, series.times()[i], PromValues.format(series.values()[i]));
-            }
-        }
-    }
-
-    private static void point(JsonGenerator json, long millis, String value) {
-        json.writeStartArray();
-        if (millis % 1_000 == 0) {
-            json.writeNumber(millis / 1_000);
-        } else {
-            json.writeNumber(BigDecimal.valueOf(millis, 3));
-        }
-        json.writeString(value).writeEndArray();
     }
 
     private void series(ApiCall call) throws InterruptedException {

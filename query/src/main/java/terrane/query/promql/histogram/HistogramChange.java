@@ -1,0 +1,137 @@
+package terrane.query.promql.histogram;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.histogram.NativeHistogram;
+import terrane.core.histogram.NativeHistogram.ResetHint;
+import terrane.query.promql.PromExpr.Edges;
+import terrane.query.promql.Rollup;
+import terrane.query.promql.RollupFunction;
+
+/// Computes `rate` and its kin over a window that has only histograms. A method returns null if the
+/// window has no result.
+record HistogramChange(
+        Rollup rollup, HistogramSamples samples, String metric, PromAnnotations annotations) {
+    private boolean isCounter() {
+        return rollup.function() == RollupFunction.RATE
+                || rollup.function() == RollupFunction.INCREASE
+                || rollup.function() == RollupFunction.IRATE;
+    }
+
+    /// For `irate` and `idelta`.
+    @Nullable NativeHistogram last(int to) {
+        var change = between(to - 2, to);
+        double seconds = (samples.time(to - 1) - samples.time(to - 2)) / 1e3;
+        return change == null || !isCounter() ? change : change.dividedBy(seconds);
+    }
+
+    /// For `rate`, `increase` and `delta`.
+    @Nullable NativeHistogram overWindow(int from, int to, long end) {
+        double factor = rollup.function() == RollupFunction.RATE ? 1e3 / rollup.range() : 1;
+        if (rollup.edges() != Edges.PLAIN) {
+            var change = betweenEdges(from, to, end);
+            return change == null ? null : change.times(factor);
+        }
+        var change = to - from < 2 ? null : between(from, to);
+        if (change == null) {
+            return null;
+        }
+        return change.times(
+                factor
+                        * rollup.extrapolation(
+                                samples.time(from),
+                                samples.time(to - 1),
+                                to - from,
+                                end,
+                                isCounter() ? samples.get(from).count() : -1,
+                                change.count()));
+    }
+
+    /// From the first of two or more samples to the last.
+    private @Nullable NativeHistogram between(int from, int to) {
+        checkKind(from, to);
+        // What was counted before an early reset has no part in the result, nor have its buckets.
+        boolean isFromZero = samples.isReset(from + 1);
+        var last = samples.get(to - 1);
+        var change = isFromZero ? last : subtract(last, samples.get(from));
+        return plusResets(change, from + 2, to);
+    }
+
+    private @Nullable NativeHistogram betweenEdges(int from, int to, long end) {
+        long start = end - rollup.range();
+        if (samples.time(to - 1) <= start || samples.time(from) > end) {
+            return null;
+        }
+        checkKind(from, to);
+        var left = edge(from, to, start);
+        var right = edge(from, to, end);
+        if (left == null || right == null) {
+            return null;
+        }
+        int first = Math.max(from + 1, samples.behind(from, start));
+        int behind = Math.min(to, samples.behind(from, end - 1) + 1);
+        boolean isSmoothed = rollup.edges() == Edges.SMOOTHED;
+        // A smoothed edge before a reset is counted from zero already.
+        boolean isPastReset = isSmoothed && samples.time(first - 1) < start;
+        return plusResets(
+                subtract(right, left),
+                isPastReset ? first + 1 : first,
+                isSmoothed ? behind : Math.min(behind, samples.behind(from, end)));
+    }
+
+    /// The value at a time: the last one, or if the selector is smoothed, one between that and the
+    /// next.
+    @Nullable NativeHistogram edge(int from, int to, long time) {
+        int next = samples.behind(from, time);
+        int last = Math.max(from, next - 1);
+        if (rollup.edges() != Edges.SMOOTHED || next >= to || samples.time(last) >= time) {
+            return samples.get(last);
+        }
+        double share =
+                (double) (time - samples.time(last)) / (samples.time(next) - samples.time(last));
+        if (samples.isReset(next)) {
+            return samples.get(next).times(share);
+        }
+        return areCompatible(samples.get(last), samples.get(next), "addition")
+                ? samples.get(last).combine(samples.get(next), (a, b) -> a + (b - a) * share)
+                : null;
+    }
+
+    /// Adds what the counter has lost before each of some samples.
+    private @Nullable NativeHistogram plusResets(
+            @Nullable NativeHistogram change, int from, int to) {
+        var total = change;
+        for (int i = from; i < to && total != null; i++) {
+            if (samples.isReset(i)) {
+                var lost = samples.get(i - 1);
+                total = areCompatible(total, lost, "addition") ? total.plus(lost) : null;
+            }
+        }
+        return total == null ? null : total.withHint(ResetHint.GAUGE);
+    }
+
+    private @Nullable NativeHistogram subtract(NativeHistogram later, NativeHistogram earlier) {
+        return areCompatible(later, earlier, "subtraction") ? later.minus(earlier) : null;
+    }
+
+    private boolean areCompatible(NativeHistogram one, NativeHistogram other, String operation) {
+        if (one.isCustom() != other.isCustom()) {
+            annotations.warnOfMixedSchemas(PromAnnotations.forMetric(metric));
+            return false;
+        }
+        annotations.checkBounds(one, other, operation);
+        return true;
+    }
+
+    private void checkKind(int from, int to) {
+        if (isCounter()
+                ? samples.hasGauge(from, to)
+                : !samples.get(from).isGauge() || !samples.get(to - 1).isGauge()) {
+            annotations.warn(
+                    "this native histogram metric is not a "
+                            + (isCounter() ? "counter: \"" : "gauge: \"")
+                            + metric
+                            + '"');
+        }
+    }
+}

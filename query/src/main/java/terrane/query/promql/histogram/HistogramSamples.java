@@ -1,0 +1,124 @@
+package terrane.query.promql.histogram;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.histogram.NativeHistogram;
+import terrane.query.promql.PromExpr.Edges;
+import terrane.query.promql.QueryMemory;
+import terrane.query.promql.Rollup;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// The histograms of one series that the incomplete windows of a [Rollup] need, in order of time.
+///
+/// Most functions need only the histograms at the edges of windows and around resets. Of the others
+/// this keeps the time alone, so that the increase of a week holds a few histograms of a series.
+final class HistogramSamples {
+    private static final int SAMPLE_BYTES = 40;
+
+    private final Rollup rollup;
+    private final QueryMemory memory;
+    private final boolean findsResets;
+    private final boolean needsAll;
+    private final List<Sample> samples = new ArrayList<>();
+
+    /// @param isReset whether the counter has started again since the sample before
+    private record Sample(long time, @Nullable NativeHistogram histogram, boolean isReset) {
+        long sizeBytes() {
+            return SAMPLE_BYTES + (histogram == null ? 0 : histogram.sizeBytes());
+        }
+    }
+
+    HistogramSamples(Rollup rollup, QueryMemory memory) {
+        this.rollup = rollup;
+        this.memory = memory;
+        this.findsResets =
+                switch (rollup.function()) {
+                    case RATE, INCREASE, IRATE, RESETS -> true;
+                    default -> false;
+                };
+        this.needsAll =
+                switch (rollup.function()) {
+                    case IRATE, IDELTA, CHANGES, SUM_OVER_TIME, AVG_OVER_TIME -> true;
+                    default -> rollup.edges() != Edges.PLAIN;
+                };
+    }
+
+    int size() {
+        return samples.size();
+    }
+
+    long time(int place) {
+        return samples.get(place).time();
+    }
+
+    boolean isReset(int place) {
+        return samples.get(place).isReset();
+    }
+
+    /// @param place at the edge of a window, or beside a reset, unless the function needs all
+    NativeHistogram get(int place) {
+        return Objects.requireNonNull(samples.get(place).histogram());
+    }
+
+    /// Whether some of these samples is a gauge.
+    boolean hasGauge(int from, int to) {
+        for (int place = from; place < to; place++) {
+            var histogram = samples.get(place).histogram();
+            if (histogram != null && histogram.isGauge()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void add(long time, NativeHistogram histogram) {
+        int last = size() - 1;
+        var sample =
+                new Sample(
+                        time,
+                        histogram,
+                        findsResets && last >= 0 && histogram.isResetSince(get(last)));
+        long bytes = sample.sizeBytes();
+        if (!needsAll
+                && last >= 1
+                && !sample.isReset()
+                && !isReset(last)
+                && get(last).isGauge() == histogram.isGauge()
+                && !hasEdge(time(last - 1), time)) {
+            bytes -= get(last).sizeBytes();
+            samples.set(last, new Sample(time(last), null, false));
+        }
+        memory.add(bytes);
+        samples.add(sample);
+    }
+
+    /// Whether a window begins or ends between two times, or at one of them.
+    private boolean hasEdge(long from, long to) {
+        return hasEnd(from, to) || hasEnd(from + rollup.before(), to + rollup.before());
+    }
+
+    private boolean hasEnd(long from, long to) {
+        var ends = rollup.ends();
+        long step = ends.interval() == 0 ? 0 : Math.ceilDiv(from - ends.start(), ends.interval());
+        long end = ends.time(Math.clamp(step, 0, ends.count() - 1));
+        return end >= from && end <= to;
+    }
+
+    /// The first sample from `from` on that is later than a time.
+    int behind(int from, long time) {
+        int at = from;
+        while (at < size() && time(at) <= time) {
+            at++;
+        }
+        return at;
+    }
+
+    void dropUntil(long time) {
+        var dropped = samples.subList(0, behind(0, time));
+        memory.add(-dropped.stream().mapToLong(Sample::sizeBytes).sum());
+        dropped.clear();
+    }
+}
