@@ -3,21 +3,15 @@ package terrane.query.execute;
 import org.apache.arrow.c.ArrowArrayStream;
 import org.apache.arrow.c.Data;
 import org.apache.arrow.vector.ipc.ArrowStreamReader;
-import org.jspecify.annotations.Nullable;
 
 import terrane.core.Quoting;
 import terrane.core.table.Column;
 import terrane.duckdb.DuckSession;
-import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TableScan;
-import terrane.query.sql.system.InformationSchemaTable;
-import terrane.query.sql.system.VirtualRow;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -88,43 +82,5 @@ public final class ArrowLoad {
                             .formatted(scan.relation(), counted));
         }
         return true;
-    }
-
-    /// Replaces the empty relation by one with rows; they are few.
-    static boolean virtual(
-            DuckSession session, SelectPlan.VirtualScan scan, List<? extends VirtualRow> rows)
-            throws SQLException {
-        String marks =
-                scan.table().columns().stream().map(_ -> "?").collect(Collectors.joining(", "));
-        String sql = "INSERT INTO temp.main." + scan.relation() + " VALUES (" + marks + ")";
-        try (var insert = session.connection().prepareStatement(sql)) {
-            for (var row : rows) {
-                for (int i = 0; i < row.cells().size(); i++) {
-                    insert.setObject(
-                            i + 1, value(row.cells().get(i), scan.table().columns().get(i)));
-                }
-                insert.addBatch();
-            }
-            if (!rows.isEmpty()) {
-                var _ = insert.executeBatch();
-            }
-        }
-        return true;
-    }
-
-    private static @Nullable Object value(
-            @Nullable Object cell, InformationSchemaTable.VirtualColumn column) {
-        return switch (column.type().kind()) {
-            case UINT64 -> cell == null ? null : Long.toUnsignedString((Long) cell);
-            case TIMESTAMP_MILLISECOND, TIMESTAMP_NANOSECOND ->
-                    cell == null ? null : time((Long) cell, column.type().unitsPerSecond());
-            default -> cell;
-        };
-    }
-
-    private static LocalDateTime time(long value, long unitsPerSecond) {
-        long nanos = Math.floorMod(value, unitsPerSecond) * (1_000_000_000L / unitsPerSecond);
-        return LocalDateTime.ofEpochSecond(
-                Math.floorDiv(value, unitsPerSecond), (int) nanos, ZoneOffset.UTC);
     }
 }

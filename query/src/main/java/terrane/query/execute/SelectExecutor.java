@@ -142,7 +142,7 @@ public final class SelectExecutor {
         }
         for (var scan : plan.virtual()) {
             var rows = InformationSchemaRows.rows(scan.table(), tables, virtual);
-            session.run(() -> ArrowLoad.virtual(session, scan, rows));
+            VirtualLoad.fill(session, scan, rows);
         }
         for (var scan : plan.scans()) {
             load(session, scan, source);
