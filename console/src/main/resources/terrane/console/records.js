@@ -3,13 +3,16 @@ import {count} from "./format.js";
 import {order} from "./live.js";
 import {nameOf} from "./model.js";
 
+// Datanodes take turns at a record that blocks its region. What the operator has typed must outlast that.
+const keyOf = record => `${record.region_id} ${record.offset} ${record.blocking ? "" : record.peer}`;
+
 export function Records({cluster}) {
   const {records, skipped} = cluster, name = id => {
     const region = cluster.regions.find(one => one.id === id);
     return region ? nameOf(region) : `region ${id}`;
   };
   return html`<section class="page"><h2>Unreadable records <small>a region stops at a record of the log that it cannot read, rather than lose it</small></h2>
-      ${records.length ? records.map(record => html`<${Record} key=${`${record.region_id} ${record.offset} ${record.peer}`} record=${record} name=${name(record.region_id)}/>`) : html`<p class="empty good">✓ Every record of the log can be read.</p>`}</section>
+      ${records.length ? records.map(record => html`<${Record} key=${keyOf(record)} record=${record} name=${name(record.region_id)}/>`) : html`<p class="empty good">✓ Every record of the log can be read.</p>`}</section>
     ${skipped.length ? html`<section class="page"><h2>Given up <small>these regions go on without the rows of these records</small></h2>
       <div class="scroll"><table><thead><tr><th>region</th><th>offsets</th></tr></thead><tbody>${skipped.map(([id, offsets]) => html`<tr key=${id}><td><b>${name(id)}</b></td><td><code>${offsets.join(", ")}</code></td></tr>`)}</tbody></table></div></section>` : null}`;
 }
