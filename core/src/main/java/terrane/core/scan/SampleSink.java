@@ -19,6 +19,11 @@ public interface SampleSink {
         return Double.doubleToRawLongBits(value) == ABSENT_BITS;
     }
 
+    /// Which series are wanted, as far as that is known beforehand.
+    default SeriesChoice choice() {
+        return SeriesChoice.ALL;
+    }
+
     /// Is called once for each series that is wanted, and maybe again for others. The series may
     /// have no samples of the times in question.
     ///

@@ -2,6 +2,7 @@ package terrane.engine.aggregate;
 
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
+import terrane.core.scan.SeriesChoice;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -13,6 +14,7 @@ import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 import terrane.engine.series.DataFileRows;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.MemtableRows;
+import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
 import terrane.engine.series.WantedSeries;
 
@@ -66,7 +68,9 @@ public final class RegionAggregation {
         this.schema = schema;
         this.timeId = schema.timeIndex().id();
         this.files = files;
-        this.wanted = new WantedSeries(request.conditions(), files.pages());
+        this.wanted =
+                new WantedSeries(
+                        new SeriesSelector(schema, request.conditions(), SeriesChoice.ALL, files));
         boolean[] isDouble = new boolean[request.aggregates().size()];
         for (int i = 0; i < isDouble.length; i++) {
             var column = schema.column(request.aggregates().get(i).columnId());
@@ -95,7 +99,7 @@ public final class RegionAggregation {
     public record LocalFile(String name, Path path) {}
 
     private DataFileIndex index(LocalFile dataFile) throws IOException {
-        return files.index(dataFile.name(), dataFile.path(), schema);
+        return wanted.selector().index(dataFile.name(), dataFile.path());
     }
 
     /// Whether the aggregated columns stand in the file as they are now. A column may have come
@@ -119,6 +123,9 @@ public final class RegionAggregation {
         var separation = new SourceSeparation(schema, files.pages());
         for (int i = 0; i < dataFiles.size(); i++) {
             var index = index(dataFiles.get(i));
+            if (index.series().isSelection()) {
+                return false; // to merge its few series takes less than to compare all
+            }
             for (int other = 0; other < i; other++) {
                 var before = index(dataFiles.get(other));
                 if (!separation.holds(dataFiles.get(other), before, dataFiles.get(i), index)) {
@@ -141,9 +148,9 @@ public final class RegionAggregation {
         return true;
     }
 
-    private SeriesGroups groups(Object source, SeriesTable.View series) {
+    private SeriesGroups groups(SeriesTable.View series) {
         return groupsOfSeries.computeIfAbsent(
-                series, _ -> SeriesGroups.of(wanted.of(source, series), series, request, states));
+                series, _ -> SeriesGroups.of(wanted.of(series), series, request, states));
     }
 
     /// Adds rows of a data file. No other part may have versions of them.
@@ -160,7 +167,7 @@ public final class RegionAggregation {
             addKnown(counter.count(dataFile, index, times));
             return;
         }
-        var groups = groups(index.seriesName(), index.series());
+        var groups = groups(index.series());
         tasks.add(
                 groups,
                 states ->
@@ -182,7 +189,7 @@ public final class RegionAggregation {
         if (addAll(times, memtable.times(), memtable.rowCount())) {
             return;
         }
-        var groups = groups(memtable.identity(), memtable.series());
+        var groups = groups(memtable.series());
         if (!memtable.isUnique()) {
             addUnsorted(memtable, times, groups);
             return;

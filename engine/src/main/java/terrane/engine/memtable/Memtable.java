@@ -10,6 +10,7 @@ import terrane.core.table.TableSchema;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -53,6 +54,7 @@ public final class Memtable {
     /// @param tagsTo where its tags end
     /// @param isDelete whether the rows delete what has their tags and time
     /// @param series the memtable's numbers of the batch's series
+    /// @param ranges as [#ranges] of these; null if they are too few to be worth it
     record Batch(
             WalOffset offset,
             byte[] bytes,
@@ -60,7 +62,25 @@ public final class Memtable {
             int tagsTo,
             boolean isDelete,
             int[] series,
+            @Nullable BitSet ranges,
             TimeRange times) {
+        /// So many series with neighbouring numbers are a range.
+        private static final int RANGE_SERIES = 256;
+
+        /// The ranges in which some series lie. Clients send their series in about the same order
+        /// each time, so those of a record lie in few.
+        static BitSet ranges(int[] series) {
+            var ranges = new BitSet();
+            int last = -1;
+            for (int number : series) {
+                if (number / RANGE_SERIES != last) {
+                    last = number / RANGE_SERIES;
+                    ranges.set(last);
+                }
+            }
+            return ranges;
+        }
+
         static Batch of(WalOffset offset, PackedBatch rows, int[] series, TimeRange times) {
             return new Batch(
                     offset,
@@ -69,6 +89,7 @@ public final class Memtable {
                     rows.tagsTo(),
                     rows.isDelete(),
                     series,
+                    series.length < RANGE_SERIES ? null : ranges(series),
                     times);
         }
 
@@ -77,7 +98,10 @@ public final class Memtable {
         }
 
         private long sizeBytes() {
-            return BATCH_BYTES + bytes.length + 4L * series.length;
+            return BATCH_BYTES
+                    + bytes.length
+                    + 4L * series.length
+                    + (ranges == null ? 0 : ranges.size() / Byte.SIZE);
         }
     }
 

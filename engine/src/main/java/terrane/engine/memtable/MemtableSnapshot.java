@@ -6,6 +6,7 @@ import terrane.core.table.TableSchema;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -166,6 +167,35 @@ public final class MemtableSnapshot {
             count += batch.rowCount();
         }
         return cuts;
+    }
+
+    /// As [#batches(TimeRange, IntPredicate)], but passes most records without a look at their
+    /// series.
+    ///
+    /// @param numbers of the wanted series
+    public List<BatchColumns> batches(TimeRange wanted, int[] numbers) {
+        var ranges = Memtable.Batch.ranges(numbers);
+        var isWanted = new BitSet();
+        Arrays.stream(numbers).forEach(isWanted::set);
+        var found = new ArrayList<BatchColumns>();
+        for (var batch : batches) {
+            var own = batch.ranges();
+            if (batch.times().overlaps(wanted)
+                    && (own == null || own.intersects(ranges))
+                    && hasAny(batch, isWanted)) {
+                found.add(new BatchColumns(batch, batch.packed(), series));
+            }
+        }
+        return found;
+    }
+
+    private static boolean hasAny(Memtable.Batch batch, BitSet isWanted) {
+        for (int number : batch.series()) {
+            if (isWanted.get(number)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// The rows of each record that may have some of these times and series.

@@ -5,10 +5,14 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.rows.Dictionary;
 import terrane.core.rows.PackedBatch;
 import terrane.core.table.ColumnType;
+import terrane.engine.index.SeriesFilter;
+import terrane.engine.index.SeriesPostings;
+import terrane.engine.index.UsedCodes;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Numbers the series of one memtable, from 0 in the order in which they come. A series is a set of
@@ -33,7 +37,8 @@ public final class SeriesTable {
     private final int[] seen = new int[4 * SECTIONS_MAX];
 
     private int replaced;
-    private View view = new View(0, List.of());
+    private final SeriesPostings postings = new SeriesPostings();
+    private View view = new View(0, List.of(), postings);
     private final List<Tag> tags = new ArrayList<>();
     private int count;
 
@@ -80,9 +85,44 @@ public final class SeriesTable {
         private final int count;
         private final List<TagView> tags;
 
+        /// Shared with the later views of a memtable. Null in a selection.
+        private final @Nullable SeriesPostings postings;
+
+        /// All series of a file.
         public View(int count, List<TagView> tags) {
+            this(count, tags, new SeriesPostings());
+        }
+
+        private View(int count, List<TagView> tags, @Nullable SeriesPostings postings) {
             this.count = count;
             this.tags = tags;
+            this.postings = postings;
+        }
+
+        /// Only those series of a source that an index has found for one query.
+        public static View selection(int count, List<TagView> tags) {
+            return new View(count, tags, null);
+        }
+
+        public boolean isSelection() {
+            return postings == null;
+        }
+
+        /// The numbers of the series that meet some conditions, ascending. Not for a selection.
+        public int[] find(SeriesFilter filter) {
+            return Objects.requireNonNull(postings).find(filter, tags, count);
+        }
+
+        /// Some of these series, numbered from 0.
+        public View select(int[] numbers) {
+            var selected = new ArrayList<TagView>();
+            for (var tag : tags) {
+                int[] codes = new int[numbers.length];
+                Arrays.setAll(codes, i -> tag.codes[numbers[i]]);
+                byte[][] values = UsedCodes.renumber(codes, code -> tag.values[code]);
+                selected.add(new TagView(tag.columnId, tag.type, values, values.length, codes));
+            }
+            return selection(numbers.length, selected);
         }
 
         public int count() {
@@ -95,14 +135,20 @@ public final class SeriesTable {
 
         /// @return the tag column, or null in every series if it is not here
         public Optional<TagView> tag(int columnId) {
-            return tags.stream().filter(tag -> tag.columnId() == columnId).findFirst();
+            for (var tag : tags) {
+                if (tag.columnId() == columnId) {
+                    return Optional.of(tag);
+                }
+            }
+            return Optional.empty();
         }
     }
 
     /// @param values the first `valueCount` are in use
     /// @param codes the first [View#count] are in use
     public record TagView(
-            int columnId, ColumnType type, byte[][] values, int valueCount, int[] codes) {}
+            int columnId, ColumnType type, byte[][] values, int valueCount, int[] codes)
+            implements SeriesPostings.Tag {}
 
     SeriesTable() {}
 
@@ -129,7 +175,8 @@ public final class SeriesTable {
                                         tag.values.shared(),
                                         tag.values.size(),
                                         tag.codes))
-                        .toList());
+                        .toList(),
+                postings);
     }
 
     /// The numbers of the batch's series, in the batch's order. Not to be changed.

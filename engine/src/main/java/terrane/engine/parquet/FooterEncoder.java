@@ -4,6 +4,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32;
@@ -28,6 +29,9 @@ final class FooterEncoder {
     /// Says that the filters also have the parts of words. It stands before their positions.
     static final String WORD_PARTS = "terrane_word_parts";
 
+    /// The key of a [ParquetFooter.IndexPlace].
+    static final String SERIES_INDEX = "terrane_series_index";
+
     static final int ZSTD = 6;
     private static final int UNCOMPRESSED = 0;
     private static final int REQUIRED = 0;
@@ -38,6 +42,7 @@ final class FooterEncoder {
     private final PageLayout layout;
     private final ColumnChunk[][] chunks;
     private final SortedMap<Integer, WordFilters> filters;
+    private final Optional<ParquetFooter.IndexPlace> seriesIndex;
     private final PageBuffer out = new PageBuffer();
     private final ThriftWriter thrift = new ThriftWriter(out);
 
@@ -47,7 +52,9 @@ final class FooterEncoder {
             List<FileColumn> columns,
             PageLayout layout,
             ColumnChunk[][] chunks,
-            SortedMap<Integer, WordFilters> filters) {
+            SortedMap<Integer, WordFilters> filters,
+            Optional<ParquetFooter.IndexPlace> seriesIndex) {
+        this.seriesIndex = seriesIndex;
         this.filters = filters;
         this.schema = schema;
         this.columns = columns;
@@ -292,7 +299,9 @@ final class FooterEncoder {
     }
 
     private void encodeMetadata() {
-        thrift.list(5, ThriftWriter.STRUCT, filters.isEmpty() ? 3 : 4 + filters.size());
+        int entries = filters.isEmpty() ? 3 : 4 + filters.size();
+        thrift.list(5, ThriftWriter.STRUCT, entries + (seriesIndex.isPresent() ? 1 : 0));
+        seriesIndex.ifPresent(place -> encodeEntry(SERIES_INDEX, place.encode()));
         if (!filters.isEmpty()) {
             encodeEntry(WORD_PARTS, "1");
         }

@@ -16,12 +16,14 @@ public final class PageLayout {
     private int pageCount;
     private int[] groupEnds = new int[4];
     private int groupCount;
+    private int seriesCount;
 
     private PageLayout() {}
 
     /// @param seriesEnds the row behind each series, ascending; only the first `seriesCount` count
     public static PageLayout of(int[] seriesEnds, int seriesCount) {
         var layout = new PageLayout();
+        layout.seriesCount = seriesCount;
         int start = 0; // of the page
         int whole = 0; // where the last series ends that is in the page with its last row
         for (int i = 0; i < seriesCount; i++) {
@@ -68,6 +70,10 @@ public final class PageLayout {
 
     public int rowCount() {
         return pageCount == 0 ? 0 : pageEnds[pageCount - 1];
+    }
+
+    int seriesCount() {
+        return seriesCount;
     }
 
     int pageCount() {

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.zip.CRC32;
 
 /// Compresses pages and writes them one behind the other.
@@ -15,12 +16,20 @@ final class PageOutput implements Closeable {
     static final int DATA_PAGE = 0;
     static final int DICTIONARY_PAGE = 2;
 
+    /// Begins a frame of Zstandard that decoders skip (RFC 8878, 3.1.2). Its length follows.
+    private static final int SKIPPABLE_FRAME = 0x184D_2A50;
+
     private final FileChannel file;
     private final PageCompressor compressor;
     private final CRC32 checksum = new CRC32();
     private final PageBuffer out = new PageBuffer();
     private final ThriftWriter header = new ThriftWriter(out);
     private long drainedBytes;
+
+    /// What the next page carries behind its compressed content.
+    private byte[] attachment = new byte[0];
+
+    private long attachmentPosition;
 
     /// @param compressor is closed with this
     PageOutput(Path path, PageCompressor compressor) throws IOException {
@@ -31,6 +40,16 @@ final class PageOutput implements Closeable {
 
     long position() {
         return drainedBytes + out.size;
+    }
+
+    /// Has the next page, which must be a dictionary, carry bytes that readers of Parquet skip.
+    void attach(byte[] bytes) {
+        attachment = bytes;
+    }
+
+    /// Where the bytes of [#attach] stand, once that page is written.
+    long attachmentPosition() {
+        return attachmentPosition;
     }
 
     void dictionaryPage(ColumnChunk chunk, PageBuffer values, int count) throws IOException {
@@ -57,18 +76,35 @@ final class PageOutput implements Closeable {
         }
         byte[] content = chunk.isCompressed ? compressor.bytes : raw.bytes;
         length = chunk.isCompressed ? length : raw.size;
+        if (attachment.length > 0) {
+            content = withAttachment(content, length);
+            length = content.length;
+        }
         checksum.reset();
         checksum.update(content, 0, length);
         int start = out.size;
         header(header, type, raw.size, length, (int) checksum.getValue(), encoding, count);
         int headerBytes = out.size - start;
         out.raw(content, length);
+        if (attachment.length > 0) {
+            attachmentPosition = position() - attachment.length;
+            attachment = new byte[0];
+        }
         chunk.rawBytes += headerBytes + raw.size;
         chunk.compressedBytes += headerBytes + length;
         if (out.size >= BUFFER_BYTES) {
             drain();
         }
         return headerBytes + length;
+    }
+
+    private byte[] withAttachment(byte[] frame, int length) {
+        int at = length + 2 * Integer.BYTES;
+        byte[] both = Arrays.copyOf(frame, Math.addExact(at, attachment.length));
+        PageBuffer.putInt(both, length, SKIPPABLE_FRAME);
+        PageBuffer.putInt(both, length + Integer.BYTES, attachment.length);
+        System.arraycopy(attachment, 0, both, at, attachment.length);
+        return both;
     }
 
     /// Writes the header of a page. It is in no checksum, so the reader compares every byte.

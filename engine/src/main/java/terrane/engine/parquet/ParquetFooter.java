@@ -19,6 +19,9 @@ public final class ParquetFooter {
     /// Enough for most files, so that one read suffices.
     private static final int TAIL_BYTES = 1 << 16;
 
+    /// About what a footer takes for each column of a row group.
+    private static final long CHUNK_BYTES = 400;
+
     private FileColumn[] columns = new FileColumn[0];
     private int[] groupEnds = new int[0];
 
@@ -33,11 +36,39 @@ public final class ParquetFooter {
 
     private final Map<Integer, WordFilters> filters = new HashMap<>();
     private boolean hasWordParts;
+    private Optional<IndexPlace> seriesIndex = Optional.empty();
 
     private ParquetFooter() {}
 
     /// Bytes of a file, up to and without the last.
     public record Extent(long start, long end) {}
+
+    /// Where the index of series lies.
+    ///
+    /// @param rootLength of its last block
+    public record IndexPlace(long position, int length, int rootLength) {
+        String encode() {
+            return position + "," + length + "," + rootLength;
+        }
+
+        static IndexPlace decode(String text) {
+            String[] parts = text.split(",", -1);
+            return new IndexPlace(
+                    Long.parseLong(parts[0]),
+                    Integer.parseInt(parts[1]),
+                    Integer.parseInt(parts[2]));
+        }
+    }
+
+    /// Empty if the file has few series, or an older release wrote it.
+    public Optional<IndexPlace> seriesIndex() {
+        return seriesIndex;
+    }
+
+    /// About what this takes in memory.
+    public long sizeBytes() {
+        return CHUNK_BYTES * (groupEnds.length + 1) * columns.length;
+    }
 
     /// Everything behind the pages: what [#read] needs.
     public Extent tail(RangeReader file) throws IOException {
@@ -192,6 +223,8 @@ public final class ParquetFooter {
             in.field(2);
             if (key.equals(FooterEncoder.TYPES)) {
                 decodeTypes(value.split("\n", -1));
+            } else if (key.equals(FooterEncoder.SERIES_INDEX)) {
+                seriesIndex = Optional.of(IndexPlace.decode(value));
             } else if (key.equals(FooterEncoder.WORD_PARTS)) {
                 hasWordParts = true;
             } else if (key.startsWith(FooterEncoder.WORDS)) {

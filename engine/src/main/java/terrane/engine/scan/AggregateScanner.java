@@ -22,6 +22,7 @@ import terrane.engine.region.SourceFile;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.SampleScan;
 import terrane.engine.series.SeriesRequest;
+import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesShare;
 
 import java.io.IOException;
@@ -115,14 +116,32 @@ public final class AggregateScanner implements AutoCloseable {
         try {
             int threads = Math.min(SAMPLE_THREADS_MAX, Runtime.getRuntime().availableProcessors());
             var series = SeriesRequest.of(request, region.schema());
-            var shares =
-                    runAll(
-                                    List.<Callable<List<SeriesShare>>>of(() ->
-                                            SeriesShare.divide(series, slices, threads, files)))
-                            .getFirst();
+            var first = sinks.get();
+            var selector =
+                    new SeriesSelector(
+                            region.schema(), series.tagConditions(), first.choice(), files);
+            Callable<List<SeriesShare>> begin =
+                    () -> {
+                        var shares = SeriesShare.divide(series, slices, threads, selector);
+                        if (shares.size() > 1) {
+                            return shares;
+                        }
+                        // To wake another thread would take as long as many a query.
+                        var scan =
+                                new SampleScan(
+                                        request,
+                                        region.schema(),
+                                        shares.getFirst(),
+                                        selector,
+                                        first,
+                                        files);
+                        region.rowsRead().add(scan.run(slices));
+                        return List.of();
+                    };
             var scans = new ArrayList<Callable<Long>>();
-            for (var share : shares) {
-                var scan = new SampleScan(request, region.schema(), share, sinks.get(), files);
+            for (var share : runAll(List.of(begin)).getFirst()) {
+                var sink = scans.isEmpty() ? first : sinks.get();
+                var scan = new SampleScan(request, region.schema(), share, selector, sink, files);
                 scans.add(() -> scan.run(slices));
             }
             runAll(scans).forEach(region.rowsRead()::add);
@@ -194,7 +213,7 @@ public final class AggregateScanner implements AutoCloseable {
     /// See [RegionEngine#prepare].
     public void prepare(SourceFile file, TableSchema schema) throws InterruptedException {
         try {
-            pool.submit(() -> files.index(file.file().name(), file.path(), schema)).get();
+            pool.submit(() -> files.prepare(file.file().name(), file.path(), schema)).get();
         } catch (ExecutionException e) {
             throw failure(e.getCause());
         }

@@ -40,7 +40,8 @@ public final class RegionScanner {
             List<SourceFile> files,
             List<MemtableSnapshot> memtables) {
         var plan =
-                new ScanPlanner(spec, new RegionEngine.RegionSources(schema, files, memtables), 0);
+                new ScanPlanner(
+                        spec, new RegionEngine.RegionSources(schema, files, memtables), 0, caches);
         var query =
                 new DuckQuery(plan.sql(), plan.stream().stream().toList(), List.of(), true, caches);
         var format = ScanParts.format(RowScanner.columns(spec, schema));
@@ -54,7 +55,7 @@ public final class RegionScanner {
         for (var relation : relations) {
             var selects = new ArrayList<String>();
             for (var region : relation.regions()) {
-                var plan = new ScanPlanner(relation.spec(), region, streams.size());
+                var plan = new ScanPlanner(relation.spec(), region, streams.size(), caches);
                 selects.add(plan.relation());
                 plan.stream().ifPresent(streams::add);
             }

@@ -11,10 +11,13 @@ import terrane.engine.memtable.StoredColumn;
 import terrane.engine.region.ParquetColumns;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
+import terrane.engine.series.FileCaches;
 import terrane.engine.series.SeriesRequest;
+import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
 import terrane.engine.series.WordSearch;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,8 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Generates the SQL by which DuckDB scans one region. DuckDB itself reads the times in which a
-/// single file has all rows. It gets the others from one [SeriesStream], which merges the versions
-/// of each row (decision 0041).
+/// single file has all rows, unless an index finds the few series that are wanted. It gets the
+/// others from one [SeriesStream], which merges the versions of each row (decision 0041).
 ///
 /// Conditions on key and time are applied before merging, because all versions of a row have the
 /// same key and time. Conditions on fields are applied after merging: otherwise an old version
@@ -47,7 +50,8 @@ final class ScanPlanner {
     private final Optional<SeriesStream.Source> stream;
 
     /// @param number tells the region from the others of the query
-    ScanPlanner(ScanRequest spec, RegionEngine.RegionSources region, int number) {
+    ScanPlanner(
+            ScanRequest spec, RegionEngine.RegionSources region, int number, FileCaches caches) {
         this.spec = spec;
         this.schema = region.schema();
         this.outputs = RowScanner.columns(spec, schema).stream().map(StoredColumn::of).toList();
@@ -57,7 +61,7 @@ final class ScanPlanner {
         SequencedSet<StoredColumn> needed = new LinkedHashSet<>(outputs);
         fields.forEach(predicate -> needed.add(stored(predicate.columnId())));
         this.plain = List.copyOf(needed);
-        var slices = addFiles(region);
+        var slices = addFiles(region, SeriesSelector.of(SeriesRequest.of(spec, schema), caches));
         this.stream = slices.isEmpty() ? Optional.empty() : Optional.of(source(number, slices));
         stream.ifPresent(
                 source -> selects.add("SELECT %s FROM %s".formatted(names(plain), source.name())));
@@ -66,7 +70,7 @@ final class ScanPlanner {
     /// Adds a SELECT for the times that DuckDB reads itself.
     ///
     /// @return the other times
-    private List<SeriesSlice> addFiles(RegionEngine.RegionSources region) {
+    private List<SeriesSlice> addFiles(RegionEngine.RegionSources region, SeriesSelector selector) {
         var whole = new ArrayList<SourceFile>();
         var slices = new ArrayList<SeriesSlice>();
         for (var group : Overlap.groups(spec.times(), region.files(), region.memtables())) {
@@ -74,7 +78,8 @@ final class ScanPlanner {
             if (!isUnique
                     || !searches.isEmpty()
                     || !group.memtables().isEmpty()
-                    || group.hasDeletes(region.memtables())) {
+                    || group.hasDeletes(region.memtables())
+                    || isSelective(selector, group.files().getFirst())) {
                 slices.addAll(
                         RowScanner.slices(group, region.memtables(), RowScanner.MEMTABLE_ROWS));
             } else if (group.hasWholeFiles(spec.times())) {
@@ -87,6 +92,14 @@ final class ScanPlanner {
             selects.add(parquet(plain, whole, spec.times()));
         }
         return slices;
+    }
+
+    private static boolean isSelective(SeriesSelector selector, SourceFile file) {
+        try {
+            return selector.isSelective(file.file().name(), file.path());
+        } catch (IOException e) {
+            throw AggregateScanner.failure(e);
+        }
     }
 
     private SeriesStream.Source source(int number, List<SeriesSlice> slices) {

@@ -3,8 +3,12 @@ package terrane.engine.scan;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.scan.Predicate;
+import terrane.core.scan.SeriesChoice;
+import terrane.engine.index.FileIndexWriter;
+import terrane.engine.memtable.SeriesTable;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.series.FileCaches;
+import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.WantedSeries;
 
 import java.util.List;
@@ -22,20 +26,29 @@ final class SmallScan {
     /// @param conditions on tags
     static boolean isSmall(
             List<Predicate> conditions, RegionEngine.RegionSources region, FileCaches files) {
-        var wanted = new WantedSeries(conditions, files.pages());
+        var wanted =
+                new WantedSeries(
+                        new SeriesSelector(region.schema(), conditions, SeriesChoice.ALL, files));
         long rows = 0;
         for (var source : region.files()) {
             var file = source.file();
             var index = files.indexes().known(file.name());
-            if (index.isEmpty()) {
-                return false; // to read it takes some milliseconds
+            if (index.isEmpty() || hasMany(index.get().series(), region)) {
+                return false; // to read it, or to find its postings, takes some milliseconds
             }
-            rows += wanted.rowsOf(index.get().seriesName(), index.get().series(), file.rowCount());
+            rows += wanted.rowsOf(index.get().series(), file.rowCount());
         }
         for (var memtable : region.memtables()) {
-            rows += wanted.rowsOf(memtable.identity(), memtable.series(), memtable.rowCount());
+            if (hasMany(memtable.series(), region)) {
+                return false;
+            }
+            rows += wanted.rowsOf(memtable.series(), memtable.rowCount());
         }
         return rows <= ROWS_MAX;
+    }
+
+    private static boolean hasMany(SeriesTable.View series, RegionEngine.RegionSources region) {
+        return FileIndexWriter.isWorthwhile(region.schema(), series.count());
     }
 
     /// Does the work now.

@@ -14,6 +14,7 @@ import terrane.engine.region.RegionEngine;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.RunWriter;
 import terrane.engine.series.SeriesRequest;
+import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
 import terrane.engine.series.SliceReader;
 import terrane.engine.series.SliceReader.Part;
@@ -238,7 +239,7 @@ public final class TextScanner implements AutoCloseable {
                     }
                 }
             }
-            var wanted = new WantedSeries(request.tagConditions(), files.pages());
+            var wanted = new WantedSeries(SeriesSelector.of(request, files));
             var reader = SliceReader.open(request, slice, wanted, files);
             openReaders.add(reader);
             return reader;

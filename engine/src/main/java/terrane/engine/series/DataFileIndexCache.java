@@ -30,36 +30,31 @@ import java.util.stream.IntStream;
 public final class DataFileIndexCache {
     private static final long BYTES_MAX = HeapLimit.of(256L << 20, 16);
 
-    /// About what a footer takes for each column of a row group.
-    private static final long CHUNK_BYTES = 400;
+    /// About what the postings of a series take once queries have asked for them.
+    private static final long POSTINGS_BYTES = 12;
 
     /// What the value of a tag takes besides its bytes.
     private static final long VALUE_BYTES = 24;
 
     /// @param series as a memtable has them
-    /// @param seriesName the same for all files that share `series`
-    public record DataFileIndex(
-            ParquetFooter footer, SeriesIndex index, SeriesTable.View series, String seriesName) {
+    public record DataFileIndex(ParquetFooter footer, SeriesIndex index, SeriesTable.View series) {
         /// Without the series.
         private long sizeBytes() {
-            return 4L * index.seriesCount()
-                    + CHUNK_BYTES * (footer.groupCount() + 1) * footer.columns().size();
+            return 4L * index.seriesCount() + footer.sizeBytes();
         }
     }
 
     /// The series of some files. Equal to another one with the same tags in the same order.
     private static final class SharedSeries {
         private final SeriesTable.View series;
-        private final String name;
         private final int hash;
         private final long sizeBytes;
         private int files;
 
-        SharedSeries(SeriesTable.View series, String name) {
+        SharedSeries(SeriesTable.View series) {
             this.series = series;
-            this.name = name;
             int mixed = series.count();
-            long bytes = 0;
+            long bytes = POSTINGS_BYTES * series.count();
             for (var tag : series.tags()) {
                 mixed =
                         31 * (31 * mixed + Arrays.hashCode(tag.codes()))
@@ -121,8 +116,8 @@ public final class DataFileIndexCache {
         if (known.isPresent()) {
             return known.get();
         }
-        var read = read(name, file, schema);
-        var series = new SharedSeries(read.series(), name);
+        var read = read(file, schema);
+        var series = new SharedSeries(read.series());
         lock.lock();
         try {
             return known(name).orElseGet(() -> add(name, read, series));
@@ -134,7 +129,7 @@ public final class DataFileIndexCache {
     /// The caller holds the lock.
     private DataFileIndex add(String name, DataFileIndex read, SharedSeries own) {
         var shared = distinctSeries.computeIfAbsent(own, _ -> own);
-        var index = new DataFileIndex(read.footer(), read.index(), shared.series, shared.name);
+        var index = new DataFileIndex(read.footer(), read.index(), shared.series);
         indexes.put(name, new Entry(index, shared));
         sizeBytes += index.sizeBytes() + (shared.files++ == 0 ? shared.sizeBytes : 0);
         while (sizeBytes > BYTES_MAX && indexes.size() > 1) {
@@ -148,8 +143,7 @@ public final class DataFileIndexCache {
         return index;
     }
 
-    private static DataFileIndex read(String name, RangeReader file, TableSchema schema)
-            throws IOException {
+    private static DataFileIndex read(RangeReader file, TableSchema schema) throws IOException {
         var footer = ParquetFooter.read(file);
         try (var reader = new ParquetReader(file, footer)) {
             var columns = schema.tags();
@@ -167,10 +161,7 @@ public final class DataFileIndexCache {
                 tags.add(new SeriesTable.TagView(ids[i], type, values, values.length, codes));
             }
             return new DataFileIndex(
-                    footer,
-                    index.withoutTags(),
-                    new SeriesTable.View(index.seriesCount(), tags),
-                    name);
+                    footer, index.withoutTags(), new SeriesTable.View(index.seriesCount(), tags));
         }
     }
 

@@ -51,7 +51,7 @@ public final class LastRows {
         var withTime = new ArrayList<>(columns);
         withTime.add(request.schema().timeIndex());
         this.rows = new RowCollector(request, withTime);
-        this.series = new NewSeries(request, files.pages());
+        this.series = new NewSeries(SeriesSelector.of(request, files));
     }
 
     public int count() {
@@ -86,13 +86,13 @@ public final class LastRows {
 
     /// The series whose group is not found yet.
     private final class NewSeries extends WantedSeries {
-        NewSeries(SeriesRequest request, ScanCache cache) {
-            super(request.tagConditions(), cache);
+        NewSeries(SeriesSelector selector) {
+            super(selector);
         }
 
         @Override
-        public BitSet of(Object source, SeriesTable.View series) {
-            var wanted = super.of(source, series);
+        public BitSet of(SeriesTable.View series) {
+            var wanted = super.of(series);
             int[] numbers =
                     groupOfSeries.computeIfAbsent(series, _ -> groups.numbers(series, wanted));
             for (int i = wanted.nextSetBit(0); i >= 0; i = wanted.nextSetBit(i + 1)) {

@@ -28,9 +28,16 @@ public final class MemtableRows implements SortedSource {
     private final TableSchema schema;
     private final ScanCache cache;
     private final MemtableBlock block;
+    private final SeriesSelector.@Nullable Selection selection;
     private @Nullable TimePage times;
 
-    private MemtableRows(Part part, TableSchema schema, ScanCache cache) {
+    /// @param selection null for all series
+    MemtableRows(
+            Part part,
+            TableSchema schema,
+            ScanCache cache,
+            SeriesSelector.@Nullable Selection selection) {
+        this.selection = selection;
         this.records = part.records;
         this.place = part.from;
         this.schema = schema;
@@ -43,7 +50,7 @@ public final class MemtableRows implements SortedSource {
     /// @param isBlock whether they are many enough to be sorted
     public record Part(MemtableSnapshot records, int from, int to, boolean isBlock) {
         public MemtableRows rows(TableSchema schema, ScanCache cache) {
-            return new MemtableRows(this, schema, cache);
+            return new MemtableRows(this, schema, cache, null);
         }
     }
 
@@ -120,17 +127,21 @@ public final class MemtableRows implements SortedSource {
 
     @Override
     public SeriesTable.View series() {
-        return records.series();
+        return selection == null ? records.series() : selection.series();
     }
 
     @Override
     public int firstRow(int series) {
-        return block.firstRow(series);
+        return block.firstRow(number(series));
     }
 
     @Override
     public int endRow(int series) {
-        return block.endRow(series);
+        return block.endRow(number(series));
+    }
+
+    private int number(int series) {
+        return selection == null ? series : selection.numbers()[series];
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 
 /// Some rows of a memtable, sorted when it is made. Rows with equal tags and times stay in the
 /// order of the log. A column is decoded for all of them at once.
@@ -70,6 +71,18 @@ final class MemtableSource implements SeriesSource {
             List<Column> columns,
             TimeRange range,
             IntPredicate isWanted) {
+        this(series, records, columns, range, isWanted, IntUnaryOperator.identity());
+    }
+
+    /// @param series some of the memtable's, among them all that are wanted
+    /// @param numberOf a series among `series`, for its number in the memtable
+    MemtableSource(
+            SeriesTable.View series,
+            List<BatchColumns> records,
+            List<Column> columns,
+            TimeRange range,
+            IntPredicate isWanted,
+            IntUnaryOperator numberOf) {
         this.series = series;
         this.columns = columns;
         this.decoded = new ColumnValues[columns.size()];
@@ -87,8 +100,9 @@ final class MemtableSource implements SeriesSource {
             for (int i = 0; i < rows.length; i++) {
                 if (range.contains(recordTimes[i])) {
                     times[rowCount + count] = recordTimes[i];
-                    seriesOfRow[rowCount + count] = numbers[i];
-                    ends[numbers[i]]++;
+                    int number = numberOf.applyAsInt(numbers[i]);
+                    seriesOfRow[rowCount + count] = number;
+                    ends[number]++;
                     rows[count++] = rows[i];
                 }
             }

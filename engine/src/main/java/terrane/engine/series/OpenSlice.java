@@ -8,6 +8,7 @@ import terrane.engine.memtable.SeriesTable;
 import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.RangeReader;
+import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -17,12 +18,17 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 
 /// The rows of a [SeriesSlice], by series. Only the rows of one series are compared, and only if
 /// several sources have some.
 final class OpenSlice implements Closeable {
     /// With a smaller part of a file's series it is faster to read just these.
     private static final int SERIES_SHARE = 16;
+
+    /// Each block of a memtable has a number for each series. With fewer rows of each, a selection
+    /// is read from the records.
+    private static final long BLOCK_ROWS_MIN = 4;
 
     private final SeriesRequest request;
     private final List<WordSearch> searches;
@@ -58,10 +64,7 @@ final class OpenSlice implements Closeable {
                 opened.add(file, slice.times(), series, files);
             }
             for (var memtable : slice.memtables()) {
-                var chosen = series.of(memtable.identity(), memtable.series());
-                if (!chosen.isEmpty()) {
-                    opened.add(memtable, slice, chosen, files.pages());
-                }
+                opened.add(memtable, slice, series, files.pages());
             }
             opened.match();
             return opened;
@@ -69,6 +72,63 @@ final class OpenSlice implements Closeable {
             opened.close();
             throw e;
         }
+    }
+
+    private void add(
+            MemtableSnapshot memtable, SeriesSlice slice, WantedSeries series, ScanCache pages) {
+        var selection =
+                searches.isEmpty()
+                        ? series.selector().select(memtable.series())
+                        : Optional.<SeriesSelector.Selection>empty();
+        var chosen = series.of(selection.map(some -> some.series()).orElse(memtable.series()));
+        if (chosen.isEmpty()) {
+            return;
+        }
+        if (selection.isEmpty()) {
+            add(memtable, slice, chosen, pages);
+            return;
+        }
+        var times = slice.times();
+        boolean hasBlocks =
+                slice.hasBlocks()
+                        && memtable.isUnique()
+                        && memtable.rowCount() >= BLOCK_ROWS_MIN * memtable.series().count();
+        if (!hasBlocks) {
+            add(memtable, times, selection.get(), chosen);
+            return;
+        }
+        for (var part : MemtableRows.parts(memtable, times)) {
+            if (part.isBlock()) {
+                var rows = new MemtableRows(part, request.schema(), pages, selection.get());
+                wanted.add(chosen);
+                sources.add(new SharedPageSource(rows, request.columns(), times));
+            } else {
+                add(part.records(), times, selection.get(), chosen);
+            }
+        }
+    }
+
+    private void add(
+            MemtableSnapshot records,
+            TimeRange times,
+            SeriesSelector.Selection selection,
+            BitSet chosen) {
+        int[] numbers = chosen.stream().map(series -> selection.numbers()[series]).toArray();
+        var found = records.batches(times, numbers);
+        if (found.isEmpty()) {
+            return;
+        }
+        var isWanted = new BitSet(numbers[numbers.length - 1] + 1);
+        Arrays.stream(numbers).forEach(isWanted::set);
+        wanted.add(chosen);
+        sources.add(
+                new MemtableSource(
+                        selection.series(),
+                        found,
+                        request.columns(),
+                        times,
+                        isWanted::get,
+                        number -> Arrays.binarySearch(selection.numbers(), number)));
     }
 
     private void add(MemtableSnapshot memtable, SeriesSlice slice, BitSet chosen, ScanCache pages) {
@@ -115,43 +175,40 @@ final class OpenSlice implements Closeable {
                 new TimeRange(
                         own.from() >= times.from() ? Long.MIN_VALUE : times.from(),
                         own.to() <= times.to() ? Long.MAX_VALUE : times.to());
-        var known = files.indexes().known(name);
-        if (known.isPresent()) {
-            var chosen = series.of(known.get().seriesName(), known.get().series());
-            if (chosen.isEmpty()) {
-                return;
-            }
-            int timeId = request.columns().get(SeriesRequest.TIME).id();
-            var rows = new DataFileRows(name, local.path(), known.get(), timeId, files.pages());
-            boolean hasFewSeries =
-                    SERIES_SHARE * chosen.cardinality() < known.get().series().count();
-            // A scan of many series adds no pages to the cache, but a filter uses those that are
-            // there.
-            boolean isFilter = !request.rowConditions().isEmpty();
-            if ((hasFewSeries
-                            || series.isReadAgain()
-                            || (isFilter && rows.isCached(request.columns())))
-                    && hasSharedPages(known.get().footer())) {
-                wanted.add(chosen);
-                sources.add(new SharedPageSource(rows, request.columns(), range));
-                return;
-            }
+        var index = series.selector().index(name, local.path());
+        var chosen = series.of(index.series());
+        if (chosen.isEmpty()) {
+            return;
         }
-        var file = RangeReader.open(local.path());
-        try {
-            var index = files.indexes().get(name, file, request.schema());
-            var chosen = series.of(index.seriesName(), index.series());
-            if (chosen.isEmpty()) {
-                file.close();
-                return;
-            }
-            wanted.add(chosen);
-            sources.add(
-                    new FileSource(name, file, index, request.columns(), range, files.openFiles()));
-        } catch (IOException | RuntimeException e) {
-            file.close();
-            throw e;
+        int timeId = request.columns().get(SeriesRequest.TIME).id();
+        var rows = new DataFileRows(name, local.path(), index, timeId, files.pages());
+        // A scan of many series adds no pages to the cache, but a filter uses those that are there.
+        boolean isFilter = !request.rowConditions().isEmpty();
+        boolean isShared =
+                series.isReadAgain()
+                        || hasFewSeries(index, chosen)
+                        || (isFilter && rows.isCached(request.columns()));
+        var source =
+                isShared && hasSharedPages(index.footer())
+                        ? new SharedPageSource(rows, request.columns(), range)
+                        : new FileSource(
+                                name,
+                                RangeReader.open(local.path()),
+                                index,
+                                request.columns(),
+                                range,
+                                files.openFiles());
+        wanted.add(chosen);
+        sources.add(source);
+    }
+
+    private static boolean hasFewSeries(DataFileIndex index, BitSet chosen) {
+        if (!index.series().isSelection()) {
+            return SERIES_SHARE * chosen.cardinality() < index.series().count();
         }
+        var places = index.index();
+        long rows = chosen.stream().map(at -> places.endRow(at) - places.firstRow(at)).sum();
+        return SERIES_SHARE * rows < index.footer().rowCount();
     }
 
     /// Whether [DataFileRows] can read all columns as they are now.
@@ -175,6 +232,7 @@ final class OpenSlice implements Closeable {
         if (sources.size() == 1
                 && sources.getFirst() instanceof FileSource file
                 && file.isWhole()
+                && !file.series().isSelection()
                 && SERIES_SHARE * wanted.getFirst().cardinality() >= file.series().count()) {
             sources.set(0, new LastRowSource(file, request.columns(), cache));
         }

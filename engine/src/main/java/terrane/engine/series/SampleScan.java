@@ -41,6 +41,7 @@ public final class SampleScan {
             ScanRequest rows,
             TableSchema schema,
             SeriesShare share,
+            SeriesSelector selector,
             SampleSink sink,
             FileCaches files) {
         this.share = share;
@@ -48,7 +49,7 @@ public final class SampleScan {
         this.tagIds = rows.columnIds().stream().filter(id -> request.place(id) < 0).toList();
         this.sink = sink;
         this.files = files;
-        this.chosen = new ChosenSeries();
+        this.chosen = new ChosenSeries(selector);
     }
 
     /// @param slices in order of time
@@ -68,10 +69,9 @@ public final class SampleScan {
 
     private void list(SeriesSlice slice) throws IOException {
         for (var file : slice.files()) {
-            var index = files.index(file.file().name(), file.path(), request.schema());
-            chosen.of(index.seriesName(), index.series());
+            chosen.of(chosen.selector().index(file.file().name(), file.path()).series());
         }
-        slice.memtables().forEach(memtable -> chosen.of(memtable.identity(), memtable.series()));
+        slice.memtables().forEach(memtable -> chosen.of(chosen.selector().series(memtable)));
     }
 
     private long read(SeriesSlice slice) throws IOException {
@@ -179,13 +179,13 @@ public final class SampleScan {
     private final class ChosenSeries extends WantedSeries {
         private final Map<SeriesTable.View, Numbers> known = new WeakHashMap<>();
 
-        ChosenSeries() {
-            super(request.tagConditions(), files.pages());
+        ChosenSeries(SeriesSelector selector) {
+            super(selector);
         }
 
         @Override
-        public BitSet of(Object source, SeriesTable.View series) {
-            var wanted = super.of(source, series);
+        public BitSet of(SeriesTable.View series) {
+            var wanted = super.of(series);
             known.computeIfAbsent(series, _ -> narrow(series, wanted));
             return wanted;
         }

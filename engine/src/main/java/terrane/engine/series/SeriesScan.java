@@ -22,7 +22,7 @@ public final class SeriesScan implements Closeable {
     /// @param slices whose times do not overlap
     public SeriesScan(SeriesRequest request, List<SeriesSlice> slices, FileCaches files) {
         this.request = request;
-        this.wanted = new WantedSeries(request.tagConditions(), files.pages());
+        this.wanted = new WantedSeries(SeriesSelector.of(request, files));
         this.slices = new ArrayDeque<>(slices);
         this.files = files;
     }

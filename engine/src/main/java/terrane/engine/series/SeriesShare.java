@@ -40,32 +40,22 @@ public final class SeriesShare {
     ///
     /// @return up to `countMax` shares, which have each series once
     public static List<SeriesShare> divide(
-            SeriesRequest request, List<SeriesSlice> slices, int countMax, FileCaches files)
+            SeriesRequest request, List<SeriesSlice> slices, int countMax, SeriesSelector selector)
             throws IOException {
         var tags = request.schema().tags();
         var keys = new ArrayList<byte[][]>();
         int count = 1;
         if (!slices.isEmpty()) {
             var slice = slices.getFirst();
-            var wanted = new WantedSeries(request.tagConditions(), files.pages());
+            var wanted = new WantedSeries(selector);
             int seriesCount = 0;
             if (!slice.files().isEmpty()) {
                 var file = slice.files().getFirst();
-                var index = files.index(file.file().name(), file.path(), request.schema());
-                seriesCount =
-                        sample(
-                                tags,
-                                index.series(),
-                                wanted.of(index.seriesName(), index.series()),
-                                keys);
+                var series = selector.index(file.file().name(), file.path()).series();
+                seriesCount = sample(tags, series, wanted.of(series), keys);
             } else if (!slice.memtables().isEmpty()) {
-                var memtable = slice.memtables().getFirst();
-                seriesCount =
-                        sample(
-                                tags,
-                                memtable.series(),
-                                wanted.of(memtable.identity(), memtable.series()),
-                                keys);
+                var series = selector.series(slice.memtables().getFirst());
+                seriesCount = sample(tags, series, wanted.of(series), keys);
             }
             count = Math.clamp(seriesCount / SERIES_MIN, 1, countMax);
         }

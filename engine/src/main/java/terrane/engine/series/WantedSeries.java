@@ -1,33 +1,29 @@
 package terrane.engine.series;
 
-import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.scan.Predicate;
-import terrane.core.table.ColumnType;
-import terrane.core.table.Literal;
 import terrane.engine.memtable.SeriesTable;
 
-import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
-import java.util.List;
 import java.util.WeakHashMap;
 
 /// The series of each source that meet all conditions on tags. They are found once for a source,
 /// which may be in many slices.
 public class WantedSeries {
-    private final List<Predicate> conditions;
-    private final ScanCache cache;
+    private final SeriesSelector selector;
     private final WeakHashMap<SeriesTable.View, BitSet> known = new WeakHashMap<>();
 
-    /// @param conditions on tags
-    public WantedSeries(List<Predicate> conditions, ScanCache cache) {
-        this.conditions = conditions;
-        this.cache = cache;
+    public WantedSeries(SeriesSelector selector) {
+        this.selector = selector;
     }
 
-    /// @param source the name of the series of a data file, or the identity of a memtable
+    public SeriesSelector selector() {
+        return selector;
+    }
+
+    /// @param series all of a source, or what [#selector] has left of them
     /// @return stays this object's
-    public BitSet of(Object source, SeriesTable.View series) {
-        return known.computeIfAbsent(series, _ -> find(source, series));
+    public BitSet of(SeriesTable.View series) {
+        return known.computeIfAbsent(series, this::find);
     }
 
     /// Whether dashboards read these series again and again, so that their pages should be cached
@@ -40,56 +36,35 @@ public class WantedSeries {
     ///
     /// @param rowCount of all series
     /// @return all rows if the series cannot be found in some microseconds
-    public long rowsOf(Object source, SeriesTable.View series, long rowCount) {
-        boolean isFast = !conditions.isEmpty() && isEquality(conditions.getFirst());
-        return isFast
-                ? rowCount * of(source, series).cardinality() / Math.max(1, series.count())
-                : rowCount;
+    public long rowsOf(SeriesTable.View series, long rowCount) {
+        return selector.filter().isEmpty()
+                ? rowCount
+                : rowCount * of(series).cardinality() / Math.max(1, series.count());
     }
 
-    private BitSet find(Object source, SeriesTable.View series) {
+    private BitSet find(SeriesTable.View series) {
         var wanted = new BitSet(series.count());
-        wanted.set(0, series.count());
-        boolean isFirst = true;
-        for (var condition : conditions) {
-            var tag = series.tag(condition.columnId());
-            if (tag.isEmpty()) { // all are null
-                if (!isForNull(condition)) {
-                    wanted.clear();
-                }
-            } else if (isFirst && tag.get().type() == ColumnType.STRING && isEquality(condition)) {
-                wanted =
-                        SeriesByTag.of(source, series, tag.get(), cache)
-                                .find(series, tag.get(), texts(condition));
-            } else {
-                narrow(wanted, tag.get(), condition);
+        var filter = selector.filter();
+        if (series.isSelection() || filter.isEmpty()) {
+            wanted.set(0, series.count());
+        } else {
+            for (int number : series.find(filter)) {
+                wanted.set(number);
             }
-            isFirst = false;
+        }
+        for (var condition : filter.others()) {
+            var tag = series.tag(condition.columnId());
+            if (tag.isPresent()) {
+                narrow(wanted, tag.get(), condition);
+            } else if (!isForNull(condition)) { // all are null
+                wanted.clear();
+            }
         }
         return wanted;
     }
 
     private static boolean isForNull(Predicate condition) {
         return condition instanceof Predicate.IsNull(int _, boolean isNegated) && !isNegated;
-    }
-
-    private static boolean isEquality(Predicate condition) {
-        return switch (condition) {
-            case Predicate.Compare compare ->
-                    compare.operator() == Operator.EQ && compare.value() instanceof Literal.Text;
-            case Predicate.In in -> in.values().stream().allMatch(Literal.Text.class::isInstance);
-            case Predicate.IsNull _, Predicate.HasTerm _ -> false;
-        };
-    }
-
-    private static byte[][] texts(Predicate condition) {
-        var values =
-                condition instanceof Predicate.In in
-                        ? in.values()
-                        : List.of(((Predicate.Compare) condition).value());
-        return values.stream()
-                .map(value -> ((Literal.Text) value).value().getBytes(StandardCharsets.UTF_8))
-                .toArray(byte[][]::new);
     }
 
     /// Tests each distinct value of these series once.

@@ -6,8 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.SampleSink;
+import terrane.core.scan.SeriesChoice;
 import terrane.query.promql.histogram.PromAnnotations;
 import terrane.query.promql.histogram.StepSink;
+import terrane.query.promql.select.MatcherPushdown;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,6 +114,11 @@ public final class FragmentRun implements SampleSink {
                 yield Optional.of(Labels.of(all));
             }
         };
+    }
+
+    @Override
+    public SeriesChoice choice() {
+        return MatcherPushdown.choice(fragment);
     }
 
     @Override

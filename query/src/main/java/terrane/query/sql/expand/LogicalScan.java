@@ -1,6 +1,7 @@
 package terrane.query.sql.expand;
 
 import terrane.core.partition.PartitionExpr;
+import terrane.core.scan.LabelTerms;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
@@ -13,6 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Reads a logical table from its physical one.
 ///
@@ -22,7 +24,8 @@ public record LogicalScan(Table table, ScanRequest wanted) {
         return table.storage().orElseThrow().physical();
     }
 
-    /// What the physical table must return. The query itself tests the conditions on labels.
+    /// What the physical table must return. The query itself tests the conditions on labels; those
+    /// that list values also choose the series.
     public ScanRequest spec() {
         var conditions = new ArrayList<Predicate>();
         conditions.add(
@@ -35,6 +38,7 @@ public record LogicalScan(Table table, ScanRequest wanted) {
                         .filter(each -> each.columnId() <= MetricTables.VALUE_COLUMN)
                         .toList();
         conditions.addAll(onValues);
+        wanted.predicates().forEach(each -> onLabels(each).ifPresent(conditions::add));
         var columns =
                 wanted.columnIds().stream()
                         .map(id -> Math.min(id, MetricTables.LABELS_COLUMN))
@@ -46,6 +50,23 @@ public record LogicalScan(Table table, ScanRequest wanted) {
                 wanted.times(),
                 conditions,
                 onValues.equals(wanted.predicates()) ? wanted.limit() : ScanRequest.NO_LIMIT);
+    }
+
+    private Optional<Predicate> onLabels(Predicate predicate) {
+        var column = table.schema().column(predicate.columnId()).orElseThrow();
+        List<Literal> values =
+                switch (predicate) {
+                    case Predicate.In in -> in.values();
+                    case Predicate.Compare(int _, var operator, var value) ->
+                            operator == PartitionExpr.Operator.EQ ? List.of(value) : List.of();
+                    case Predicate.IsNull _, Predicate.HasTerm _ -> List.of();
+                };
+        if (column.semantic() != Column.Semantic.TAG
+                || !values.stream().allMatch(Literal.Text.class::isInstance)) {
+            return Optional.empty();
+        }
+        return LabelTerms.predicate(
+                column.name(), values.stream().map(text -> ((Literal.Text) text).value()).toList());
     }
 
     /// Replaces a reference to the rows of [#spec] by a subquery with the logical columns.

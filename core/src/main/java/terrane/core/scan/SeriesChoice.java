@@ -1,0 +1,33 @@
+package terrane.core.scan;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// What a [SampleSink] says beforehand of the series that it wants, so that an index can leave the
+/// others out. A scan may still offer it more.
+///
+/// @param conditions all hold for each series that is wanted
+/// @param distinct if present, one series is enough for each value of this label; if that is
+///   [#ALL_NAMES], one for each name of a label
+public record SeriesChoice(List<Condition> conditions, Optional<String> distinct) {
+    public static final SeriesChoice ALL = new SeriesChoice(List.of(), Optional.empty());
+
+    public static final String ALL_NAMES = "";
+
+    /// The label that stands for the logical table of a series.
+    public static final String METRIC = "__name__";
+
+    /// A label, or a tag of an ordinary table, has one of some values. None of them is empty, so a
+    /// series without the label meets the condition only if that is negated.
+    public record Condition(String label, Values values, boolean isNegated) {}
+
+    /// Some texts.
+    public sealed interface Values {}
+
+    public record Listed(List<String> texts) implements Values {}
+
+    /// @param prefix with which all of the texts begin
+    /// @param test for many threads
+    public record Tested(String prefix, Predicate<String> test) implements Values {}
+}

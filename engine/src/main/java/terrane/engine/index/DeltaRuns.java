@@ -1,0 +1,111 @@
+package terrane.engine.index;
+
+import terrane.core.bytes.ByteWriter;
+
+import java.util.BitSet;
+
+/// Writes numbers as their differences, and repeated differences as runs. An object reads such
+/// numbers, and the varints between them, from bytes whose checksum is right.
+final class DeltaRuns {
+    /// Shorter runs take no more bytes as single differences, which are read faster.
+    private static final int RUN_MIN = 3;
+
+    private final byte[] bytes;
+    private int position;
+
+    DeltaRuns(byte[] bytes, int position) {
+        this.bytes = bytes;
+        this.position = position;
+    }
+
+    static void write(int[] values, int from, int to, ByteWriter out) {
+        long before = 0;
+        int at = from;
+        while (at < to) {
+            long delta = values[at] - before;
+            int end = at + 1;
+            while (end < to && values[end] - values[end - 1] == delta) {
+                end++;
+            }
+            long token = ((delta << 1) ^ (delta >> 63)) << 1;
+            if (end - at >= RUN_MIN) {
+                out.varint(token | 1).varint(end - at - RUN_MIN);
+                at = end;
+            } else {
+                out.varint(token);
+                at++;
+            }
+            before = values[at - 1];
+        }
+    }
+
+    int position() {
+        return position;
+    }
+
+    void skip(int length) {
+        position += length;
+    }
+
+    int varint() {
+        return (int) varlong();
+    }
+
+    private long varlong() {
+        long value = bytes[position++];
+        if (value >= 0) {
+            return value;
+        }
+        value &= 0x7F;
+        for (int shift = 7; ; shift += 7) {
+            byte next = bytes[position++];
+            value |= (long) (next & 0x7F) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+    }
+
+    private static int delta(long token) {
+        return (int) ((token >>> 2) ^ -((token >>> 1) & 1));
+    }
+
+    void read(int[] into, int count) {
+        int value = 0;
+        int at = 0;
+        while (at < count) {
+            long token = varlong();
+            int delta = delta(token);
+            if ((token & 1) == 0) {
+                value += delta;
+                into[at++] = value;
+            } else {
+                for (int end = at + RUN_MIN + varint(); at < end; at++) {
+                    value += delta;
+                    into[at] = value;
+                }
+            }
+        }
+    }
+
+    /// Reads ascending numbers into a set.
+    void addTo(BitSet set, int count) {
+        int value = 0;
+        int left = count;
+        while (left > 0) {
+            long token = varlong();
+            int delta = delta(token);
+            int length = (token & 1) == 0 ? 1 : RUN_MIN + varint();
+            left -= length;
+            if (delta == 1) {
+                set.set(value + 1, value + 1 + length);
+                value += length;
+                continue;
+            }
+            for (int i = 0; i < length; i++) {
+                value += delta;
+                set.set(value);
+            }
+        }
+    }
+}

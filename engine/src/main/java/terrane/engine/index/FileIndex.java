@@ -1,0 +1,116 @@
+package terrane.engine.index;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.bytes.ByteReader;
+
+import java.util.List;
+import java.util.Optional;
+
+/// The root of a data file's index of series, which says where its other blocks are. A million
+/// series make a root of about 25 KB. Immutable.
+public final class FileIndex {
+    static final int FORM = 1;
+
+    /// How many series a page has. It is decoded in about three microseconds.
+    static final int PAGE_SERIES = 1 << 10;
+
+    final int seriesCount;
+
+    /// By tag, in the order in which pages of series have them.
+    final int[] columnIds;
+
+    final TermPages[] values;
+
+    /// The keys of labels; null unless the table is a physical one.
+    final @Nullable TermPages labels;
+
+    /// For each page of series, and for the end.
+    final int[] positions;
+
+    /// For each page of series the least and the greatest code of `__labels`.
+    final int[] leastLabels;
+
+    final int[] greatestLabels;
+
+    /// Some series of a file, in its order.
+    ///
+    /// @param ends the row behind each
+    public record Found(int[] firstRows, int[] ends, List<Tag> tags) {}
+
+    /// @param values those that the series have
+    /// @param codes for each series 0 for null, otherwise 1 more than the place of its value
+    public record Tag(int columnId, byte[][] values, int[] codes) {}
+
+    private FileIndex(ByteReader root) {
+        seriesCount = root.varint32();
+        columnIds = new int[root.count(1)];
+        values = new TermPages[columnIds.length];
+        int position = 0;
+        for (int tag = 0; tag < values.length; tag++) {
+            columnIds[tag] = root.varint32();
+            values[tag] = new TermPages(root, position);
+            position = values[tag].end();
+        }
+        labels = root.bool() ? new TermPages(root, position) : null;
+        int pages = Math.ceilDiv(seriesCount, PAGE_SERIES);
+        positions = new int[pages + 1];
+        positions[0] = labels == null ? position : labels.end();
+        leastLabels = new int[labels == null ? 0 : pages];
+        greatestLabels = new int[leastLabels.length];
+        for (int page = 0; page < pages; page++) {
+            positions[page + 1] = positions[page] + root.varint32();
+            if (labels != null) {
+                leastLabels[page] = root.varint32();
+                greatestLabels[page] = root.varint32();
+            }
+        }
+        root.end("index of series");
+    }
+
+    /// @param root the content of the last block
+    /// @return empty if a later release has written another form: the file's tags tell the same
+    public static Optional<FileIndex> read(byte[] root) {
+        var in = new ByteReader(root);
+        return in.u8() == FORM ? Optional.of(new FileIndex(in)) : Optional.empty();
+    }
+
+    public int seriesCount() {
+        return seriesCount;
+    }
+
+    /// The place of a tag among [#columnIds]; -1 if the file is older than the tag.
+    int place(int columnId) {
+        for (int tag = 0; tag < columnIds.length; tag++) {
+            if (columnIds[tag] == columnId) {
+                return tag;
+            }
+        }
+        return -1;
+    }
+
+    /// False if the file was written for a physical table and is read for another one, or the
+    /// reverse.
+    public boolean canFind(SeriesFilter filter) {
+        return filter.hasLabels() == (labels != null);
+    }
+
+    /// Finds the series that meet the conditions, and reads only the blocks that it needs for that.
+    public Found find(SeriesFilter filter, IndexBlocks.Source blocks) {
+        return new FileSearch(this, filter, blocks).run();
+    }
+
+    /// How many series meet the conditions on tags at most. Reads no series.
+    public int estimate(SeriesFilter filter, IndexBlocks.Source blocks) {
+        return new FileSearch(this, filter, blocks).findPages();
+    }
+
+    /// About what this takes in memory.
+    public long sizeBytes() {
+        long bytes = 12L * positions.length + (labels == null ? 0 : labels.sizeBytes());
+        for (var tag : values) {
+            bytes += tag.sizeBytes();
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,212 @@
+package terrane.engine.index;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.table.MetricTables;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/// One search in the index of a file. The postings of tags say which pages of series to read, those
+/// of labels which series of these pages to take. Only their values are read.
+final class FileSearch {
+    private final FileIndex index;
+    private final SeriesFilter filter;
+    private final IndexBlocks.Source blocks;
+    private final TermPages.Cursor[] values;
+    private final List<Codes> conditions = new ArrayList<>();
+    private final BitSet pages = new BitSet();
+    private final int labelsTag;
+    private final int tableTag;
+
+    /// The series that were found: the codes of each tag, their first rows, and their ends.
+    private final int[][] found;
+
+    private int count;
+
+    /// The page that is being read, as `found` without the first rows; and which columns of it are
+    /// decoded.
+    private final int[][] decoded;
+
+    private final BitSet isDecoded = new BitSet();
+    private final int[] columnPositions;
+    private byte[] page = new byte[0];
+    private int pageSeries;
+
+    /// @param named the codes of the values that a condition names, as pages of series have them
+    private record Codes(int tag, BitSet named, boolean isNegated) {}
+
+    FileSearch(FileIndex index, SeriesFilter filter, IndexBlocks.Source blocks) {
+        this.index = index;
+        this.filter = filter;
+        this.blocks = blocks;
+        this.values = new TermPages.Cursor[index.values.length];
+        Arrays.setAll(values, tag -> index.values[tag].open(blocks));
+        this.labelsTag = index.place(MetricTables.LABELS_COLUMN);
+        this.tableTag = index.place(MetricTables.DATA_ID_COLUMN);
+        this.found = new int[values.length + 2][16];
+        this.decoded = new int[values.length + 1][0];
+        this.columnPositions = new int[values.length + 1];
+    }
+
+    /// Finds the pages that the conditions on tags leave.
+    ///
+    /// @return how many series they have at most
+    int findPages() {
+        pages.set(0, index.positions.length - 1);
+        filter.tags().forEach(this::narrow);
+        return pages.cardinality() * FileIndex.PAGE_SERIES;
+    }
+
+    FileIndex.Found run() {
+        int atMost = findPages();
+        var labels = index.labels == null || atMost == 0 ? null : search(index.labels, atMost);
+        for (int number = pages.nextSetBit(0); number >= 0; number = pages.nextSetBit(number + 1)) {
+            if (labels == null || mayHave(number, labels.codes())) {
+                read(number, labels);
+            }
+        }
+        var examples = labels == null ? null : labels.examples();
+        if (examples != null) {
+            keep(series -> examples.get(found[labelsTag][series] - 1));
+        }
+        var result = result();
+        return labels != null && labels.needsTexts() ? tested(result, labels) : result;
+    }
+
+    private void narrow(SeriesFilter.OnTag onTag) {
+        int tag = index.place(onTag.columnId());
+        var condition = onTag.condition();
+        var named = new BitSet();
+        var theirPages = new BitSet();
+        if (tag >= 0 && !pages.isEmpty()) {
+            condition.visit(
+                    values[tag],
+                    term -> {
+                        named.set(term.code() + 1);
+                        term.addTo(theirPages);
+                    });
+            conditions.add(new Codes(tag, named, condition.isNegated()));
+        }
+        if (!condition.isNegated()) {
+            pages.and(theirPages);
+        }
+    }
+
+    private LabelSearch search(TermPages labels, int seriesCount) {
+        int textCount = index.values[labelsTag].keyCount();
+        return new LabelSearch(labels.open(blocks), textCount, filter, seriesCount);
+    }
+
+    private boolean mayHave(int number, @Nullable BitSet texts) {
+        if (texts == null) {
+            return true;
+        }
+        int first = texts.nextSetBit(Math.max(0, index.leastLabels[number] - 1));
+        return first >= 0 && first < index.greatestLabels[number];
+    }
+
+    private void read(int number, @Nullable LabelSearch labels) {
+        int position = index.positions[number];
+        page = blocks.block(position, index.positions[number + 1] - position);
+        pageSeries =
+                Math.min(FileIndex.PAGE_SERIES, index.seriesCount - number * FileIndex.PAGE_SERIES);
+        isDecoded.clear();
+        var in = new DeltaRuns(page, 0);
+        for (int tag = 0; tag < values.length; tag++) {
+            int length = in.varint();
+            columnPositions[tag] = in.position();
+            in.skip(length);
+        }
+        int firstRow = in.varint();
+        columnPositions[values.length] = in.position();
+        var texts = labels == null ? null : labels.codes();
+        int[] codes = labels == null ? new int[0] : column(labelsTag);
+        for (int series = 0; series < pageSeries; series++) {
+            if ((texts == null || texts.get(codes[series] - 1))
+                    && meetsConditions(series)
+                    && (labels == null
+                            || labels.admits(column(tableTag)[series], codes[series] - 1))) {
+                add(series, firstRow);
+            }
+        }
+    }
+
+    private int[] column(int column) {
+        if (!isDecoded.get(column)) {
+            if (decoded[column].length < pageSeries) {
+                decoded[column] = new int[pageSeries];
+            }
+            new DeltaRuns(page, columnPositions[column]).read(decoded[column], pageSeries);
+            isDecoded.set(column);
+        }
+        return decoded[column];
+    }
+
+    private boolean meetsConditions(int series) {
+        for (int i = 0; i < conditions.size(); i++) {
+            var codes = conditions.get(i);
+            if (codes.named().get(column(codes.tag())[series]) == codes.isNegated()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// @param firstRow of the page
+    private void add(int series, int firstRow) {
+        if (count == found[0].length) {
+            Arrays.setAll(found, column -> Arrays.copyOf(found[column], 2 * count));
+        }
+        for (int tag = 0; tag < values.length; tag++) {
+            found[tag][count] = column(tag)[series];
+        }
+        int[] ends = column(values.length);
+        found[values.length][count] = series == 0 ? firstRow : ends[series - 1];
+        found[values.length + 1][count++] = ends[series];
+    }
+
+    private void keep(IntPredicate isKept) {
+        int kept = 0;
+        for (int series = 0; series < count; series++) {
+            if (isKept.test(series)) {
+                for (int[] column : found) {
+                    column[kept] = column[series];
+                }
+                kept++;
+            }
+        }
+        count = kept;
+    }
+
+    private FileIndex.Found result() {
+        var tags = new ArrayList<FileIndex.Tag>();
+        for (int tag = 0; tag < values.length; tag++) {
+            int[] codes = Arrays.copyOf(found[tag], count);
+            var cursor = values[tag];
+            byte[][] used = UsedCodes.renumber(codes, code -> cursor.key(code));
+            tags.add(new FileIndex.Tag(index.columnIds[tag], used, codes));
+        }
+        return new FileIndex.Found(
+                Arrays.copyOf(found[values.length], count),
+                Arrays.copyOf(found[values.length + 1], count),
+                tags);
+    }
+
+    /// Leaves out the series whose texts fail the conditions that no postings were read for.
+    private FileIndex.Found tested(FileIndex.Found all, LabelSearch labels) {
+        var texts = all.tags().get(labelsTag);
+        var passed = new BitSet();
+        for (int code = 0; code < texts.values().length; code++) {
+            passed.set(code + 1, labels.passes(texts.values()[code]));
+        }
+        if (passed.cardinality() == texts.values().length) {
+            return all;
+        }
+        keep(series -> passed.get(texts.codes()[series]));
+        return result();
+    }
+}

@@ -1,0 +1,55 @@
+package terrane.engine.index;
+
+import terrane.core.rows.Dictionary;
+
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
+/// The keys of labels in memory. Their postings are the codes of the values of `__labels`.
+final class GrowingLabels extends GrowingTerms {
+    private final Dictionary keys = new Dictionary();
+    private final Dictionary names = new Dictionary();
+    private final PostingLists keysByName = new PostingLists();
+    private int textCount;
+
+    /// Reads the texts that are new.
+    ///
+    /// @param texts begin with those that were passed before
+    void extend(byte[][] texts, int count) {
+        var text = new LabelText();
+        for (; textCount < count; textCount++) {
+            text.begin(texts[textCount]);
+            while (text.advance()) {
+                postings.add(text.code(keys), textCount);
+            }
+        }
+        for (int code = keyCount(); code < keys.size(); code++) {
+            byte[] key = keys.shared()[code];
+            keysByName.add(names.code(key, 0, LabelText.prefixLength(key)), code);
+        }
+        setKeys(keys.shared(), keys.size());
+    }
+
+    int textCount() {
+        return textCount;
+    }
+
+    private int name(byte[] prefix) {
+        return names.find(Arrays.copyOf(prefix, LabelText.prefixLength(prefix)));
+    }
+
+    @Override
+    IntStream candidates(byte[] prefix) {
+        if (prefix.length == 0) {
+            return super.candidates(prefix);
+        }
+        int name = name(prefix);
+        return name < 0 ? IntStream.empty() : Arrays.stream(keysByName.toArray(name));
+    }
+
+    @Override
+    public int scanCost(byte[] prefix) {
+        int name = name(prefix);
+        return name < 0 ? 0 : keysByName.count(name);
+    }
+}

@@ -1,0 +1,70 @@
+package terrane.engine.index;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdCompressCtx;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.bytes.ByteReader;
+import terrane.core.bytes.ByteWriter;
+
+import java.util.Arrays;
+import java.util.zip.CRC32;
+
+/// The unit in which an index is written and read: a CRC-32, and a frame of Zstandard.
+public final class IndexBlocks implements AutoCloseable {
+    private static final int ZSTD_LEVEL = 3;
+
+    private final ZstdCompressCtx zstd = new ZstdCompressCtx().setLevel(ZSTD_LEVEL);
+    private final ByteWriter out = new ByteWriter(1 << 16);
+
+    /// Reads the blocks of one index.
+    public interface Source {
+        /// @param position counted from the begin of the index
+        /// @return as [#unpack]; not to be changed
+        /// @throws java.io.UncheckedIOException if the file cannot be read
+        byte[] block(int position, int length);
+    }
+
+    IndexBlocks() {}
+
+    /// Where the next block begins.
+    int position() {
+        return out.size();
+    }
+
+    /// @return the length of the block
+    int add(ByteWriter content) {
+        byte[] frame = zstd.compress(content.toBytes());
+        out.i32(checksum(frame, 0)).raw(frame, 0, frame.length);
+        return Integer.BYTES + frame.length;
+    }
+
+    byte[] toBytes() {
+        return out.toBytes();
+    }
+
+    private static int checksum(byte[] bytes, int from) {
+        var checksum = new CRC32();
+        checksum.update(bytes, from, bytes.length - from);
+        return (int) checksum.getValue();
+    }
+
+    /// The content of a block.
+    ///
+    /// @throws TerraneException.Corrupt if it is damaged
+    public static byte[] unpack(byte[] block, String file) {
+        if (block.length <= Integer.BYTES
+                || new ByteReader(block).i32() != checksum(block, Integer.BYTES)) {
+            throw TerraneException.corrupt(
+                    ErrorCode.CORRUPT_FILE, "damaged index of series file=%s", file);
+        }
+        byte[] frame = Arrays.copyOfRange(block, Integer.BYTES, block.length);
+        return Zstd.decompress(frame, Math.toIntExact(Zstd.getFrameContentSize(frame)));
+    }
+
+    @Override
+    public void close() {
+        zstd.close();
+    }
+}

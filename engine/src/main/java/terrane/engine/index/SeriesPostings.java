@@ -1,0 +1,188 @@
+package terrane.engine.index;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.table.MetricTables;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
+
+/// Finds series that are in memory: those of a memtable, or of a file without an index. Each search
+/// first adds the series that have come since the last one, and only for the tags that it needs. So
+/// writes pay nothing. Safe for many threads.
+public final class SeriesPostings {
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Map<Integer, TagPostings> tags = new HashMap<>();
+    private @Nullable GrowingLabels labels;
+
+    /// The values of a tag at one moment. A later moment has the same ones, and perhaps more.
+    public interface Tag {
+        int columnId();
+
+        /// The first [#valueCount] are in use.
+        byte[][] values();
+
+        int valueCount();
+
+        /// For each series 0 for null, otherwise 1 more than the place of its value.
+        int[] codes();
+    }
+
+    /// The postings of a value are the series that have it.
+    private static final class TagPostings extends GrowingTerms {
+        private int seriesCount;
+
+        void extend(Tag tag, int count) {
+            setKeys(tag.values(), tag.valueCount());
+            for (int[] codes = tag.codes(); seriesCount < count; seriesCount++) {
+                if (codes[seriesCount] > 0) {
+                    postings.add(codes[seriesCount] - 1, seriesCount);
+                }
+            }
+        }
+    }
+
+    /// @param named the places of the values that a condition names
+    /// @param seriesCount how many series have them
+    private record Codes(Tag tag, BitSet named, boolean isNegated, long seriesCount) {
+        boolean holdsFor(int series) {
+            int code = tag.codes()[series];
+            return (code > 0 && named.get(code - 1)) != isNegated;
+        }
+    }
+
+    /// @param all the tags of the first `count` series; one that is missing is null in each
+    /// @return the numbers of those that meet the conditions, ascending
+    public int[] find(SeriesFilter filter, List<? extends Tag> all, int count) {
+        lock.lock();
+        try {
+            var conditions = new ArrayList<Codes>();
+            for (var onTag : filter.tags()) {
+                var tag = tag(all, onTag.columnId());
+                if (tag != null) {
+                    conditions.add(codes(tag, count, onTag.condition()));
+                } else if (!onTag.condition().isNegated()) {
+                    return new int[0];
+                }
+            }
+            var texts = tag(all, MetricTables.LABELS_COLUMN);
+            var tables = tag(all, MetricTables.DATA_ID_COLUMN);
+            boolean needsLabels = !filter.labels().isEmpty() || filter.distinct().isPresent();
+            return needsLabels && texts != null && tables != null
+                    ? findByLabels(filter, conditions, tables, texts, count)
+                    : find(conditions, count);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static @Nullable Tag tag(List<? extends Tag> all, int columnId) {
+        for (var tag : all) {
+            if (tag.columnId() == columnId) {
+                return tag;
+            }
+        }
+        return null;
+    }
+
+    private TagPostings postings(Tag tag, int count) {
+        var postings = tags.computeIfAbsent(tag.columnId(), _ -> new TagPostings());
+        postings.extend(tag, count);
+        return postings;
+    }
+
+    private Codes codes(Tag tag, int count, KeyCondition condition) {
+        var named = new BitSet();
+        long[] seriesCount = {0};
+        condition.visit(
+                postings(tag, count),
+                term -> {
+                    named.set(term.code());
+                    seriesCount[0] += term.count();
+                });
+        return new Codes(tag, named, condition.isNegated(), seriesCount[0]);
+    }
+
+    /// The condition that the fewest series meet; null if each one is negated.
+    private static @Nullable Codes narrowest(List<Codes> conditions) {
+        Codes narrowest = null;
+        for (var each : conditions) {
+            if (!each.isNegated()
+                    && (narrowest == null || each.seriesCount() < narrowest.seriesCount())) {
+                narrowest = each;
+            }
+        }
+        return narrowest;
+    }
+
+    private int[] find(List<Codes> conditions, int count) {
+        int[] numbers = candidates(narrowest(conditions), count);
+        int found = 0;
+        for (int series : numbers) {
+            boolean isWanted = series < count;
+            for (int i = 0; isWanted && i < conditions.size(); i++) {
+                isWanted = conditions.get(i).holdsFor(series);
+            }
+            numbers[found] = series;
+            found += isWanted ? 1 : 0;
+        }
+        return Arrays.copyOf(numbers, found);
+    }
+
+    /// The series that meet one condition, ascending. Some may be later than the first `count`.
+    private int[] candidates(@Nullable Codes condition, int count) {
+        if (condition == null || condition.seriesCount() > count / 4) {
+            return IntStream.range(0, count).toArray();
+        }
+        var lists = postings(condition.tag(), count).postings;
+        int[] numbers = new int[(int) condition.seriesCount()];
+        int at = 0;
+        var named = condition.named();
+        for (int code = named.nextSetBit(0); code >= 0; code = named.nextSetBit(code + 1)) {
+            int[] some = lists.toArray(code);
+            System.arraycopy(some, 0, numbers, at, some.length);
+            at += some.length;
+        }
+        Arrays.sort(numbers);
+        return numbers;
+    }
+
+    private int[] findByLabels(
+            SeriesFilter filter, List<Codes> conditions, Tag tables, Tag texts, int count) {
+        var narrowest = narrowest(conditions);
+        int atMost = narrowest == null ? count : (int) narrowest.seriesCount();
+        if (atMost == 0) {
+            return new int[0];
+        }
+        var known = labels == null ? new GrowingLabels() : labels;
+        labels = known;
+        known.extend(texts.values(), texts.valueCount());
+        var search = new LabelSearch(known, known.textCount(), filter, atMost);
+        var named = search.codes();
+        if (named != null && named.cardinality() < atMost) {
+            var lists = postings(texts, count).postings;
+            conditions.add(new Codes(texts, named, false, named.stream().map(lists::count).sum()));
+        }
+        int[] numbers = find(conditions, count);
+        int found = 0;
+        for (int series : numbers) {
+            int code = texts.codes()[series] - 1;
+            if (search.admits(tables.codes()[series], code)
+                    && (!search.needsTexts() || search.passes(texts.values()[code]))) {
+                numbers[found++] = series;
+            }
+        }
+        var examples = search.examples();
+        return examples == null
+                ? Arrays.copyOf(numbers, found)
+                : Arrays.stream(numbers, 0, found)
+                        .filter(series -> examples.get(texts.codes()[series] - 1))
+                        .toArray();
+    }
+}

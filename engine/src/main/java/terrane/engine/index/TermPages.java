@@ -1,0 +1,290 @@
+package terrane.engine.index;
+
+import terrane.core.bytes.ByteReader;
+import terrane.core.bytes.ByteWriter;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.function.Consumer;
+
+/// Sorted keys in the index of a file: where their pages are, and the first key of each. Immutable.
+final class TermPages {
+    /// A search passes half of them, in about two microseconds.
+    private static final int PAGE_KEYS_MAX = 256;
+
+    /// A page ends with the key that makes it larger. Longer postings begin a page.
+    private static final int PAGE_BYTES = 16 << 10;
+
+    private static final int POSTINGS_BYTES = 2 << 10;
+
+    /// Without postings, keys are found only by their codes.
+    private final boolean hasPostings;
+
+    /// For each page, and for the end.
+    private final int[] positions;
+
+    private final int[] firstCodes;
+    private final byte[][] firstKeys;
+
+    /// @param position of the first page
+    TermPages(ByteReader root, int position) {
+        hasPostings = root.bool();
+        int pages = root.count(2);
+        positions = new int[pages + 1];
+        firstCodes = new int[pages + 1];
+        firstKeys = new byte[hasPostings ? pages : 0][];
+        positions[0] = position;
+        for (int page = 0; page < pages; page++) {
+            positions[page + 1] = positions[page] + root.varint32();
+            firstCodes[page + 1] = firstCodes[page] + root.varint32();
+            if (hasPostings) {
+                firstKeys[page] = root.bytes();
+            }
+        }
+    }
+
+    /// Writes keys in their order.
+    static final class Writer {
+        private final IndexBlocks blocks;
+        private final boolean hasPostings;
+        private final ByteWriter directory = new ByteWriter();
+        private int pageCount;
+        private ByteWriter page = new ByteWriter(PAGE_BYTES);
+        private int keyCount;
+        private byte[] firstKey = new byte[0];
+        private byte[] lastKey = new byte[0];
+
+        Writer(IndexBlocks blocks, boolean hasPostings) {
+            this.blocks = blocks;
+            this.hasPostings = hasPostings;
+        }
+
+        void add(byte[] key) {
+            if (keyCount == PAGE_KEYS_MAX || page.size() > PAGE_BYTES) {
+                endPage();
+            }
+            int shared = keyCount == 0 ? 0 : Arrays.mismatch(lastKey, key);
+            page.varint(shared).varint(key.length - shared).raw(key, shared, key.length - shared);
+            firstKey = keyCount++ == 0 ? key : firstKey;
+            lastKey = key;
+        }
+
+        void add(byte[] key, int[] postings, int from, int to) {
+            var list = new ByteWriter(16 + to - from);
+            DeltaRuns.write(postings, from, to, list);
+            if (list.size() > POSTINGS_BYTES) {
+                endPage();
+            }
+            add(key);
+            page.varint(to - from).bytes(list.toBytes());
+        }
+
+        private void endPage() {
+            if (keyCount == 0) {
+                return;
+            }
+            directory.varint(blocks.add(page)).varint(keyCount);
+            if (hasPostings) {
+                directory.bytes(firstKey);
+            }
+            pageCount++;
+            page = new ByteWriter(PAGE_BYTES);
+            keyCount = 0;
+        }
+
+        void finish(ByteWriter root) {
+            endPage();
+            root.bool(hasPostings).varint(pageCount).raw(directory.toBytes(), 0, directory.size());
+        }
+    }
+
+    /// The position behind the last page.
+    int end() {
+        return positions[positions.length - 1];
+    }
+
+    int keyCount() {
+        return firstCodes[firstCodes.length - 1];
+    }
+
+    long sizeBytes() {
+        long bytes = 8L * positions.length;
+        for (byte[] key : firstKeys) {
+            bytes += 24 + key.length;
+        }
+        return bytes;
+    }
+
+    Cursor open(IndexBlocks.Source blocks) {
+        return new Cursor(blocks);
+    }
+
+    /// The page that has a key if any has.
+    private int pageOf(byte[] key) {
+        int found = Arrays.binarySearch(firstKeys, key, Arrays::compareUnsigned);
+        return found >= 0 ? found : Math.max(0, -found - 2);
+    }
+
+    /// Reads the keys, and stands at one of them. For one thread.
+    final class Cursor implements Terms, Terms.Term {
+        private final IndexBlocks.Source blocks;
+        private byte[] bytes = new byte[0];
+        private DeltaRuns in = new DeltaRuns(bytes, 0);
+        private int page = -1;
+        private int code;
+        private byte[] key = new byte[128];
+        private int keyLength;
+        private int count;
+        private int postingsAt;
+
+        private Cursor(IndexBlocks.Source blocks) {
+            this.blocks = blocks;
+        }
+
+        /// Goes to the first key of a page.
+        private void begin(int number) {
+            if (number != page) {
+                bytes = blocks.block(positions[number], positions[number + 1] - positions[number]);
+                page = number;
+            }
+            in = new DeltaRuns(bytes, 0);
+            code = firstCodes[number] - 1;
+            step();
+        }
+
+        /// Goes to the next key of the page.
+        private void step() {
+            int shared = in.varint();
+            int rest = in.varint();
+            keyLength = shared + rest;
+            if (key.length < keyLength) {
+                key = Arrays.copyOf(key, 2 * keyLength);
+            }
+            System.arraycopy(bytes, in.position(), key, shared, rest);
+            in.skip(rest);
+            if (hasPostings) {
+                count = in.varint();
+                int length = in.varint();
+                postingsAt = in.position();
+                in.skip(length);
+            }
+            code++;
+        }
+
+        private boolean isLastOfPage() {
+            return code + 1 == firstCodes[page + 1];
+        }
+
+        private int compareTo(byte[] other) {
+            return Arrays.compareUnsigned(key, 0, keyLength, other, 0, other.length);
+        }
+
+        /// Goes to the first key that is not less than `wanted`, or to the last one of its page.
+        private void seek(byte[] wanted) {
+            int number = pageOf(wanted);
+            if (number != page || compareTo(wanted) > 0) {
+                begin(number);
+            }
+            while (compareTo(wanted) < 0 && !isLastOfPage()) {
+                step();
+            }
+        }
+
+        /// The key with a code. Fast if the codes ascend.
+        byte[] key(int wanted) {
+            if (page < 0 || wanted < code || wanted >= firstCodes[page + 1]) {
+                int found = Arrays.binarySearch(firstCodes, wanted);
+                begin(found >= 0 ? found : -found - 2);
+            }
+            while (code < wanted) {
+                step();
+            }
+            return key();
+        }
+
+        @Override
+        public void find(byte[][] keys, Consumer<Term> visitor) {
+            for (int i = 0; i < keys.length && firstKeys.length > 0; i++) {
+                // A key that the search before has passed is not there.
+                if (i == 0 || compareTo(keys[i]) < 0) {
+                    seek(keys[i]);
+                }
+                if (compareTo(keys[i]) == 0) {
+                    visitor.accept(this);
+                }
+            }
+        }
+
+        @Override
+        public void scan(byte[] prefix, Consumer<Term> visitor) {
+            if (firstKeys.length == 0) {
+                return;
+            }
+            seek(prefix);
+            int lastPage = lastPage(prefix);
+            while (true) {
+                if (KeyCondition.startsWith(key, keyLength, prefix)) {
+                    visitor.accept(this);
+                } else if (compareTo(prefix) > 0) {
+                    return;
+                }
+                if (!isLastOfPage()) {
+                    step();
+                } else if (page < lastPage) {
+                    begin(page + 1);
+                } else {
+                    return;
+                }
+            }
+        }
+
+        private int lastPage(byte[] prefix) {
+            int last = pageOf(prefix);
+            while (last + 1 < firstKeys.length
+                    && KeyCondition.startsWith(
+                            firstKeys[last + 1], firstKeys[last + 1].length, prefix)) {
+                last++;
+            }
+            return last;
+        }
+
+        @Override
+        public int scanCost(byte[] prefix) {
+            return firstKeys.length == 0
+                    ? 0
+                    : firstCodes[lastPage(prefix) + 1] - firstCodes[pageOf(prefix)];
+        }
+
+        @Override
+        public int code() {
+            return code;
+        }
+
+        @Override
+        public byte[] key() {
+            return Arrays.copyOf(key, keyLength);
+        }
+
+        @Override
+        public int count() {
+            return count;
+        }
+
+        @Override
+        public void addTo(BitSet postings) {
+            new DeltaRuns(bytes, postingsAt).addTo(postings, count);
+        }
+
+        @Override
+        public int anyIn(BitSet set) {
+            int[] postings = new int[count];
+            new DeltaRuns(bytes, postingsAt).read(postings, count);
+            for (int posting : postings) {
+                if (set.get(posting)) {
+                    return posting;
+                }
+            }
+            return -1;
+        }
+    }
+}

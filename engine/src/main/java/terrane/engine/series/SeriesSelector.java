@@ -1,0 +1,260 @@
+package terrane.engine.series;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.HeapLimit;
+import terrane.core.scan.Predicate;
+import terrane.core.scan.SeriesChoice;
+import terrane.core.table.TableSchema;
+import terrane.engine.index.FileIndexWriter;
+import terrane.engine.index.IndexBlocks;
+import terrane.engine.index.SeriesFilter;
+import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.memtable.SeriesTable;
+import terrane.engine.parquet.PageLayout;
+import terrane.engine.parquet.RangeReader;
+import terrane.engine.parquet.SeriesIndex;
+import terrane.engine.series.DataFileIndexCache.DataFileIndex;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+
+/// Cuts sources with many series down to those that the conditions of one query leave. The rest of
+/// the query sees such a *selection* as a source with few series. Safe for many threads.
+public final class SeriesSelector {
+    /// The slices and threads of a scan ask for the same sources at about the same time.
+    private static final long RECENT_BYTES_MAX = HeapLimit.of(64L << 20, 64);
+
+    /// A search that reads more blocks takes longer to go through them than to unpack them, so it
+    /// leaves the cache to others.
+    private static final int NEW_BLOCKS_MAX = 48;
+
+    /// Of a larger part of the series, DuckDB reads the rows faster.
+    private static final int SELECTIVE_SHARE = 4;
+
+    private final TableSchema schema;
+    private final SeriesFilter filter;
+    private final FileCaches files;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /// By the name of a file or by all series of a source, in the order of their last use.
+    private final LinkedHashMap<Object, Recent> recent = new LinkedHashMap<>(16, 0.75f, true);
+
+    private long recentBytes;
+
+    /// Some series that are in memory.
+    ///
+    /// @param numbers for each of them its number among all
+    record Selection(SeriesTable.View series, int[] numbers) {}
+
+    private record Recent(Object selection, long sizeBytes) {}
+
+    private record Block(byte[] bytes) implements ScanCache.Entry {
+        @Override
+        public long sizeBytes() {
+            return bytes.length;
+        }
+    }
+
+    /// @param conditions on tags
+    public SeriesSelector(
+            TableSchema schema, List<Predicate> conditions, SeriesChoice choice, FileCaches files) {
+        this.schema = schema;
+        this.filter = new SeriesFilter(schema, conditions, choice);
+        this.files = files;
+    }
+
+    public static SeriesSelector of(SeriesRequest request, FileCaches files) {
+        return new SeriesSelector(
+                request.schema(), request.tagConditions(), SeriesChoice.ALL, files);
+    }
+
+    SeriesFilter filter() {
+        return filter;
+    }
+
+    /// The series of a file: a selection if it has many, otherwise all.
+    public DataFileIndex index(String name, Path path) throws IOException {
+        if (filter.isEmpty()) {
+            return files.index(name, path, schema);
+        }
+        if (recent(name) instanceof DataFileIndex known) {
+            return known;
+        }
+        var stored = stored(name, path);
+        if (stored.isPresent()) {
+            return remember(name, search(name, path, stored.get()));
+        }
+        var all = files.index(name, path, schema);
+        var selection = select(all.series());
+        if (selection.isEmpty()) {
+            return all;
+        }
+        var rows = all.index().select(selection.get().numbers());
+        return new DataFileIndex(all.footer(), rows, selection.get().series());
+    }
+
+    /// Whether the series that the conditions leave of a file are found and read faster than DuckDB
+    /// would find them, which reads the tags of whole row groups.
+    public boolean isSelective(String name, Path path) throws IOException {
+        if (filter.hasLabelConditions()) {
+            return true;
+        }
+        var head = filter.isEmpty() ? null : stored(name, path).orElse(null);
+        if (head == null) {
+            return false;
+        }
+        var index = head.index().orElseThrow();
+        long series = read(name, path, head, blocks -> index.estimate(filter, blocks));
+        return series * head.footer().rowCount() / index.seriesCount() <= PageLayout.GROUP_ROWS_MAX
+                && series * SELECTIVE_SHARE <= index.seriesCount();
+    }
+
+    private <T> T read(
+            String name, Path path, FileCaches.FileHead head, Function<CachedBlocks, T> search)
+            throws IOException {
+        long start = head.footer().seriesIndex().orElseThrow().position();
+        try (var blocks = new CachedBlocks(name, path, start)) {
+            return search.apply(blocks);
+        } catch (UncheckedIOException e) {
+            throw new IOException("cannot read the index of series file=" + path, e);
+        }
+    }
+
+    private Optional<FileCaches.FileHead> stored(String name, Path path) throws IOException {
+        var known = files.indexes().known(name);
+        if (known.isPresent() && known.get().footer().seriesIndex().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(files.head(name, path))
+                .filter(head -> head.index().filter(index -> index.canFind(filter)).isPresent());
+    }
+
+    private DataFileIndex search(String name, Path path, FileCaches.FileHead head)
+            throws IOException {
+        var found =
+                read(name, path, head, blocks -> head.index().orElseThrow().find(filter, blocks));
+        var tags = new ArrayList<SeriesTable.TagView>();
+        for (var tag : found.tags()) {
+            var type = schema.column(tag.columnId()).orElseThrow().type();
+            byte[][] values = tag.values();
+            tags.add(
+                    new SeriesTable.TagView(
+                            tag.columnId(), type, values, values.length, tag.codes()));
+        }
+        return new DataFileIndex(
+                head.footer(),
+                SeriesIndex.of(found.firstRows(), found.ends()),
+                SeriesTable.View.selection(found.ends().length, tags));
+    }
+
+    /// The series of a memtable: a selection if it has many, otherwise all.
+    SeriesTable.View series(MemtableSnapshot memtable) {
+        return select(memtable.series()).map(Selection::series).orElse(memtable.series());
+    }
+
+    /// @param all the series of a memtable, or of a file without an index
+    /// @return empty if they are few, or all are wanted
+    Optional<Selection> select(SeriesTable.View all) {
+        // The labels of a series are long, so even few are worth leaving out.
+        boolean isWorthwhile =
+                SeriesFilter.hasLabels(schema) || FileIndexWriter.isWorthwhile(schema, all.count());
+        if (filter.isEmpty() || !isWorthwhile) {
+            return Optional.empty();
+        }
+        if (recent(all) instanceof Selection known) {
+            return Optional.of(known);
+        }
+        int[] numbers = all.find(filter);
+        var selection = new Selection(all.select(numbers), numbers);
+        remember(all, selection, selection.series());
+        return Optional.of(selection);
+    }
+
+    private @Nullable Object recent(Object source) {
+        lock.lock();
+        try {
+            var known = recent.get(source);
+            return known == null ? null : known.selection();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private DataFileIndex remember(String name, DataFileIndex index) {
+        remember(name, index, index.series());
+        return index;
+    }
+
+    private void remember(Object source, Object selection, SeriesTable.View series) {
+        long bytes = 500 + 8L * series.count();
+        for (var tag : series.tags()) {
+            bytes += 4L * series.count();
+            bytes += Arrays.stream(tag.values()).mapToLong(value -> 24 + value.length).sum();
+        }
+        // As a key, all series of a source stay in memory too.
+        bytes += source instanceof SeriesTable.View all ? 16L * all.count() : 0;
+        lock.lock();
+        try {
+            var before = recent.put(source, new Recent(selection, bytes));
+            recentBytes += bytes - (before == null ? 0 : before.sizeBytes());
+            while (recentBytes > RECENT_BYTES_MAX && recent.size() > 1) {
+                recentBytes -= recent.pollFirstEntry().getValue().sizeBytes();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Opens the file only if the cache lacks a block.
+    private final class CachedBlocks implements IndexBlocks.Source, Closeable {
+        private final String name;
+        private final Path path;
+        private final long start;
+        private @Nullable RangeReader file;
+        private int newBlocks;
+
+        CachedBlocks(String name, Path path, long start) {
+            this.name = name;
+            this.path = path;
+            this.start = start;
+        }
+
+        @Override
+        public byte[] block(int position, int length) {
+            var key = new ScanCache.Key(name, "index", position);
+            if (files.pages().find(key) instanceof Block known) {
+                return known.bytes();
+            }
+            byte[] packed = new byte[length];
+            try {
+                var open = file == null ? RangeReader.open(path) : file;
+                file = open;
+                open.read(start + position, packed, length);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            byte[] bytes = IndexBlocks.unpack(packed, path.toString());
+            if (newBlocks++ < NEW_BLOCKS_MAX) {
+                files.pages().put(key, new Block(bytes));
+            }
+            return bytes;
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (file != null) {
+                file.close();
+            }
+        }
+    }
+}
