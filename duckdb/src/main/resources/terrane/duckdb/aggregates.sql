@@ -24,6 +24,11 @@ CREATE MACRO __uddsketch_merged(buckets, error_rate, states) AS from_base64(__ud
   lambda batch: __uddsketch_of_states(buckets, error_rate, batch)), ','), '')));
 CREATE MACRO uddsketch_calc(quantile, state) AS __uddsketch_calc(quantile, __state_text(state));
 
+-- Of the column greptime_histogram.
+CREATE MACRO histogram_count(sample_bytes) AS __histogram_count(__state_text(sample_bytes));
+CREATE MACRO histogram_sum(sample_bytes) AS __histogram_sum(__state_text(sample_bytes));
+CREATE MACRO histogram_buckets(sample_bytes) AS __histogram_buckets(__state_text(sample_bytes));
+
 -- A point is a time, a latitude and a longitude.
 CREATE MACRO __geo_path(points) AS struct_pack(
   lat := list_transform(points, lambda p: p[2]), lng := list_transform(points, lambda p: p[3]));

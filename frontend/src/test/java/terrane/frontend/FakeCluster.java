@@ -1,8 +1,10 @@
 package terrane.frontend;
 
 import terrane.core.Address;
+import terrane.core.ClusterId;
 import terrane.core.Epoch;
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.Incarnation;
 import terrane.core.LeaderHint;
 import terrane.core.Node;
@@ -55,6 +57,8 @@ import java.util.function.Function;
 /// A metasrv and datanodes behind [RpcClient], which answer as the real ones do unless a test says
 /// what to answer next.
 public final class FakeCluster implements RpcClient {
+    volatile FormatLevel level = FormatLevel.CURRENT;
+
     public static final Address METASRV = new Address("metasrv", 3001);
 
     /// What a region's log holds.
@@ -325,10 +329,12 @@ public final class FakeCluster implements RpcClient {
             case FrontendRequest.RenameTable _,
                     FrontendRequest.CloneTable _,
                     FrontendRequest.GetSnapshot _,
-                    FrontendRequest.GetCluster _,
                     FrontendRequest.RestoreTable _,
                     FrontendRequest.UndropTable _ ->
                     throw new UnsupportedOperationException("no test renames a table here");
+            case FrontendRequest.GetCluster _ ->
+                    new FrontendRequest.ClusterIdentity(
+                            new ClusterId(new UUID(1, 1)), level.number());
             case FrontendRequest.DropTable drop -> dropTable(drop);
             case FrontendRequest.ReplaceObjects(var replacement) -> replace(replacement);
             case FrontendRequest.AlterUsers alter -> alterUsers(alter);

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xerial.snappy.Snappy;
 
+import terrane.core.FormatLevel;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.CatalogObjectCodec;
@@ -133,15 +134,21 @@ class MetricRefusalTest {
     }
 
     @Test
-    void everyFrontendShowsDroppedExemplarsAndNativeHistograms() throws Exception {
+    void everyFrontendShowsDroppedExemplarsAndHistogramsBelowTheirLevel() throws Exception {
+        cluster.level = new FormatLevel(3);
+        frontend.sql("CREATE TABLE __exemplars (ts TIMESTAMP TIME INDEX)");
         assertThat(write(List.of(withEmptyField(3))).statusCode()).isEqualTo(204);
-        assertThat(write(List.of(withEmptyField(4))).statusCode()).isEqualTo(400);
+        var reply = write(List.of(withEmptyField(4)));
+        assertThat(reply.statusCode()).isEqualTo(400);
+        assertThat(reply.body())
+                .contains("1 samples were written and 1 refused", "terrane upgrade");
+        assertThat(frontend.columns(MetricTables.DEFAULT_NAME)).hasSize(4);
         assertThat(sampleCount()).isEqualTo(3);
         var query =
                 "SELECT protocol, table_name, left(reason, 9), row_count"
                         + " FROM information_schema.refused_rows ORDER BY 3";
         var expected =
-                "[[\"prometheus\",\"known\",\"exemplars\",1],[\"prometheus\",\"known\",\"native"
+                "[[\"prometheus\",\"known\",\"an exempl\",1],[\"prometheus\",\"known\",\"native"
                         + " hi\",1]]";
         try (var other = new FakeFrontend(cluster, folder.resolve("other"))) {
             await().atMost(Duration.ofMinutes(1))

@@ -159,6 +159,12 @@ final class CaseSession implements AutoCloseable {
     /// Sends a request about this session's database.
     HttpResponse<String> post(String path, String contentType, byte[] body)
             throws IOException, InterruptedException {
+        return post(path, contentType, body, HttpResponse.BodyHandlers.ofString());
+    }
+
+    <T> HttpResponse<T> post(
+            String path, String contentType, byte[] body, HttpResponse.BodyHandler<T> reply)
+            throws IOException, InterruptedException {
         var uri =
                 "http://%s%s%sdb=%s"
                         .formatted(frontend, path, path.contains("?") ? "&" : "?", database);
@@ -166,7 +172,7 @@ final class CaseSession implements AutoCloseable {
                 HttpRequest.newBuilder(URI.create(uri))
                         .header("Content-Type", contentType)
                         .POST(HttpRequest.BodyPublishers.ofByteArray(body));
-        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        return http.send(request.build(), reply);
     }
 
     static String encode(String text) {

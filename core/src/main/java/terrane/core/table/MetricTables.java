@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// Defines how many logical tables share one physical table (decision 0046). That has four columns,
-/// whatever their labels are.
+/// whatever their labels are, and a fifth from its first native histogram on (decision 0071).
 public final class MetricTables {
     /// The option of a physical table.
     public static final String PHYSICAL = "physical_metric_table";
@@ -29,10 +29,19 @@ public final class MetricTables {
     /// The physical table of metrics whose sender names no other.
     public static final String DEFAULT_NAME = "greptime_physical_table";
 
+    /// The field with native histograms. Among the labels of a logical table, this name says that
+    /// the table has some.
+    public static final String HISTOGRAM = "greptime_histogram";
+
     public static final int TIME_COLUMN = 1;
     public static final int VALUE_COLUMN = 2;
     public static final int DATA_ID_COLUMN = 3;
     public static final int LABELS_COLUMN = 4;
+    public static final int HISTOGRAM_COLUMN = 5;
+
+    /// A row has a value or a histogram; a stale marker has neither.
+    public static final Column HISTOGRAM_FIELD =
+            new Column(HISTOGRAM_COLUMN, HISTOGRAM, ColumnType.BINARY, Column.Semantic.FIELD, true);
 
     private MetricTables() {}
 
@@ -45,6 +54,12 @@ public final class MetricTables {
                         tag(DATA_ID_COLUMN, DATA_ID),
                         tag(LABELS_COLUMN, LABELS)),
                 mode);
+    }
+
+    /// Whether it is a physical or logical table with the [#HISTOGRAM_FIELD].
+    public static boolean hasHistograms(Table table) {
+        return (table.isPhysical() || table.isLogical())
+                && table.schema().column(HISTOGRAM_COLUMN).isPresent();
     }
 
     private static Column numbered(int id, Column column) {
@@ -93,13 +108,16 @@ public final class MetricTables {
 
     /// A logical table as SQL sees it. Its columns are sorted by name, as in GreptimeDB.
     ///
-    /// @param labels one with the name of the time or the value is no column
+    /// @param labels one with the name of the time or of a field is no tag
     public static Table logical(TableName name, List<String> labels, Table.Storage storage) {
         var physical = storage.physical();
         var schema = physical.schema();
         var columns = new TreeMap<String, Column>();
         for (var column : List.of(schema.timeIndex(), schema.fields().getFirst())) {
             columns.put(column.name(), column);
+        }
+        if (hasHistograms(physical) && labels.contains(HISTOGRAM)) {
+            columns.put(HISTOGRAM, HISTOGRAM_FIELD);
         }
         labels.forEach(
                 label -> columns.putIfAbsent(label, tag(LABELS_COLUMN + columns.size(), label)));

@@ -1,6 +1,7 @@
 package terrane.engine.series;
 
 import terrane.core.bytes.ByteWriter;
+import terrane.core.histogram.HistogramCodec;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.Dictionary;
 import terrane.core.rows.TagBytes;
@@ -24,6 +25,9 @@ import java.util.WeakHashMap;
 
 /// Passes the rows of a region to a [SampleSink], which chooses the series by their tags.
 public final class SampleScan {
+    /// Their place among the columns, behind the time and the value.
+    private static final int HISTOGRAMS = 2;
+
     private final SeriesRequest request;
     private final List<Integer> tagIds;
     private final SeriesShare share;
@@ -36,7 +40,8 @@ public final class SampleScan {
 
     private int[] numbers = new int[64];
 
-    /// @param rows its columns are tags and one numeric field; without a field no rows are read
+    /// @param rows its columns are tags and one numeric field, and maybe then the native histograms
+    ///   of a physical table; without a field no rows are read
     public SampleScan(
             ScanRequest rows,
             TableSchema schema,
@@ -108,7 +113,31 @@ public final class SampleScan {
                             ? SampleSink.ABSENT
                             : number(values, run.from() + i);
         }
-        sink.add(series, millis, samples, 0, millis.length);
+        if (request.columns().size() > HISTOGRAMS) {
+            passMixed(series, millis, samples, run);
+        } else {
+            sink.add(series, millis, samples, 0, millis.length);
+        }
+    }
+
+    /// Passes each histogram by itself, and the floats and stale markers between them together.
+    private void passMixed(int series, long[] millis, double[] samples, SeriesRun run)
+            throws IOException {
+        var histograms = (ColumnValues.Bytes) run.values(HISTOGRAMS);
+        int from = 0;
+        for (int i = 0; i < millis.length; i++) {
+            if (SampleSink.isAbsent(samples[i]) && !histograms.isNull(run.from() + i)) {
+                if (from < i) {
+                    sink.add(series, millis, samples, from, i);
+                }
+                byte[] stored = histograms.dictionary()[histograms.codes()[run.from() + i]];
+                sink.add(series, millis[i], HistogramCodec.decode(stored));
+                from = i + 1;
+            }
+        }
+        if (from < millis.length) {
+            sink.add(series, millis, samples, from, millis.length);
+        }
     }
 
     private static double number(ColumnValues values, int row) {

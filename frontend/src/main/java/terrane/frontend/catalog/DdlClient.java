@@ -1,6 +1,7 @@
 package terrane.frontend.catalog;
 
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.Randomness;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
@@ -50,6 +51,8 @@ public final class DdlClient {
     /// An entry of the Raft log has 512 KiB.
     private static final int REPLACEMENT_BYTES_MAX = 500 << 10;
 
+    private static final String HISTOGRAMS = "a column of native histograms";
+
     private final MetasrvClient metasrv;
     private final CatalogCache cache;
     private final Clock clock;
@@ -76,21 +79,37 @@ public final class DdlClient {
         }
         var physical = request.options().get(MetricTables.LOGICAL);
         if (physical == null) {
-            createStored(
-                    request.options().containsKey(MetricTables.PHYSICAL)
-                            ? MetricDdl.physical(request)
-                            : request);
+            boolean isPhysical = request.options().containsKey(MetricTables.PHYSICAL);
+            if (isPhysical && MetricDdl.hasHistograms(request.schema())) {
+                level().require(FormatLevel.METRICS, HISTOGRAMS);
+            }
+            createStored(isPhysical ? MetricDdl.physical(request) : request);
             return;
         }
-        var table =
-                MetricDdl.logical(
-                        request,
-                        existing(TableName.of(request.name().schema(), physical)),
-                        randomness);
+        var storage = existing(TableName.of(request.name().schema(), physical));
+        var table = MetricDdl.logical(request, storage, randomness);
+        if (MetricDdl.hasHistograms(request.schema())) {
+            provideHistograms(storage);
+        }
         changeAll(() ->
                 request.ifNotExists() && cache.table(table.name()).isPresent()
                         ? List.of()
                         : List.of(creation(table)));
+    }
+
+    public ClusterLevel level() {
+        return metasrv.level();
+    }
+
+    /// Gives a physical table the column for native histograms, unless it has it.
+    public void provideHistograms(Table physical) throws InterruptedException {
+        if (!MetricTables.hasHistograms(physical)) {
+            level().require(FormatLevel.METRICS, HISTOGRAMS);
+            var add =
+                    new TableAlteration.AddColumn(
+                            MetricTables.HISTOGRAM_FIELD, Optional.empty(), true);
+            alterStored(physical, new AlterTable(physical.name(), List.of(add)));
+        }
     }
 
     private CatalogObject.Replacement creation(CatalogObject.LogicalTable table) {
@@ -264,11 +283,18 @@ public final class DdlClient {
         var table = existing(request.name());
         if (table.isLogical()) {
             var labels = MetricDdl.addedLabels(table, request.alterations());
+            if (MetricDdl.addsHistograms(request.alterations())) {
+                provideHistograms(table.storage().orElseThrow().physical());
+            }
             changeLogical(table.name(), known -> known.with(labels));
             return;
         }
         request.alterations().forEach(alteration -> MetricDdl.check(table, alteration));
         checkFlows(table, request.alterations());
+        alterStored(table, request);
+    }
+
+    private void alterStored(Table table, AlterTable request) throws InterruptedException {
         long deadline = clock.nanosAfter(atMost);
         TableDescription made;
         if (AppendModeDdl.isWanted(table, request.alterations())) {

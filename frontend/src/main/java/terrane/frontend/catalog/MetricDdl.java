@@ -26,17 +26,40 @@ final class MetricDdl {
     /// counts.
     static FrontendRequest.CreateTable physical(FrontendRequest.CreateTable request) {
         var schema = request.schema();
-        if (schema.fields().size() != 1
-                || schema.fields().getFirst().type() != ColumnType.FLOAT64) {
+        var fields = schema.fields().stream().filter(field -> !isHistogram(field)).toList();
+        if (fields.size() != 1 || fields.getFirst().type() != ColumnType.FLOAT64) {
             throw invalid("a physical table has one field, of type DOUBLE");
+        }
+        var plain =
+                MetricTables.physicalSchema(
+                        schema.timeIndex(), fields.getFirst(), schema.mergeMode());
+        var columns = new ArrayList<>(plain.columns());
+        if (hasHistograms(schema)) {
+            columns.add(MetricTables.HISTOGRAM_FIELD);
         }
         return new FrontendRequest.CreateTable(
                 request.name(),
-                MetricTables.physicalSchema(
-                        schema.timeIndex(), schema.fields().getFirst(), schema.mergeMode()),
+                new TableSchema(plain.version(), columns, plain.mergeMode()),
                 MetricTables.partitions(request.partitions().regionCount()),
                 request.options(),
                 request.ifNotExists());
+    }
+
+    static boolean hasHistograms(TableSchema wanted) {
+        return wanted.fields().stream().anyMatch(MetricDdl::isHistogram);
+    }
+
+    static boolean addsHistograms(List<TableAlteration> alterations) {
+        return alterations.stream()
+                .anyMatch(each ->
+                        each instanceof TableAlteration.AddColumn add && isHistogram(add.column()));
+    }
+
+    private static boolean isHistogram(Column column) {
+        return column.name().equals(MetricTables.HISTOGRAM)
+                && column.type().equals(ColumnType.BINARY)
+                && column.semantic() == Column.Semantic.FIELD
+                && column.defaultValue().isEmpty();
     }
 
     static CatalogObject.LogicalTable logical(
@@ -63,7 +86,12 @@ final class MetricDdl {
                                         .formatted(name));
                     }
                 });
-        var labels = request.schema().tags().stream().map(MetricDdl::label).sorted().toList();
+        var labels =
+                request.schema().columns().stream()
+                        .filter(each -> each.semantic() == Column.Semantic.TAG || isHistogram(each))
+                        .map(MetricDdl::label)
+                        .sorted()
+                        .toList();
         return new CatalogObject.LogicalTable(
                 request.name(),
                 physical.id(),
@@ -73,11 +101,15 @@ final class MetricDdl {
 
     private static List<String> timeAndFields(TableSchema schema) {
         return Stream.concat(Stream.of(schema.timeIndex()), schema.fields().stream())
+                .filter(column -> !isHistogram(column))
                 .map(column -> column.name() + " " + column.typeLabel())
                 .toList();
     }
 
     private static String label(Column column) {
+        if (isHistogram(column)) {
+            return column.name();
+        }
         if (column.semantic() != Column.Semantic.TAG
                 || column.type() != ColumnType.STRING
                 || column.defaultValue().isPresent()

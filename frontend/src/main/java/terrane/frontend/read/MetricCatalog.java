@@ -6,6 +6,7 @@ import terrane.core.catalog.ObjectKey;
 import terrane.core.scan.Predicate;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.core.table.ExemplarTable;
 import terrane.core.table.Literal;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
@@ -98,6 +99,7 @@ public record MetricCatalog(TableLookup tables, String schema) {
                 .filter(table ->
                         table.name().schema().equals(schema)
                                 && !table.isPhysical()
+                                && !ExemplarTable.isOne(table)
                                 && !fields(table).isEmpty());
     }
 
@@ -124,7 +126,8 @@ public record MetricCatalog(TableLookup tables, String schema) {
                 .toList();
     }
 
-    private static List<LabelMatcher> onLabels(List<LabelMatcher> matchers) {
+    /// Without those that choose a database or a field.
+    public static List<LabelMatcher> onLabels(List<LabelMatcher> matchers) {
         return matchers.stream()
                 .filter(each -> !DATABASE.contains(each.name()) && !each.name().equals(FIELD))
                 .toList();

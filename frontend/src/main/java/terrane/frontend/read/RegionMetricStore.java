@@ -7,6 +7,7 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.Literal;
+import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.frontend.catalog.RegionPruner;
@@ -73,9 +74,7 @@ public final class RegionMetricStore implements MetricStore {
             var columns =
                     Stream.concat(
                                     table.schema().tags().stream(),
-                                    task.needsSamples()
-                                            ? Stream.of(target.field())
-                                            : Stream.empty())
+                                    task.needsSamples() ? fields(target, matchers) : Stream.empty())
                             .map(Column::id)
                             .toList();
             long perSecond = table.schema().timeIndex().type().unitsPerSecond();
@@ -91,6 +90,18 @@ public final class RegionMetricStore implements MetricStore {
             }
         }
         return reads;
+    }
+
+    /// A scan of floats alone is faster, so only selectors of metrics with native histograms read
+    /// their column.
+    private Stream<Column> fields(MetricCatalog.Target target, List<LabelMatcher> matchers) {
+        boolean hasHistograms =
+                MetricTables.hasHistograms(target.table())
+                        && catalog.logical(matchers).stream()
+                                .anyMatch(each -> each.labels().contains(MetricTables.HISTOGRAM));
+        return hasHistograms
+                ? Stream.of(target.field(), MetricTables.HISTOGRAM_FIELD)
+                : Stream.of(target.field());
     }
 
     /// Another frontend may have created a metric a moment ago.

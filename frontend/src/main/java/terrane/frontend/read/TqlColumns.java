@@ -5,6 +5,7 @@ import org.jspecify.annotations.NullMarked;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.query.promql.LabelFunctions;
 import terrane.query.promql.LabelMatcher;
@@ -219,6 +220,7 @@ record TqlColumns(MetricCatalog catalog) {
                     Stream.of(Labels.NAME),
                     catalog.logical(matchers).stream()
                             .flatMap(table -> table.labels().stream())
+                            .filter(label -> !label.equals(MetricTables.HISTOGRAM))
                             .sorted());
         }
         return catalog.named(matchers).stream()

@@ -3,6 +3,7 @@ package terrane.frontend.statement;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.PeerId;
 import terrane.core.ProcedureId;
 import terrane.core.Randomness;
@@ -10,6 +11,7 @@ import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
 import terrane.core.migration.MigrationPlan;
+import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableCodec;
 import terrane.core.table.TableName;
@@ -149,6 +151,9 @@ final class AdminFunctions {
                     ErrorCode.INVALID_ARGUMENT, "the definition of the table is not base64", e);
         }
         var table = TableCodec.table(new ByteReader(definition));
+        if (MetricTables.hasHistograms(table)) {
+            metasrv.level().require(FormatLevel.METRICS, "a table with native histograms");
+        }
         var folder = text(statement.arguments().get(2));
         metasrv.call(
                 new RestoreTable(name, table, folder, false),

@@ -2,6 +2,7 @@ package terrane.frontend.write;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.histogram.HistogramCodec;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.Dictionary;
 import terrane.core.rows.RowBatch;
@@ -84,6 +85,35 @@ public final class LogicalRows {
                         Optional.empty(),
                         texts.entries(),
                         codes));
+        if (batch.column(MetricTables.HISTOGRAM_COLUMN).orElse(null)
+                instanceof ColumnValues.Bytes histograms) {
+            checkHistograms(batch, histograms);
+            columns.add(histograms);
+        }
         return new RowBatch(batch.schemaVersion(), batch.rowCount(), columns);
+    }
+
+    /// Other bytes would make every query of their series fail.
+    private static void checkHistograms(RowBatch batch, ColumnValues.Bytes histograms) {
+        var values = batch.column(MetricTables.VALUE_COLUMN).orElse(null);
+        for (int row = 0; row < batch.rowCount(); row++) {
+            if (histograms.isNull(row)) {
+                continue;
+            }
+            if (values != null && !values.isNull(row)) {
+                throw TerraneException.rejected(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "a sample has a value or a histogram; make one of them NULL");
+            }
+            try {
+                var _ = HistogramCodec.decode(histograms.dictionary()[histograms.codes()[row]]);
+            } catch (TerraneException e) {
+                throw new TerraneException.Rejected(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "%s takes only what such a column has returned; send new histograms by remote write"
+                                .formatted(MetricTables.HISTOGRAM),
+                        e);
+            }
+        }
     }
 }

@@ -1,15 +1,20 @@
 package terrane.frontend.write;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
 import terrane.core.bytes.Utf8;
+import terrane.core.histogram.HistogramCodec;
+import terrane.core.histogram.NativeHistogram;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.Dictionary;
 import terrane.core.rows.RowBatch;
 import terrane.core.scan.SampleSink;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.core.table.ExemplarTable;
 import terrane.core.table.MergeMode;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
@@ -24,7 +29,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -70,11 +77,29 @@ public final class MetricSamples {
     /// As many as [RefusedRows] takes in a second.
     private static final int REFUSALS_MAX = RefusedRows.NEW_ENTRIES_MAX;
 
+    /// Of the labels of one exemplar. Prometheus allows 128 characters.
+    private static final int EXEMPLAR_BYTES_MAX = 4_096;
+
+    private static final String LONG_EXEMPLAR =
+            "its labels are too long: bytes_max=" + EXEMPLAR_BYTES_MAX;
+    private static final String DROPPED_EXEMPLAR = "an exemplar is not stored: ";
+    private static final String OUT_OF_BOUNDS =
+            "the time of a sample is out of bounds; send milliseconds since 1970";
+
     /// A metric and the names of some labels, which many series have in common.
     public record Shape(String metric, List<String> labels) {}
 
     private final Dictionary shapeKeys = new Dictionary();
     private final List<Shape> shapes = new ArrayList<>();
+    private final IdentityHashMap<Shape, Integer> knownShapes = new IdentityHashMap<>(256);
+
+    /// By the number of a shape, that of its native histograms, which also names their column. So
+    /// the floats of a metric are written even if its histograms cannot be.
+    private final Map<Integer, Integer> histogramShapes = new HashMap<>();
+
+    private final List<ExemplarWriter.Exemplar> exemplars = new ArrayList<>();
+    private long exemplarBytes;
+    private long writtenExemplars;
     private final Dictionary labelTexts = new Dictionary();
     private final JsonBuffer key = new JsonBuffer();
     private final JsonBuffer json = new JsonBuffer();
@@ -89,6 +114,11 @@ public final class MetricSamples {
     private int[] labelsOf = new int[256];
     private long[] times = new long[256];
     private double[] values = new double[256];
+
+    /// By row, as far as the last histogram; null for other samples.
+    private byte[] @Nullable [] histograms = new byte[0][];
+
+    private long writtenHistograms;
     private int count;
     private long refusedCount;
     private String reason = "";
@@ -139,16 +169,42 @@ public final class MetricSamples {
             skipSeries("the labels of a series are too long: bytes_max=" + LABEL_BYTES_MAX);
         } else if (writePlain(pairs)) {
             begin(() -> Labels.of(toMap(pairs)));
-        } else if (2 * toMap(pairs).size() != pairs.size()
-                || !pairs.stream()
-                        .allMatch(text ->
-                                Utf8.wellFormed(text.bytes(), text.from(), text.length()))) {
+        } else if (isAmbiguous(pairs)) {
             skipSeries(
                     "a series has a label twice, or one that is not UTF-8: "
                             + Labels.of(toMap(pairs)));
         } else {
             series(Labels.of(toMap(pairs)));
         }
+    }
+
+    /// Begins a series whose labels are known to be valid and short.
+    ///
+    /// @param known is recognized by its identity
+    /// @param labels the first `length` bytes are what [Labels#toJson] writes for all but the name
+    public void series(Shape known, byte[] labels, int length) {
+        checkSize();
+        labelText = labelTexts.code(labels, 0, length);
+        var number = knownShapes.get(known);
+        if (number == null) {
+            number = addShape(known);
+            knownShapes.put(known, number);
+        }
+        shape = number;
+    }
+
+    /// Adds a shape under a key that no labels have.
+    private int addShape(Shape added) {
+        byte[] unique = ("\0" + shapes.size()).getBytes(StandardCharsets.UTF_8);
+        shapes.add(added);
+        return shapeKeys.code(unique, 0, unique.length);
+    }
+
+    private static boolean isAmbiguous(List<ProtoMessage> pairs) {
+        return 2 * toMap(pairs).size() != pairs.size()
+                || !pairs.stream()
+                        .allMatch(
+                                text -> Utf8.wellFormed(text.bytes(), text.from(), text.length()));
     }
 
     private static Map<String, String> toMap(List<ProtoMessage> pairs) {
@@ -202,12 +258,16 @@ public final class MetricSamples {
         return text.length() > 0;
     }
 
-    private void begin(Supplier<Labels> source) {
+    private void checkSize() {
         if (labelTexts.sizeBytes() + 8 * shapeKeys.sizeBytes() > TEXT_BYTES_MAX) {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
                     "the request has too many labels; send fewer series at a time");
         }
+    }
+
+    private void begin(Supplier<Labels> source) {
+        checkSize();
         if (json.size() > 2 * LABEL_BYTES_MAX) {
             skipSeries("the labels of a series are too long: bytes_max=" + LABEL_BYTES_MAX);
             return;
@@ -225,7 +285,9 @@ public final class MetricSamples {
     static Optional<String> mistake(Shape shape) {
         boolean isValid =
                 isName(shape.metric())
-                        && shape.labels().size() <= LABELS_MAX
+                        && shape.labels().size()
+                                <= LABELS_MAX
+                                        + (shape.labels().contains(MetricTables.HISTOGRAM) ? 1 : 0)
                         && shape.labels().stream().allMatch(MetricSamples::isName);
         return isValid
                 ? Optional.empty()
@@ -252,24 +314,109 @@ public final class MetricSamples {
     ///
     /// @param value [SampleSink#ABSENT] for a stale marker
     public void add(long millis, double value) {
-        if (shape < 0 || millis > TIME_MAX || millis < -TIME_MAX) {
-            refuseOfSeries(
-                    shape < 0
-                            ? skipReason
-                            : "the time of a sample is out of bounds; send milliseconds since"
-                                    + " 1970");
-            return;
+        if (accepts(millis)) {
+            addRow(shape, millis, value);
         }
+    }
+
+    /// Adds a sample to the current series.
+    ///
+    /// @param histogram with a schema that [NativeHistogram#checked] returns
+    public void add(long millis, NativeHistogram histogram) {
+        if (accepts(millis)) {
+            addHistogram(
+                    histogramShapes.computeIfAbsent(shape, this::withHistograms),
+                    millis,
+                    HistogramCodec.encode(histogram));
+        }
+    }
+
+    /// Adds the stale marker of a native histogram. It is stored as any other, but the sender
+    /// counts it as a histogram.
+    public void addStaleHistogram(long millis) {
+        if (accepts(millis)) {
+            addHistogram(shape, millis, new byte[0]);
+        }
+    }
+
+    private int withHistograms(int plain) {
+        var labels = new ArrayList<>(shapes.get(plain).labels());
+        labels.add(MetricTables.HISTOGRAM);
+        return addShape(new Shape(shapes.get(plain).metric(), labels));
+    }
+
+    private void addHistogram(int ofShape, long millis, byte[] stored) {
+        if (count >= histograms.length) {
+            histograms = Arrays.copyOf(histograms, 2 * count + 16);
+        }
+        histograms[count] = stored;
+        addRow(ofShape, millis, SampleSink.ABSENT);
+    }
+
+    private boolean accepts(long millis) {
+        if (shape < 0 || millis > TIME_MAX || millis < -TIME_MAX) {
+            refuseOfSeries(shape < 0 ? skipReason : OUT_OF_BOUNDS);
+            return false;
+        }
+        return true;
+    }
+
+    private void addRow(int ofShape, long millis, double value) {
         if (count == times.length) {
             shapeOf = Arrays.copyOf(shapeOf, 2 * count);
             labelsOf = Arrays.copyOf(labelsOf, 2 * count);
             times = Arrays.copyOf(times, 2 * count);
             values = Arrays.copyOf(values, 2 * count);
         }
-        shapeOf[count] = shape;
+        shapeOf[count] = ofShape;
         labelsOf[count] = labelText;
         times[count] = millis;
         values[count++] = value;
+    }
+
+    /// As [#addExemplar(long, double, Labels)].
+    ///
+    /// @param pairs a name, its value, the next name, and so on
+    public void addExemplar(long millis, double value, List<ProtoMessage> pairs) {
+        if (pairs.stream().mapToLong(text -> text.length() + 1).sum() > EXEMPLAR_BYTES_MAX) {
+            dropExemplar(LONG_EXEMPLAR);
+        } else if (isAmbiguous(pairs)) {
+            dropExemplar("it has a label twice, or one that is not UTF-8");
+        } else {
+            addExemplar(millis, value, Labels.of(toMap(pairs)));
+        }
+    }
+
+    /// Adds an exemplar to the current series. A bad one is only noted.
+    public void addExemplar(long millis, double value, Labels labels) {
+        byte[] own = labels.toJson().getBytes(StandardCharsets.UTF_8);
+        if (shape < 0) {
+            dropExemplar(skipReason);
+        } else if (millis > ExemplarTable.MILLIS_MAX || millis < -ExemplarTable.MILLIS_MAX) {
+            dropExemplar(OUT_OF_BOUNDS);
+        } else if (own.length > EXEMPLAR_BYTES_MAX) {
+            dropExemplar(LONG_EXEMPLAR);
+        } else if (exemplarBytes > TEXT_BYTES_MAX) {
+            dropExemplar("the request has too many; send fewer series at a time");
+        } else {
+            exemplarBytes += own.length + 64L;
+            byte[] series = labelTexts.shared()[labelText];
+            exemplars.add(new ExemplarWriter.Exemplar(shape, series, millis, value, own));
+        }
+    }
+
+    /// Notes that an exemplar of the current series is not stored, although the request succeeds.
+    public void dropExemplar(String why) {
+        noteOfSeries(DROPPED_EXEMPLAR + why);
+    }
+
+    void dropExemplar(ExemplarWriter.Exemplar exemplar, String why) {
+        var metric = shapes.get(exemplar.shape()).metric();
+        note(
+                metric,
+                DROPPED_EXEMPLAR + why,
+                () -> metric + new String(exemplar.series(), StandardCharsets.UTF_8),
+                1);
     }
 
     /// Says what a metric is.
@@ -306,9 +453,7 @@ public final class MetricSamples {
         noteOfSeries(why);
     }
 
-    /// Notes in [RefusedRows] that something of the current series is not stored, although the
-    /// request succeeds.
-    public void noteOfSeries(String why) {
+    private void noteOfSeries(String why) {
         note(metric(), why, () -> shape < 0 ? "" : text(shape, labelText), 1);
     }
 
@@ -383,6 +528,28 @@ public final class MetricSamples {
         return count;
     }
 
+    /// The numbers of the shapes whose samples are native histograms.
+    Collection<Integer> histogramShapes() {
+        return histogramShapes.values();
+    }
+
+    List<ExemplarWriter.Exemplar> exemplars() {
+        return exemplars;
+    }
+
+    /// How many of the written samples came as native histograms.
+    public long writtenHistograms() {
+        return writtenHistograms;
+    }
+
+    public long writtenExemplars() {
+        return writtenExemplars;
+    }
+
+    void countWrittenExemplars(long written) {
+        writtenExemplars = written;
+    }
+
     /// The rows of one physical table.
     ///
     /// @param dataIds by the numbers of the shapes that belong there
@@ -404,6 +571,9 @@ public final class MetricSamples {
                             idOf,
                             Arrays.copyOfRange(
                                     rows, from, Math.min(rows.length, from + RowBatch.ROWS_MAX))));
+        }
+        if (histograms.length > 0 && !physical.schema().keepsNoRows()) {
+            writtenHistograms += Arrays.stream(rows).filter(row -> histogram(row) != null).count();
         }
         return new TableRows(physical, batches);
     }
@@ -440,19 +610,54 @@ public final class MetricSamples {
                 present.set(i);
             }
         }
-        Optional<long[]> validity =
-                present.cardinality() == rows.length
-                        ? Optional.empty()
-                        : Optional.of(
-                                Arrays.copyOf(present.toLongArray(), (rows.length + 63) >> 6));
-        return new RowBatch(
-                schema.version(),
-                rows.length,
-                List.of(
-                        time,
-                        new ColumnValues.Doubles(
-                                MetricTables.VALUE_COLUMN, ColumnType.FLOAT64, validity, numbers),
-                        id,
-                        labels));
+        var columns =
+                new ArrayList<ColumnValues>(
+                        List.of(
+                                time,
+                                new ColumnValues.Doubles(
+                                        MetricTables.VALUE_COLUMN,
+                                        ColumnType.FLOAT64,
+                                        validity(present, rows),
+                                        numbers),
+                                id,
+                                labels));
+        if (!histogramShapes.isEmpty()) {
+            histogramColumn(rows).ifPresent(columns::add);
+        }
+        return new RowBatch(schema.version(), rows.length, columns);
+    }
+
+    private static Optional<long[]> validity(BitSet present, int[] rows) {
+        return present.cardinality() == rows.length
+                ? Optional.empty()
+                : Optional.of(Arrays.copyOf(present.toLongArray(), (rows.length + 63) >> 6));
+    }
+
+    /// Without bytes for the stale marker of a histogram.
+    private byte @Nullable [] histogram(int row) {
+        return row < histograms.length ? histograms[row] : null;
+    }
+
+    private Optional<ColumnValues> histogramColumn(int[] rows) {
+        var stored = new ArrayList<byte[]>();
+        int[] codes = new int[rows.length];
+        var present = new BitSet(rows.length);
+        for (int i = 0; i < rows.length; i++) {
+            byte[] bytes = histogram(rows[i]);
+            if (bytes != null && bytes.length > 0) {
+                codes[i] = stored.size();
+                stored.add(bytes);
+                present.set(i);
+            }
+        }
+        return stored.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new ColumnValues.Bytes(
+                                MetricTables.HISTOGRAM_COLUMN,
+                                ColumnType.BINARY,
+                                validity(present, rows),
+                                stored.toArray(byte[][]::new),
+                                codes));
     }
 }

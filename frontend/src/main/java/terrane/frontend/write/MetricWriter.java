@@ -1,6 +1,7 @@
 package terrane.frontend.write;
 
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
@@ -50,6 +51,7 @@ final class MetricWriter {
     private final AuditLog audit;
     private final RefusedRows refused;
     private final Clock clock;
+    private final ExemplarWriter exemplars;
 
     /// One change at a time: all shards of a sender bring the same new metrics.
     private final ReentrantLock changing = new ReentrantLock();
@@ -76,6 +78,7 @@ final class MetricWriter {
         this.audit = audit;
         this.refused = refused;
         this.clock = clock;
+        this.exemplars = new ExemplarWriter(cache, ddl, inserter, keys, clock);
     }
 
     /// Blocks until the samples are in the log, but for those that it adds to the refused ones.
@@ -131,16 +134,25 @@ final class MetricWriter {
             throws InterruptedException {
         var shapes = samples.shapes();
         var forbidden = forbidden(shapes, session);
-        var allowed =
-                shapes.stream().filter(each -> !forbidden.containsKey(each.metric())).toList();
+        var reasons = new TreeMap<Integer, String>();
+        checkLevel(samples, reasons);
+        var allowed = new ArrayList<MetricSamples.Shape>(shapes.size());
+        for (int i = 0; i < shapes.size(); i++) {
+            if (!reasons.containsKey(i) && !forbidden.containsKey(shapes.get(i).metric())) {
+                allowed.add(shapes.get(i));
+            }
+        }
         var failures = new ConcurrentHashMap<String, TerraneException>();
         if (allowed.stream().anyMatch(shape -> find(shape, session).isEmpty())) {
             deadline.await(() -> provide(allowed, session, physical, failures));
         }
+        provideHistograms(samples, session, reasons, deadline);
         var dataIds = new LinkedHashMap<TableId, Map<Integer, String>>();
-        var reasons = new TreeMap<Integer, String>();
         TerraneException ofRequest = null;
         for (int i = 0; i < shapes.size(); i++) {
+            if (reasons.containsKey(i)) {
+                continue;
+            }
             var shape = shapes.get(i);
             var table = find(shape, session).filter(_ -> !forbidden.containsKey(shape.metric()));
             var failure = forbidden.getOrDefault(shape.metric(), failures.get(shape.metric()));
@@ -167,8 +179,84 @@ final class MetricWriter {
                                 cache.table(id).orElseThrow(MetricWriter::dropped), ofShapes)));
         long written =
                 inserter.writeBatches(inserter.splitStored(rows), keys.fresh(), deadline).rows();
+        writeExemplars(samples, dataIds, reasons, deadline);
         samples.report(refused, session);
         return written;
+    }
+
+    /// @param reasons gets the shapes of native histograms, if the cluster may store none yet
+    private void checkLevel(MetricSamples samples, Map<Integer, String> reasons)
+            throws InterruptedException {
+        if (!samples.histogramShapes().isEmpty() && !ddl.level().has(FormatLevel.METRICS)) {
+            var why =
+                    ("native histograms need format level %s; start every process with this"
+                                    + " release, then run 'terrane upgrade'")
+                            .formatted(FormatLevel.METRICS);
+            samples.histogramShapes().forEach(shape -> reasons.put(shape, why));
+        }
+    }
+
+    /// Gives the physical tables of native histograms the column for them.
+    ///
+    /// @param reasons gets the shapes whose table refuses it
+    private void provideHistograms(
+            MetricSamples samples,
+            Session session,
+            Map<Integer, String> reasons,
+            WriteDeadline deadline)
+            throws InterruptedException {
+        for (int number : samples.histogramShapes()) {
+            var shape = samples.shapes().get(number);
+            var physical =
+                    find(shape, session)
+                            .flatMap(table -> cache.table(table.physical()))
+                            .filter(table -> !MetricTables.hasHistograms(table));
+            if (physical.isEmpty()
+                    || reasons.containsKey(number)
+                    || !forbidden(List.of(shape), session).isEmpty()) {
+                continue;
+            }
+            try {
+                deadline.await(() -> ddl.provideHistograms(physical.get()));
+            } catch (TerraneException.Rejected e) {
+                reasons.put(number, e.text());
+            }
+        }
+    }
+
+    /// Writes the exemplars of the accepted shapes. A failure is noted, and does not fail the
+    /// request, whose samples are written by now.
+    private void writeExemplars(
+            MetricSamples samples,
+            Map<TableId, Map<Integer, String>> accepted,
+            Map<Integer, String> reasons,
+            WriteDeadline deadline)
+            throws InterruptedException {
+        if (samples.exemplars().isEmpty()) {
+            return;
+        }
+        var all = new ArrayList<ExemplarWriter.Exemplar>();
+        for (var exemplar : samples.exemplars()) {
+            var why = reasons.get(exemplar.shape());
+            if (why == null) {
+                all.add(exemplar);
+            } else {
+                samples.dropExemplar(exemplar, why);
+            }
+        }
+        if (all.isEmpty()) {
+            return;
+        }
+        var dataIds = new HashMap<Integer, String>();
+        accepted.values().forEach(dataIds::putAll);
+        try {
+            var physical =
+                    cache.table(accepted.keySet().iterator().next())
+                            .orElseThrow(MetricWriter::dropped);
+            samples.countWrittenExemplars(exemplars.write(all, dataIds, physical, deadline));
+        } catch (TerraneException e) {
+            all.forEach(exemplar -> samples.dropExemplar(exemplar, e.text()));
+        }
     }
 
     /// By metric, why the client may not write to it.

@@ -272,7 +272,10 @@ class SecurityE2E {
     private static int writeSample(String login, String metric) throws Exception {
         var labels = Labels.of(Map.of(Labels.NAME, metric, "of_" + metric, "x"));
         var series = RemoteWrite.encode(new RawSeries(labels, new long[1], new double[1]));
-        var body = new ByteWriter().u8(ProtoMessage.sizedTag(1)).bytes(series).toBytes();
+        var exemplar = new ByteWriter().u8(3 << 3).varint(4_102_444_800_000L); // has not expired
+        var both = new ByteWriter().raw(series, 0, series.length);
+        both.u8(ProtoMessage.sizedTag(3)).bytes(exemplar.toBytes());
+        var body = new ByteWriter().u8(ProtoMessage.sizedTag(1)).bytes(both.toBytes()).toBytes();
         var request =
                 HttpRequest.newBuilder(
                                 URI.create(
@@ -304,11 +307,13 @@ class SecurityE2E {
         assertThat(writeSample(sam, "hidden")).isEqualTo(403);
         assertThat(prometheus(sam, "query?query=hidden").statusCode()).isEqualTo(403);
         assertThat(sql(sam, "SELECT * FROM greptime_physical_table").statusCode()).isEqualTo(403);
+        assertThat(sql(sam, "SELECT * FROM __exemplars").statusCode()).isEqualTo(403);
         assertThat(sql(sam, "SELECT * FROM mine").body()).contains("of_mine");
         var all = HttpCalls.encoded("{__name__=~'.+'}");
         for (var path :
                 List.of(
                         "query?time=0&query=" + all,
+                        "query_exemplars?query=" + all,
                         "series?match%5B%5D=" + all,
                         "labels",
                         "label/__name__/values")) {

@@ -7,6 +7,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import terrane.core.histogram.HistogramBuckets;
+import terrane.core.histogram.HistogramCodec;
+import terrane.core.histogram.NativeHistogram;
 import terrane.e2e.cluster.Cli;
 import terrane.e2e.cluster.HttpCalls;
 import terrane.e2e.cluster.TestCluster;
@@ -20,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +136,14 @@ class WholeBackupE2E {
                 INSERT INTO m%1$d (ts, val, job) VALUES (1000, %1$d, 'a'), (1000, 1, 'b');
                 """;
         runForEach(cluster, metrics, metric);
+        var histogram = NativeHistogram.custom(new double[] {1}, 3, 2, HistogramBuckets.of(0, 3));
+        sql(
+                cluster,
+                """
+                ALTER TABLE m5 ADD COLUMN greptime_histogram BINARY;
+                INSERT INTO m5 (ts, greptime_histogram, job) VALUES (9000, X'%s', 'a')
+                """
+                        .formatted(HexFormat.of().formatHex(HistogramCodec.encode(histogram))));
         runForEach(
                 cluster,
                 tables,
@@ -182,6 +194,8 @@ class WholeBackupE2E {
         var promql = HttpCalls.encoded("count({__name__=~\"m.+\"})");
         var count = get(cluster, "/v1/prometheus/api/v1/query?time=2&query=" + promql);
         assertThat(count).contains("\"" + 2 * metrics + "\"");
+        assertThat(rows(cluster, "SELECT sum(histogram_count(greptime_histogram)) FROM m5"))
+                .hasToString("[[3.0]]");
         assertThat(get(cluster, "/v1/prometheus/rules/node.yml")).isEqualTo(RULES);
         var pipeline = JSON.readTree(get(cluster, "/v1/pipelines/words")).required("pipelines");
         replies.put("pipeline", pipeline.toString());

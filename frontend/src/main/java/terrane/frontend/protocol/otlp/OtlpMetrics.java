@@ -4,19 +4,24 @@ import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.common.v1.KeyValue;
 import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
 import io.opentelemetry.proto.metrics.v1.DataPointFlags;
+import io.opentelemetry.proto.metrics.v1.Exemplar;
+import io.opentelemetry.proto.metrics.v1.ExponentialHistogramDataPoint;
 import io.opentelemetry.proto.metrics.v1.HistogramDataPoint;
 import io.opentelemetry.proto.metrics.v1.Metric;
 import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
 import io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 import io.opentelemetry.proto.metrics.v1.SummaryDataPoint;
 
+import terrane.core.TerraneException;
 import terrane.core.scan.SampleSink;
 import terrane.frontend.write.MetricSamples;
 import terrane.frontend.write.RefusedRows;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -207,9 +212,7 @@ final class OtlpMetrics {
             case SUM -> {
                 // Deltas are stored as they come; rate() would read each fall as a reset.
                 var sum = metric.getSum();
-                boolean isDelta =
-                        sum.getAggregationTemporality()
-                                == AggregationTemporality.AGGREGATION_TEMPORALITY_DELTA;
+                boolean isDelta = isDelta(sum.getAggregationTemporality());
                 var name =
                         describe(metric, sum.getIsMonotonic() && !isDelta ? "counter" : "unknown");
                 sum.getDataPointsList().forEach(point -> add(name, point));
@@ -222,15 +225,18 @@ final class OtlpMetrics {
                 var name = describe(metric, "summary");
                 metric.getSummary().getDataPointsList().forEach(point -> add(name, point));
             }
-            case EXPONENTIAL_HISTOGRAM ->
-                    samples.refuse(
-                            metric.getName(),
-                            metric.getExponentialHistogram().getDataPointsCount(),
-                            "exponential histograms are not supported; use explicit buckets:"
-                                    + " metric="
-                                    + metric.getName());
+            case EXPONENTIAL_HISTOGRAM -> {
+                var name = describe(metric, "histogram");
+                var all = metric.getExponentialHistogram();
+                boolean isDelta = isDelta(all.getAggregationTemporality());
+                all.getDataPointsList().forEach(point -> add(name, point, isDelta));
+            }
             case DATA_NOT_SET -> {}
         }
+    }
+
+    private static boolean isDelta(AggregationTemporality temporality) {
+        return temporality == AggregationTemporality.AGGREGATION_TEMPORALITY_DELTA;
     }
 
     private String describe(Metric metric, String type) {
@@ -267,23 +273,72 @@ final class OtlpMetrics {
             samples.series(series.with(Labels.NAME, name));
             samples.add(millis, isStale ? SampleSink.ABSENT : value);
         }
+
+        /// To the series that got the last sample.
+        void addExemplar(Exemplar given) {
+            var own = labels(OtlpAttributes.of(given.getFilteredAttributesList()), "");
+            try {
+                Optional.ofNullable(OtlpAttributes.hex(given.getTraceId()))
+                        .ifPresent(id -> own.put("trace_id", id));
+                Optional.ofNullable(OtlpAttributes.hex(given.getSpanId()))
+                        .ifPresent(id -> own.put("span_id", id));
+            } catch (TerraneException.Rejected e) {
+                samples.dropExemplar(e.text());
+                return;
+            }
+            long nanos = given.getTimeUnixNano();
+            samples.addExemplar(
+                    nanos == 0 ? millis : Long.divideUnsigned(nanos, 1_000_000),
+                    value(given),
+                    Labels.of(own));
+        }
+    }
+
+    private static double value(Exemplar given) {
+        return given.hasAsInt() ? (double) given.getAsInt() : given.getAsDouble();
     }
 
     private void add(String name, NumberDataPoint given) {
-        new Point(given.getAttributesList(), given.getTimeUnixNano(), given.getFlags())
-                .add(name, given.hasAsInt() ? (double) given.getAsInt() : given.getAsDouble());
+        var point = new Point(given.getAttributesList(), given.getTimeUnixNano(), given.getFlags());
+        point.add(name, given.hasAsInt() ? (double) given.getAsInt() : given.getAsDouble());
+        given.getExemplarsList().forEach(point::addExemplar);
+    }
+
+    private void add(String name, ExponentialHistogramDataPoint given, boolean isDelta) {
+        var point = new Point(given.getAttributesList(), given.getTimeUnixNano(), given.getFlags());
+        samples.series(point.labels.with(Labels.NAME, name));
+        try {
+            if (point.isStale) {
+                samples.addStaleHistogram(point.millis);
+            } else {
+                samples.add(point.millis, OtlpHistogram.convert(given, isDelta));
+            }
+        } catch (TerraneException.Rejected e) {
+            samples.refuseOfSeries(e.text());
+        }
+        given.getExemplarsList().forEach(point::addExemplar);
     }
 
     private void add(String name, HistogramDataPoint given) {
         var point = new Point(given.getAttributesList(), given.getTimeUnixNano(), given.getFlags());
+        // Each exemplar belongs to the first bucket that its value fits into.
+        var exemplars = new ArrayDeque<Exemplar>();
+        given.getExemplarsList().stream()
+                .sorted(Comparator.comparingDouble(OtlpMetrics::value))
+                .forEach(exemplars::add);
         double count = 0;
         for (int i = 0;
                 i < Math.min(given.getExplicitBoundsCount(), given.getBucketCountsCount());
                 i++) {
             count += (double) given.getBucketCounts(i);
             point.add(name + "_bucket", "le", given.getExplicitBounds(i), count);
+            while (!exemplars.isEmpty()
+                    && value(exemplars.getFirst()) <= given.getExplicitBounds(i)) {
+                point.addExemplar(exemplars.removeFirst());
+            }
         }
         point.add(name + "_bucket", "le", Double.POSITIVE_INFINITY, (double) given.getCount());
+        exemplars.forEach(point::addExemplar);
         point.add(name + "_count", (double) given.getCount());
         if (given.hasSum()) {
             point.add(name + "_sum", given.getSum());

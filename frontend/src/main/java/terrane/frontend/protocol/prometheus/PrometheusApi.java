@@ -5,6 +5,7 @@ import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
 import terrane.core.scan.TimeRange;
+import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.frontend.catalog.CatalogCache;
@@ -58,8 +59,7 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
                 endpoint("/labels", this::labels),
                 endpoint("/label/{name}/values", this::values),
                 endpoint("/metadata", this::metadata),
-                // Grafana asks for it. Terrane stores no exemplars.
-                endpoint("/query_exemplars", call -> success(call, List.of())),
+                endpoint("/query_exemplars", new ExemplarApi(queries, cache)::answer),
                 endpoint(
                         "/status/buildinfo",
                         call ->
@@ -267,6 +267,7 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
         var catalog = catalog(call);
         var names = new HashSet<>(List.of(Labels.NAME));
         catalog.logical(List.of()).forEach(table -> names.addAll(table.labels()));
+        names.remove(MetricTables.HISTOGRAM);
         catalog.ordinary()
                 .forEach(table -> table.schema().tags().forEach(tag -> names.add(tag.name())));
         send(call, names.stream().sorted().toList());

@@ -63,7 +63,10 @@ public record RemoteStorageApi(QueryService reads, WriteService writes) {
                         samples,
                         call.session(),
                         call.parameter("physical_table").orElse(MetricTables.DEFAULT_NAME));
-        call.setHeader(WRITTEN.formatted("Samples"), Long.toString(written));
+        long histograms = samples.writtenHistograms();
+        call.setHeader(WRITTEN.formatted("Samples"), Long.toString(written - histograms));
+        call.setHeader(WRITTEN.formatted("Histograms"), Long.toString(histograms));
+        call.setHeader(WRITTEN.formatted("Exemplars"), Long.toString(samples.writtenExemplars()));
         if (samples.refusedCount() > 0) {
             throw PromValues.invalid(
                     "%d samples were written and %d refused: %s"

@@ -4,6 +4,9 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.TerraneException;
 import terrane.core.bytes.ByteWriter;
 import terrane.frontend.write.MetricSamples;
 import terrane.frontend.write.ProtoMessage;
@@ -15,7 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 
-/// Decodes the requests of remote write. Exemplars are not stored.
+/// Decodes the requests of remote write.
 public final class RemoteWrite {
     private static final List<String> TYPES =
             List.of(
@@ -32,20 +35,24 @@ public final class RemoteWrite {
     private static final int VALUE = 1 << 3 | WireFormat.WIRETYPE_FIXED64;
     private static final int TIME = 2 << 3;
 
+    private static final int EXEMPLAR_VALUE = 2 << 3 | WireFormat.WIRETYPE_FIXED64;
+
     private final MetricSamples samples = new MetricSamples(RefusedRows.Protocol.PROMETHEUS);
     private final List<ProtoMessage> pairs = new ArrayList<>();
 
-    private RemoteWrite() {}
+    /// Null in version 1.0.
+    private final @Nullable List<ProtoMessage> symbols;
+
+    private RemoteWrite(@Nullable List<ProtoMessage> symbols) {
+        this.symbols = symbols;
+    }
 
     /// Version 1.0: `prometheus.WriteRequest`.
     public static MetricSamples decodeFirst(byte[] body) throws IOException {
         var request = new ProtoMessage(body);
-        var decoder = new RemoteWrite();
+        var decoder = new RemoteWrite(null);
         for (var series : request.all(1)) {
-            decoder.pairs.clear();
-            for (var label : series.all(1)) {
-                decoder.label(label);
-            }
+            decoder.readLabels(series);
             decoder.series(series, 4, 3);
         }
         for (var metadata : request.all(3)) {
@@ -59,14 +66,10 @@ public final class RemoteWrite {
     public static MetricSamples decodeSecond(byte[] body) throws IOException {
         var request = new ProtoMessage(body);
         var symbols = request.all(4);
-        var decoder = new RemoteWrite();
+        var decoder = new RemoteWrite(symbols);
         var described = new HashSet<String>();
         for (var series : request.all(5)) {
-            decoder.pairs.clear();
-            for (var in = series.message(1).open(); !in.isAtEnd(); ) {
-                decoder.pairs.add(symbol(symbols, in.readUInt32()));
-                decoder.pairs.add(symbol(symbols, in.readUInt32()));
-            }
+            decoder.readLabels(series);
             decoder.series(series, 3, 4);
             var metadata = series.message(5);
             var metric = decoder.samples.metric();
@@ -127,16 +130,61 @@ public final class RemoteWrite {
                 int outer = in.pushLimit(in.readRawVarint32());
                 sample(in);
                 in.popLimit(outer);
+            } else if (tag == ProtoMessage.sizedTag(histogramField)) {
+                histogram(series.next(in));
+            } else if (tag == ProtoMessage.sizedTag(exemplarField)) {
+                exemplar(series.next(in));
             } else {
                 in.skipField(tag);
             }
-            if (tag == ProtoMessage.sizedTag(histogramField)) {
-                samples.refuseOfSeries(
-                        "native histograms are not supported; send classic ones"
-                                + " (always_scrape_classic_histograms: true)");
-            } else if (tag == ProtoMessage.sizedTag(exemplarField)) {
-                samples.noteOfSeries("exemplars are not stored; send none (send_exemplars: false)");
+        }
+    }
+
+    private void histogram(ProtoMessage message) {
+        try {
+            var sample = HistogramMessage.decode(message);
+            sample.histogram()
+                    .map(histogram -> histogram.checked(sample.hasIntegerCounts()))
+                    .ifPresentOrElse(
+                            histogram -> samples.add(sample.millis(), histogram),
+                            () -> samples.addStaleHistogram(sample.millis()));
+        } catch (TerraneException.Rejected e) {
+            samples.refuseOfSeries(e.text());
+        } catch (IOException e) {
+            samples.refuseOfSeries("a native histogram is malformed: " + e.getMessage());
+        }
+    }
+
+    private void exemplar(ProtoMessage message) {
+        try {
+            readLabels(message);
+            double value = 0;
+            var in = message.open();
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                if (tag == EXEMPLAR_VALUE) {
+                    value = in.readDouble();
+                } else {
+                    in.skipField(tag);
+                }
             }
+            samples.addExemplar(message.number(3), value, pairs);
+        } catch (IOException e) {
+            samples.dropExemplar("it is malformed: " + e.getMessage());
+        }
+    }
+
+    /// Fills [#pairs] with the labels of a series or an exemplar.
+    private void readLabels(ProtoMessage owner) throws IOException {
+        pairs.clear();
+        if (symbols == null) {
+            for (var label : owner.all(1)) {
+                label(label);
+            }
+            return;
+        }
+        for (var in = owner.message(1).open(); !in.isAtEnd(); ) {
+            pairs.add(symbol(symbols, in.readUInt32()));
+            pairs.add(symbol(symbols, in.readUInt32()));
         }
     }
 
@@ -169,6 +217,11 @@ public final class RemoteWrite {
                                                 .toBytes()));
         for (int i = 0; i < series.times().length; i++) {
             long time = series.times()[i];
+            var histogram = series.histogram(i);
+            if (histogram != null) {
+                out.u8(ProtoMessage.sizedTag(4)).bytes(HistogramMessage.encode(time, histogram));
+                continue;
+            }
             out.u8(ProtoMessage.sizedTag(2)).u8(10 + CodedOutputStream.computeInt64SizeNoTag(time));
             out.u8(VALUE).i64(Double.doubleToRawLongBits(series.values()[i])).u8(TIME).varint(time);
         }

@@ -34,14 +34,12 @@ public record LogicalScan(Table table, ScanRequest wanted) {
                         PartitionExpr.Operator.EQ,
                         new Literal.Text(table.storage().orElseThrow().dataId())));
         var onValues =
-                wanted.predicates().stream()
-                        .filter(each -> each.columnId() <= MetricTables.VALUE_COLUMN)
-                        .toList();
+                wanted.predicates().stream().filter(each -> !isLabel(each.columnId())).toList();
         conditions.addAll(onValues);
         wanted.predicates().forEach(each -> onLabels(each).ifPresent(conditions::add));
         var columns =
                 wanted.columnIds().stream()
-                        .map(id -> Math.min(id, MetricTables.LABELS_COLUMN))
+                        .map(id -> isLabel(id) ? MetricTables.LABELS_COLUMN : id)
                         .distinct()
                         .sorted()
                         .toList();
@@ -67,6 +65,10 @@ public record LogicalScan(Table table, ScanRequest wanted) {
         }
         return LabelTerms.predicate(
                 column.name(), values.stream().map(text -> ((Literal.Text) text).value()).toList());
+    }
+
+    private static boolean isLabel(int columnId) {
+        return columnId > MetricTables.HISTOGRAM_COLUMN;
     }
 
     /// Replaces a reference to the rows of [#spec] by a subquery with the logical columns.

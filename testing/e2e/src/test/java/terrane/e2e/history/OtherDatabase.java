@@ -42,6 +42,23 @@ record OtherDatabase(Process process, String url) implements AutoCloseable {
         return new OtherDatabase(process, "http://" + address).ready("/-/ready");
     }
 
+    /// It takes native histograms and exemplars.
+    ///
+    /// @param settings its `prometheus.yml`
+    static OtherDatabase scrapingPrometheus(Path folder, String settings) throws IOException {
+        var address = "127.0.0.1:" + Ports.free(1).getFirst();
+        var process =
+                start(
+                        folder,
+                        "prometheus",
+                        "--config.file="
+                                + Files.writeString(folder.resolve("prometheus.yml"), settings),
+                        "--storage.tsdb.path=" + folder.resolve("data"),
+                        "--enable-feature=native-histograms,exemplar-storage",
+                        "--web.listen-address=" + address);
+        return new OtherDatabase(process, "http://" + address).ready("/-/ready");
+    }
+
     /// It exports the series of one metric at a time, but not those of all.
     static OtherDatabase victoriaMetrics(Path folder) throws IOException {
         var address = "127.0.0.1:" + Ports.free(1).getFirst();

@@ -255,33 +255,20 @@ final class MetricImport implements ImportSource {
     private static List<CountComparison> compare(
             ImportRun run, SampleTally theirs, SampleTally ours, JsonNode before) {
         var all = new ArrayList<CountComparison>();
-        long histograms = 0;
         for (var metric : theirs.metrics()) {
             var name = run.database() + "." + metric;
             var counts = theirs.of(metric);
-            if (counts.samples > 0) {
-                long series = theirs.series(metric);
-                long found = ours.series(metric);
-                var older = TargetDatabases.older(found - series, before.path(metric).path(0));
-                all.add(new CountComparison(name, "series", series, found, List.of(older)));
-                long stored = ours.of(metric).samples;
-                long surplus = stored - (counts.samples - counts.repeats);
-                var reasons =
-                        List.of(
-                                new Reason(-counts.repeats, "repeat the time of another sample"),
-                                TargetDatabases.older(surplus, before.path(metric).path(1)));
-                all.add(new CountComparison(name, "samples", counts.samples, stored, reasons));
-            }
-            if (counts.histograms > 0) {
-                all.add(new CountComparison(name, "native histograms", counts.histograms, 0));
-                histograms += counts.histograms;
-            }
-        }
-        if (histograms > 0) {
-            run.note(
-                    "Terrane cannot store native histograms; keep the source for them, or leave"
-                            + " their metrics out with --match: samples="
-                            + histograms);
+            long series = theirs.series(metric);
+            long found = ours.series(metric);
+            var older = TargetDatabases.older(found - series, before.path(metric).path(0));
+            all.add(new CountComparison(name, "series", series, found, List.of(older)));
+            long stored = ours.of(metric).samples;
+            long surplus = stored - (counts.samples - counts.repeats);
+            var reasons =
+                    List.of(
+                            new Reason(-counts.repeats, "repeat the time of another sample"),
+                            TargetDatabases.older(surplus, before.path(metric).path(1)));
+            all.add(new CountComparison(name, "samples", counts.samples, stored, reasons));
         }
         return all;
     }

@@ -9,7 +9,9 @@ import terrane.cli.importing.history.SourceServer;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteWriter;
+import terrane.core.scan.SampleSink;
 import terrane.core.scan.TimeRange;
+import terrane.frontend.protocol.prometheus.HistogramMessage;
 import terrane.frontend.write.ProtoMessage;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.Labels;
@@ -50,7 +52,7 @@ record RemoteReadClient(SourceServer server) implements SampleReader {
             throws IOException, InterruptedException {
         try (var reply = server.send(PATH, HEADERS, Snappy.compress(request(matchers, millis)))) {
             if (reply.contentType().startsWith("application/x-streamed-protobuf")) {
-                readFrames(reply.body(), millis, receiver);
+                readFrames(reply.body(), receiver);
             } else if (reply.contentType().startsWith("application/x-protobuf")) {
                 readSamples(reply.body(), receiver);
             } else {
@@ -75,7 +77,7 @@ record RemoteReadClient(SourceServer server) implements SampleReader {
     }
 
     /// A frame is a length, a checksum and a message.
-    private static void readFrames(InputStream body, TimeRange millis, Receiver receiver)
+    private static void readFrames(InputStream body, Receiver receiver)
             throws IOException, InterruptedException {
         var in = new DataInputStream(new BufferedInputStream(body, 1 << 16));
         for (int first = in.read(); first >= 0; first = in.read()) {
@@ -97,26 +99,25 @@ record RemoteReadClient(SourceServer server) implements SampleReader {
             for (var series : new ProtoMessage(frame).all(1)) {
                 receiver.series(labels(series));
                 for (var chunk : series.all(2)) {
-                    readChunk(chunk, millis, receiver);
+                    readChunk(chunk, receiver);
                 }
             }
         }
     }
 
-    private static void readChunk(ProtoMessage chunk, TimeRange millis, Receiver receiver)
+    private static void readChunk(ProtoMessage chunk, Receiver receiver)
             throws IOException, InterruptedException {
         long encoding = chunk.number(3);
         if (encoding == XOR) {
             XorChunk.decode(chunk.message(4), receiver);
-        } else if (encoding != HISTOGRAM && encoding != FLOAT_HISTOGRAM) {
+        } else if (encoding == HISTOGRAM || encoding == FLOAT_HISTOGRAM) {
+            HistogramChunk.decode(chunk.message(4), encoding == FLOAT_HISTOGRAM, receiver);
+        } else {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_ARGUMENT,
                     "the source sends chunks in an unknown encoding; leave their metric out with"
                             + " --match: encoding=%d",
                     encoding);
-        } else if (millis.contains(chunk.number(1))) {
-            // A chunk that reaches into several slices counts in the one where it begins.
-            receiver.histograms(XorChunk.count(chunk.message(4)));
         }
     }
 
@@ -148,12 +149,21 @@ record RemoteReadClient(SourceServer server) implements SampleReader {
                 int outer = in.pushLimit(in.readRawVarint32());
                 readSample(in, receiver);
                 in.popLimit(outer);
+            } else if (tag == ProtoMessage.sizedTag(4)) {
+                readHistogram(series.next(in), receiver);
             } else {
                 in.skipField(tag);
             }
-            if (tag == ProtoMessage.sizedTag(4)) {
-                receiver.histograms(1);
-            }
+        }
+    }
+
+    private static void readHistogram(ProtoMessage message, Receiver receiver)
+            throws IOException, InterruptedException {
+        var sample = HistogramMessage.decode(message);
+        if (sample.histogram().isPresent()) {
+            receiver.histogram(sample.millis(), sample.histogram().get());
+        } else {
+            receiver.sample(sample.millis(), SampleSink.ABSENT);
         }
     }
 

@@ -1,11 +1,14 @@
 package terrane.cli.importing.history.metrics;
 
+import org.jspecify.annotations.Nullable;
 import org.xerial.snappy.Snappy;
 
 import terrane.cli.importing.run.ImportRun;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteWriter;
+import terrane.core.histogram.NativeHistogram;
+import terrane.frontend.protocol.prometheus.HistogramMessage;
 import terrane.frontend.protocol.prometheus.RemoteWrite;
 import terrane.frontend.write.ProtoMessage;
 import terrane.query.promql.Labels;
@@ -39,6 +42,10 @@ final class RemoteWriteSender implements SliceReceiver.Output {
     private final long[] times = new long[SERIES_SAMPLES_MAX];
     private final double[] values = new double[SERIES_SAMPLES_MAX];
     private ByteWriter request = new ByteWriter();
+
+    /// The fields of the current series that are native histograms.
+    private ByteWriter histograms = new ByteWriter();
+
     private Labels labels = Labels.EMPTY;
     private int size;
     private long samples;
@@ -52,24 +59,36 @@ final class RemoteWriteSender implements SliceReceiver.Output {
     }
 
     @Override
-    public void add(Labels series, long millis, double value) throws InterruptedException {
-        if (size == SERIES_SAMPLES_MAX || !series.equals(labels)) {
+    public void add(Labels series, long millis, double value, @Nullable NativeHistogram histogram)
+            throws InterruptedException {
+        if (size == SERIES_SAMPLES_MAX
+                || histograms.size() >= REQUEST_BYTES
+                || !series.equals(labels)) {
             endSeries();
             if (request.size() >= REQUEST_BYTES) {
                 flush();
             }
         }
         labels = series;
-        times[size] = millis;
-        values[size++] = value;
+        if (histogram == null) {
+            times[size] = millis;
+            values[size++] = value;
+        } else {
+            histograms
+                    .u8(ProtoMessage.sizedTag(4))
+                    .bytes(HistogramMessage.encode(millis, histogram));
+        }
         samples++;
     }
 
     private void endSeries() {
-        if (size > 0) {
+        if (size > 0 || histograms.size() > 0) {
             var series =
                     new RawSeries(labels, Arrays.copyOf(times, size), Arrays.copyOf(values, size));
-            request.u8(ProtoMessage.sizedTag(1)).bytes(RemoteWrite.encode(series));
+            byte[] floats = RemoteWrite.encode(series);
+            request.u8(ProtoMessage.sizedTag(1))
+                    .bytes(histograms.raw(floats, 0, floats.length).toBytes());
+            histograms = new ByteWriter();
             size = 0;
         }
     }

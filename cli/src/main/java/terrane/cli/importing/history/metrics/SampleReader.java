@@ -1,6 +1,7 @@
 package terrane.cli.importing.history.metrics;
 
 import terrane.cli.importing.history.SourceServer;
+import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.TimeRange;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.Labels;
@@ -17,8 +18,7 @@ interface SampleReader {
 
         void sample(long millis, double value) throws InterruptedException;
 
-        /// Counts samples of the current series that are native histograms.
-        void histograms(long count);
+        void histogram(long millis, NativeHistogram histogram) throws InterruptedException;
     }
 
     /// @throws SourceServer.TooLarge if a smaller request may succeed

@@ -1,5 +1,8 @@
 package terrane.cli.importing.history.metrics;
 
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.TimeRange;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.Labels;
@@ -14,9 +17,11 @@ import java.util.function.Predicate;
 final class SliceReceiver implements SampleReader.Receiver {
     /// Takes the samples.
     interface Output {
-        Output NONE = (_, _, _) -> {};
+        Output NONE = (_, _, _, _) -> {};
 
-        void add(Labels labels, long millis, double value) throws InterruptedException;
+        /// @param histogram in place of the value; null for a float
+        void add(Labels labels, long millis, double value, @Nullable NativeHistogram histogram)
+                throws InterruptedException;
     }
 
     private final TimeRange millis;
@@ -52,6 +57,16 @@ final class SliceReceiver implements SampleReader.Receiver {
 
     @Override
     public void sample(long time, double value) throws InterruptedException {
+        add(time, value, null);
+    }
+
+    @Override
+    public void histogram(long time, NativeHistogram histogram) throws InterruptedException {
+        add(time, 0, histogram);
+    }
+
+    private void add(long time, double value, @Nullable NativeHistogram histogram)
+            throws InterruptedException {
         if (!isWanted || !millis.contains(time)) {
             return;
         }
@@ -61,12 +76,7 @@ final class SliceReceiver implements SampleReader.Receiver {
         current.samples++;
         current.repeats += time == lastMillis ? 1 : 0;
         lastMillis = time;
-        output.add(labels, time, value);
-    }
-
-    @Override
-    public void histograms(long count) {
-        current.histograms += isWanted ? count : 0;
+        output.add(labels, time, value, histogram);
     }
 
     Map<String, SampleTally.Counts> counts() {

@@ -57,7 +57,7 @@ class HistoryScanTest {
                         _ -> METRICS,
                         List.of(List.of(LabelMatcher.equal(Labels.NAME, "a_b")), List.of()),
                         tally,
-                        (labels, millis, _) -> samples.add(labels + " " + millis))
+                        (labels, millis, _, _) -> samples.add(labels + " " + millis))
                 .read(DAY, _ -> {});
         return samples;
     }
@@ -85,7 +85,8 @@ class HistoryScanTest {
     void theExportOfOldAndNewVictoriaMetricsKeepsSpecialValues() throws Exception {
         var values = new ArrayList<Double>();
         try (var tally = new SampleTally()) {
-            var receiver = new SliceReceiver(DAY, List.of(), tally, (_, _, it) -> values.add(it));
+            var receiver =
+                    new SliceReceiver(DAY, List.of(), tally, (_, _, it, _) -> values.add(it));
             var line =
                     "{\"metric\":{\"__name__\":\"m\"},\"values\":[NaN,null,+Inf,\"-Infinity\",2e3],"
                             + "\"timestamps\":[1,2,3,4,4]}";
