@@ -74,8 +74,10 @@ class ExemplarTest {
                     .isEqualTo(
                             """
                             {"status":"success","data":[{"seriesLabels":{"__name__":"m","job":"a"},\
-                            "exemplars":[{"labels":{"trace_id":"x"},"value":"2","timestamp":4102444800},\
-                            {"labels":{"trace_id":"late"},"value":"NaN","timestamp":4102444801.25}]}]}\
+                            "exemplars":[\
+                            {"labels":{"trace_id":"x"},"value":"2","timestamp":4102444800},\
+                            {"labels":{"trace_id":"late"},"value":"NaN",\
+                            "timestamp":4102444801.25}]}]}\
                             """);
             assertThat(found(session, "sum(rate({job=~'a'}[5m])) / m{job='a'}", ""))
                     .hasSize(2)

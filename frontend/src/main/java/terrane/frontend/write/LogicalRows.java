@@ -110,7 +110,8 @@ public final class LogicalRows {
             } catch (TerraneException e) {
                 throw new TerraneException.Rejected(
                         ErrorCode.INVALID_ARGUMENT,
-                        "%s takes only what such a column has returned; send new histograms by remote write"
+                        ("%s takes only what such a column has returned;"
+                                        + " send new histograms by remote write")
                                 .formatted(MetricTables.HISTOGRAM),
                         e);
             }

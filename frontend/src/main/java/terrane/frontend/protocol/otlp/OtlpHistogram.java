@@ -19,7 +19,8 @@ final class OtlpHistogram {
     static NativeHistogram convert(ExponentialHistogramDataPoint point, boolean isDelta) {
         if (point.getScale() < NativeHistogram.SCHEMA_MIN) {
             throw PromValues.invalid(
-                    "an exponential histogram needs a scale of %d or more; allow it more buckets: scale=%d"
+                    ("an exponential histogram needs a scale of %d or more;"
+                                    + " allow it more buckets: scale=%d")
                             .formatted(NativeHistogram.SCHEMA_MIN, point.getScale()));
         }
         return NativeHistogram.exponential(
