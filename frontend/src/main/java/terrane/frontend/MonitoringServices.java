@@ -1,5 +1,6 @@
 package terrane.frontend;
 
+import terrane.frontend.protocol.prometheus.QuerySyntaxApi;
 import terrane.core.Randomness;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
@@ -60,6 +61,7 @@ final class MonitoringServices {
         return Stream.of(
                         new PrometheusApi(queries, catalog.cache(), FrontendServer.VERSION)
                                 .endpoints(),
+                        QuerySyntaxApi.endpoints(),
                         new RemoteStorageApi(queries, writes).endpoints(),
                         new InfluxQueryApi(queries, writes, catalog.cache()).endpoints(),
                         new RulesApi(sql, rules).endpoints(),

@@ -52,7 +52,7 @@ public final class PromParser {
     private int depth;
     private boolean isDuration;
 
-    private PromParser(String query, TimeRange times, long step) {
+    PromParser(String query, TimeRange times, long step) {
         if (query.length() > CHARS_MAX) {
             throw PromValues.invalid("the query is too long: chars_max=" + CHARS_MAX);
         }
@@ -86,6 +86,10 @@ public final class PromParser {
         throw PromValues.invalid(
                 "%s is no selector, such as up{job=\"node\"}"
                         .formatted(TerraneException.quoted(text)));
+    }
+
+    PromLexer lexer() {
+        return lexer;
     }
 
     private void require(boolean condition, String message) {
@@ -128,7 +132,7 @@ public final class PromParser {
         return left;
     }
 
-    private Optional<PromOperator> operator(int precedence) {
+    Optional<PromOperator> operator(int precedence) {
         return Arrays.stream(PromOperator.values())
                 .filter(each -> each.precedence >= precedence && lexer.isAt(each.symbol))
                 .findFirst();
@@ -198,7 +202,7 @@ public final class PromParser {
                 scalars == 2 ? ValueType.SCALAR : ValueType.INSTANT_VECTOR);
     }
 
-    private Matching matching() {
+    Matching matching() {
         var grouping = grouping("on", "ignoring");
         var cardinality = Cardinality.ONE_TO_ONE;
         var included = List.<String>of();
@@ -226,7 +230,7 @@ public final class PromParser {
                 grouping.orElse(new Grouping(true, List.of())), cardinality, included, left, right);
     }
 
-    private Optional<Grouping> grouping(String by, String without) {
+    Optional<Grouping> grouping(String by, String without) {
         if (!lexer.isAt(by) && !lexer.isAt(without)) {
             return Optional.empty();
         }
@@ -235,7 +239,7 @@ public final class PromParser {
                         lexer.advance().equalsIgnoreCase(without), list("(", ")", this::label)));
     }
 
-    private <T> List<T> list(String open, String close, Supplier<T> item) {
+    <T> List<T> list(String open, String close, Supplier<T> item) {
         var items = new ArrayList<T>();
         lexer.expect(open);
         while (!lexer.accept(close)) {
@@ -274,7 +278,7 @@ public final class PromParser {
         };
     }
 
-    private double number(String written) {
+    double number(String written) {
         var text = written.replace("_", "");
         if (text.matches("0[xX]\\p{XDigit}{1,15}|0[0-7]{1,20}")) {
             return Long.decode(text).doubleValue();
@@ -357,7 +361,7 @@ public final class PromParser {
         return new Selection(matchers, 0, Shift.NONE, Edges.PLAIN);
     }
 
-    private LabelMatcher matcher() {
+    LabelMatcher matcher() {
         boolean isQuoted = lexer.kind() == PromLexer.Kind.STRING;
         var name = label();
         if (isQuoted && (lexer.isAt(",") || lexer.isAt("}"))) {

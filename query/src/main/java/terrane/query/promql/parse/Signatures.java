@@ -86,7 +86,7 @@ final class Signatures {
             case "info" -> vector("vv?");
             case "quantile_over_time" -> vector("sr");
             case "predict_linear" -> vector("rs");
-            case "double_exponential_smoothing" -> vector("rss");
+            case "double_exponential_smoothing", "holt_winters" -> vector("rss");
             default ->
                     RollupFunction.named(name)
                             .flatMap(_ -> vector("r"))
