@@ -1,6 +1,5 @@
 package terrane.frontend;
 
-import terrane.frontend.protocol.prometheus.QuerySyntaxApi;
 import terrane.core.Randomness;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
@@ -19,6 +18,7 @@ import terrane.frontend.protocol.logs.PipelineApi;
 import terrane.frontend.protocol.loki.LokiApi;
 import terrane.frontend.protocol.otlp.OtlpWriter;
 import terrane.frontend.protocol.prometheus.PrometheusApi;
+import terrane.frontend.protocol.prometheus.QuerySyntaxApi;
 import terrane.frontend.protocol.prometheus.RemoteStorageApi;
 import terrane.frontend.protocol.prometheus.RulesApi;
 import terrane.frontend.read.QueryService;

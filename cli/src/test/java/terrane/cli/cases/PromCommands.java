@@ -3,6 +3,7 @@ package terrane.cli.cases;
 import org.xerial.snappy.Snappy;
 
 import terrane.core.bytes.ByteWriter;
+import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.SampleSink;
 import terrane.core.time.Durations;
 import terrane.frontend.protocol.prometheus.RemoteWrite;
@@ -19,9 +20,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Carries out LOAD and PROMQL through the API of Prometheus.
 final class PromCommands {
@@ -32,6 +35,7 @@ final class PromCommands {
             Pattern.compile("(?s)PROMQL FROM (\\S+) TO (\\S+) STEP (\\S+)\\s(.*)");
     private static final Pattern SERIES = Pattern.compile("([\\w:]+)(?:\\{(.*)})?\\s+(.*)");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
+    private static final Pattern WORD = Pattern.compile("(?:\\{\\{.*?}}|\\S)+");
     private static final Pattern PROGRESSION = Pattern.compile("(-?[\\d.]+)([-+][\\d.]+)?x(\\d+)");
 
     private final CaseSession session;
@@ -64,10 +68,19 @@ final class PromCommands {
                     .forEach(label -> labels.put(label.group(1), label.group(2)));
         }
         var samples = new TreeMap<Long, Double>();
+        var histograms = new TreeMap<Integer, NativeHistogram>();
         long time = fromMillis;
-        for (var word : line.group(3).split("\\s+", -1)) {
+        for (var word : WORD.matcher(line.group(3)).results().map(MatchResult::group).toList()) {
             if (word.equals("_")) {
                 time += stepMillis;
+                continue;
+            }
+            if (word.startsWith("{{")) {
+                for (var histogram : CaseHistograms.read(word).toList()) {
+                    histograms.put(samples.size(), histogram);
+                    samples.put(time, SampleSink.ABSENT);
+                    time += stepMillis;
+                }
                 continue;
             }
             for (double value : values(word)) {
@@ -75,10 +88,13 @@ final class PromCommands {
                 time += stepMillis;
             }
         }
-        return new RawSeries(
-                Labels.of(labels),
-                samples.keySet().stream().mapToLong(Long::longValue).toArray(),
-                samples.values().stream().mapToDouble(Double::doubleValue).toArray());
+        var series =
+                new RawSeries(
+                        Labels.of(labels),
+                        samples.keySet().stream().mapToLong(Long::longValue).toArray(),
+                        samples.values().stream().mapToDouble(Double::doubleValue).toArray());
+        histograms.forEach(series.histograms()::set);
+        return series;
     }
 
     private static double[] values(String word) {
@@ -136,19 +152,33 @@ final class PromCommands {
         if (!result.isEmpty() && !result.get(0).isObject()) {
             return Answer.ofRows(List.of(Answer.row(List.of(result.get(1).asString()))));
         }
-        return Answer.ofRows(result.valueStream().map(series -> row(series, steps)).toList());
+        var annotations =
+                Stream.of("warnings", "infos")
+                        .flatMap(kind -> reply.path(kind).valueStream())
+                        .map(JsonNode::asString)
+                        .filter(text -> text.startsWith("PromQL"))
+                        .map(text -> Answer.row(List.of(text)));
+        return Answer.ofRows(
+                Stream.concat(result.valueStream().map(series -> row(series, steps)), annotations)
+                        .toList());
     }
 
     private static String row(JsonNode series, List<Long> steps) {
-        var cells = new ArrayList<>(Collections.nCopies(steps.size(), "_"));
-        for (var sample :
-                series.has("value") ? List.of(series.get("value")) : series.get("values")) {
-            if (steps.isEmpty()) {
-                cells.add(sample.get(1).asString());
-            } else {
-                long time = Math.round(sample.get(0).asDouble() * 1_000);
-                cells.set(steps.indexOf(time), sample.get(1).asString());
+        var samples = new TreeMap<Long, String>();
+        for (var kind : List.of("value", "histogram")) {
+            for (var sample :
+                    series.has(kind) ? List.of(series.get(kind)) : series.path(kind + "s")) {
+                var value = sample.get(1);
+                samples.put(
+                        Math.round(sample.get(0).asDouble() * 1_000),
+                        value.isObject() ? CaseHistograms.show(value) : value.asString());
             }
+        }
+        var cells = new ArrayList<>(Collections.nCopies(steps.size(), "_"));
+        if (steps.isEmpty()) {
+            cells.addAll(samples.values());
+        } else {
+            samples.forEach((time, cell) -> cells.set(steps.indexOf(time), cell));
         }
         var labels = new TreeMap<String, String>();
         series.get("metric").forEachEntry((name, value) -> labels.put(name, value.asString()));

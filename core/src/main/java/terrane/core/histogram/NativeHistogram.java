@@ -107,6 +107,11 @@ public record NativeHistogram(
                         other);
     }
 
+    /// For a sample that is taken again at other times, where its word on a reset does not hold.
+    public NativeHistogram withoutResetHint() {
+        return isGauge() ? this : withHint(ResetHint.UNKNOWN);
+    }
+
     public boolean isCustom() {
         return schema == CUSTOM;
     }

@@ -2,7 +2,6 @@ package terrane.query.promql;
 
 import static terrane.core.scan.SampleSink.ABSENT;
 
-import terrane.core.histogram.NativeHistogram.ResetHint;
 import terrane.core.scan.TimeRange;
 import terrane.query.promql.Buckets.Statistic;
 import terrane.query.promql.PromExpr.Aggregation;
@@ -315,9 +314,7 @@ public final class Evaluator {
             var histogram = series.histogram(step);
             if (histogram != null) {
                 window.add(progress, times, series.values(), from, step, false);
-                // Several steps may have the one sample that tells of a reset.
-                var hint = histogram.isGauge() ? ResetHint.GAUGE : ResetHint.UNKNOWN;
-                window.add(progress, times[step], histogram.withHint(hint));
+                window.add(progress, times[step], histogram.withoutResetHint());
                 from = step + 1;
             }
         }

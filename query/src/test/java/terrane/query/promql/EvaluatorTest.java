@@ -11,16 +11,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import terrane.core.MemoryLimiter;
 import terrane.core.TerraneException;
+import terrane.core.histogram.HistogramBuckets;
+import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.TimeRange;
+import terrane.query.promql.histogram.BoundedBucket;
 import terrane.query.promql.parse.PromParser;
 
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -98,12 +103,24 @@ class EvaluatorTest {
                 var series = stored.get(number.getKey());
                 int from = Math.max(piece, countBefore(series, times.from()));
                 int to = Math.min(piece + pieceSamples, countBefore(series, times.to() + 1));
-                if (from < to) {
-                    sink.add(number.getValue(), series.times(), series.values(), from, to);
-                }
+                pass(series, from, to, sink, number.getValue());
             }
         }
         sink.end();
+    }
+
+    private static void pass(RawSeries series, int from, int to, SampleSink sink, int number) {
+        int floats = from;
+        for (int i = from; i <= to; i++) {
+            var histogram = i < to ? series.histogram(i) : null;
+            if (floats < i && (histogram != null || i == to)) {
+                sink.add(number, series.times(), series.values(), floats, i);
+            }
+            if (histogram != null) {
+                sink.add(number, series.times()[i], histogram);
+                floats = i + 1;
+            }
+        }
     }
 
     private static int countBefore(RawSeries series, long time) {
@@ -225,6 +242,10 @@ class EvaluatorTest {
                     "random{id='%d', kind='%d'}".formatted(i, i % 2),
                     random.ints(20 + 4 * i, 0, 50).mapToDouble(n -> n < 5 ? STALE : n).toArray());
         }
+        assertRangeEqualsInstants(query);
+    }
+
+    private void assertRangeEqualsInstants(String query) throws InterruptedException {
         var steps = Steps.of(-60_000, 4_000_000, 45_000);
         regionCount = 3;
         pieceSamples = 3;
@@ -242,7 +263,153 @@ class EvaluatorTest {
     private static Map<Labels, String> valuesAt(List<StepSeries> all, int step) {
         return all.stream()
                 .filter(series -> series.has(step))
-                .collect(Collectors.toMap(StepSeries::labels, each -> show(each.values()[step])));
+                .collect(Collectors.toMap(StepSeries::labels, each -> show(each, step)));
+    }
+
+    private static String show(StepSeries series, int step) {
+        var histogram = series.histogram(step);
+        return histogram == null
+                ? show(series.values()[step])
+                : BoundedBucket.of(histogram).stream()
+                        .map(bucket -> show(bucket.upper()) + ":" + show(bucket.count()))
+                        .collect(Collectors.joining(" ", show(histogram.sum()) + " ", ""));
+    }
+
+    /// Stores a histogram for each count that is no stale marker.
+    private RawSeries storeHistograms(String selector, int schema, double... counts) {
+        store(selector, counts.clone());
+        var series = stored.getLast();
+        for (int i = 0; i < counts.length; i++) {
+            if (!SampleSink.isAbsent(counts[i])) {
+                var buckets = HistogramBuckets.of(1, counts[i] / 4, 0, counts[i] / 4 * 3);
+                var histogram =
+                        NativeHistogram.exponential(
+                                schema, 0, 0, counts[i], counts[i], buckets, HistogramBuckets.NONE);
+                series.histograms().set(i, histogram);
+                series.values()[i] = STALE;
+            }
+        }
+        return series;
+    }
+
+    /// With resets and stale markers.
+    private static double[] counter(Random random, int length) {
+        double[] counts = new double[length];
+        double count = 0;
+        for (int i = 0; i < length; i++) {
+            count = random.nextInt(15) == 0 ? random.nextInt(3) : count + random.nextInt(9);
+            counts[i] = random.nextInt(20) == 0 ? STALE : count;
+        }
+        return counts;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "X",
+                "X smoothed",
+                "rate(X[7m])",
+                "increase(X[5h])",
+                "increase(X[20m] anchored)",
+                "delta(X[20m] smoothed)",
+                "irate(X[3m] offset 2m)",
+                "idelta(X[1h] @ 9000)",
+                "first_over_time(X[1h]) + last_over_time(X[2h])",
+                "avg_over_time(X[30m])",
+                "sum by (kind) (rate(X[1h]))",
+                "avg(X * 2) - sum(-X) / 3",
+                "sum(X) * count(X) * sum(resets(X[2h]) + changes(X[9m]) + count_over_time(X[3h]))",
+                "increase(sum(X)[1h:150s])"
+            })
+    void theCountsOfHistogramsGiveWhatFloatsGive(String query) throws Exception {
+        var random = new Random(query.length());
+        for (int i = 0; i < 5; i++) {
+            double[] counts = counter(random, 150 + 150 * i);
+            var labels = "{id='%d', kind='%d'}".formatted(i, i % 2);
+            store("floats" + labels, counts);
+            storeHistograms("histograms" + labels, query.contains("sum(X)[") ? 0 : i % 3, counts);
+        }
+        for (int piece : List.of(7, 1_000)) {
+            pieceSamples = piece;
+            var steps = Steps.of(-60_000, 50_000_000, 1_000L * random.nextInt(100, 4_000));
+            var expected = evaluate("1 * (" + query.replace("X", "floats") + ")", steps);
+            var found =
+                    evaluate("histogram_count(" + query.replace("X", "histograms") + ")", steps);
+            assertThat(found).isNotEmpty().hasSameSizeAs(expected);
+            for (int i = 0; i < found.size(); i++) {
+                assertThat(found.get(i).values())
+                        .usingComparatorWithPrecision(1e-7)
+                        .containsExactly(expected.get(i).values());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "mixed",
+                "timestamp(mixed)",
+                "sum by (kind) (rate(mixed[4m]))",
+                "avg(irate(mixed[9m]))",
+                "count(mixed) + max(mixed)",
+                "changes(mixed[9m]) + resets(mixed[20m])",
+                "min_over_time(mixed[30m])",
+                "last_over_time(first_over_time(mixed[8m])[10m:90s])"
+            })
+    void seriesOfFloatsAndHistogramsGiveTheSameInAnyPieces(String query) throws Exception {
+        var random = new Random(query.length());
+        for (int i = 0; i < 4; i++) {
+            double[] counts = counter(random, 60);
+            var series =
+                    storeHistograms("mixed{id='%d', kind='%d'}".formatted(i, i % 2), i, counts);
+            for (int at = 10 + i; at < 30 + 5 * i; at++) {
+                series.histograms().set(at, null);
+                series.values()[at] = counts[at];
+            }
+        }
+        assertRangeEqualsInstants(query);
+    }
+
+    @Test
+    void theIncreaseOfAWeekHoldsFewHistogramsButItsSumIsLimited() throws Exception {
+        storeHistograms("week", 3, IntStream.range(0, 10_080).asDoubleStream().toArray());
+        limiter = new MemoryLimiter("queries", 1 << 20);
+        pieceSamples = 1_000;
+        assertThat(at(10_079 * 60, "histogram_count(increase(week[1w]))")).isEqualTo("[] 10079");
+        assertThatThrownBy(() -> at(10_079 * 60, "sum_over_time(week[1w])"))
+                .hasMessageContaining("too many samples");
+        assertThatThrownBy(() -> evaluate("week", Steps.of(0, 600_000_000, 60_000)))
+                .hasMessageContaining("too many samples");
+        assertThat(limiter.usedBytes()).isZero();
+    }
+
+    @Test
+    void aMeanOfHistogramsLosesNothingByRoundingOrOverflow() throws Exception {
+        storeHistograms("large{id='1'}", 0, 1e100, 1.6e308);
+        storeHistograms("large{id='2'}", 0, 4, 1.6e308);
+        storeHistograms("large{id='3'}", 0, -1e100, 1.3e308);
+        assertThat(at(0, "histogram_sum(sum(large))")).isEqualTo("[] 4");
+        assertThat(at(60, "histogram_sum(avg(large)) / 1e308")).isEqualTo("[] 1.5");
+    }
+
+    @Test
+    void theBytesOfResultsStayAsTheyAre() throws Exception {
+        var labels = Labels.of(Map.of("a", "b"));
+        var floats = new RawSeries(labels, new long[0], new double[] {1});
+        var histograms = new RawSeries(labels, new long[0], new double[] {STALE, STALE});
+        var histogram = Objects.requireNonNull(storeHistograms("h", 0, 4).histogram(0));
+        histograms.histograms().set(0, histogram);
+        histograms.histograms().set(1, histogram);
+        var parts = new ArrayList<String>();
+        for (var series : List.of(floats, histograms.withAnnotations(List.of("w")))) {
+            FragmentCodec.send(List.of(series), part -> parts.add(HexFormat.of().formatHex(part)));
+        }
+        assertThat(parts)
+                .containsExactly(
+                        "0001097b2261223a2262227d0001000000000000f03f",
+                        "0002097b2261223a2262227d0002020000000000f07f020000000000f07f"
+                                + "010000000104004040000000020201020201040100010102000101"
+                                + "77");
     }
 
     @Test

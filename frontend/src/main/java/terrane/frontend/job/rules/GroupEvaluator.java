@@ -1,7 +1,10 @@
 package terrane.frontend.job.rules;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.SampleSink;
 import terrane.core.table.MetricTables;
 import terrane.core.time.Clock;
@@ -14,6 +17,7 @@ import terrane.frontend.write.WriteService;
 import terrane.query.promql.Evaluator;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
+import terrane.query.promql.StepSeries;
 import terrane.query.promql.Steps;
 import terrane.query.promql.parse.PromParser;
 
@@ -37,6 +41,15 @@ final class GroupEvaluator {
     /// The series that each rule wrote last. One that ends gets a stale marker. After a change of
     /// the frontend it gets none, and ends five minutes later.
     private Map<Rule, Set<Labels>> written = Map.of();
+
+    /// @param value of a histogram its count, for alerts and templates
+    private record Sample(double value, @Nullable NativeHistogram histogram) {
+        static Sample of(StepSeries series) {
+            var histogram = series.histogram(0);
+            return new Sample(
+                    histogram == null ? series.values()[0] : histogram.count(), histogram);
+        }
+    }
 
     GroupEvaluator(QueryService queries, WriteService writes, Clock clock) {
         this.queries = queries;
@@ -66,9 +79,9 @@ final class GroupEvaluator {
                                         alerts,
                                         alerts(
                                                 rule,
-                                                found,
+                                                values(found),
                                                 now,
-                                                promql -> query(promql, time, session)),
+                                                promql -> values(query(promql, time, session))),
                                         now,
                                         group.intervalMillis())
                                 : alerts;
@@ -107,10 +120,10 @@ final class GroupEvaluator {
         }
     }
 
-    private Map<Labels, Double> query(String promql, long time, Session session)
+    private Map<Labels, Sample> query(String promql, long time, Session session)
             throws InterruptedException {
         var expression = PromParser.parse(promql, time);
-        var found = new LinkedHashMap<Labels, Double>();
+        var found = new LinkedHashMap<Labels, Sample>();
         queries.queryMetrics(
                 promql,
                 session,
@@ -119,12 +132,18 @@ final class GroupEvaluator {
                                 .evaluate(expression).stream()
                                         .filter(series -> series.has(0))
                                         .forEach(series ->
-                                                found.put(series.labels(), series.values()[0])));
+                                                found.put(series.labels(), Sample.of(series))));
         return found;
     }
 
-    private static Map<Labels, Double> recorded(Rule rule, Map<Labels, Double> found) {
-        var samples = new LinkedHashMap<Labels, Double>();
+    private static Map<Labels, Double> values(Map<Labels, Sample> samples) {
+        var values = new LinkedHashMap<Labels, Double>();
+        samples.forEach((labels, sample) -> values.put(labels, sample.value()));
+        return values;
+    }
+
+    private static Map<Labels, Sample> recorded(Rule rule, Map<Labels, Sample> found) {
+        var samples = new LinkedHashMap<Labels, Sample>();
         found.forEach((labels, value) ->
                 samples.put(labels.with(rule.labels()).with(Labels.NAME, rule.name()), value));
         checkDistinct(samples.size(), found.size());
@@ -177,27 +196,27 @@ final class GroupEvaluator {
     }
 
     /// The metrics `ALERTS` and `ALERTS_FOR_STATE`.
-    private static Map<Labels, Double> alertSamples(List<Alert> alerts) {
-        var samples = new LinkedHashMap<Labels, Double>();
+    private static Map<Labels, Sample> alertSamples(List<Alert> alerts) {
+        var samples = new LinkedHashMap<Labels, Sample>();
         for (var alert : alerts.stream().filter(Alert::isActive).toList()) {
             var labels = Labels.of(alert.labels());
             samples.put(
                     labels.with(Labels.NAME, "ALERTS").with("alertstate", alert.state().word()),
-                    1.0);
+                    new Sample(1, null));
             samples.put(
                     labels.with(Labels.NAME, "ALERTS_FOR_STATE"),
-                    Math.floor((double) alert.activeMillis() / 1_000));
+                    new Sample(Math.floor((double) alert.activeMillis() / 1_000), null));
         }
         return samples;
     }
 
     /// @param before the series of the last evaluation
-    private void write(Map<Labels, Double> values, Set<Labels> before, long time, Session session)
+    private void write(Map<Labels, Sample> values, Set<Labels> before, long time, Session session)
             throws InterruptedException {
         var samples = new MetricSamples();
-        values.forEach((labels, value) -> {
+        values.forEach((labels, sample) -> {
             samples.series(labels);
-            samples.add(time, value);
+            add(samples, time, sample);
         });
         for (var labels : before) {
             if (!values.containsKey(labels)) {
@@ -210,6 +229,19 @@ final class GroupEvaluator {
         }
         if (samples.refusedCount() > 0) {
             throw PromValues.invalid(samples.reason());
+        }
+    }
+
+    private static void add(MetricSamples samples, long time, Sample sample) {
+        var histogram = sample.histogram();
+        if (histogram == null) {
+            samples.add(time, sample.value());
+            return;
+        }
+        try {
+            samples.add(time, histogram.withoutResetHint().checked(false));
+        } catch (TerraneException.Rejected e) { // a difference may have negative counts
+            samples.refuseOfSeries(e.text());
         }
     }
 }

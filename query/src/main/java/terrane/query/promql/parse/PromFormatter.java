@@ -170,7 +170,12 @@ public final class PromFormatter {
 
     private static String tail(Resampled subquery) {
         var step = subquery.step().map(PromFormatter::duration).orElse("");
-        return "[" + duration(subquery.range()) + ":" + step + "]" + modifiers(subquery.modifiers());
+        return "["
+                + duration(subquery.range())
+                + ":"
+                + step
+                + "]"
+                + modifiers(subquery.modifiers());
     }
 
     private static String modifiers(Modifiers modifiers) {

@@ -39,7 +39,10 @@ sealed interface PromSyntax {
     /// @param name what stands before the braces; may be empty
     /// @param matchers those within the braces
     record Selector(
-            String name, List<LabelMatcher> matchers, Optional<PromSyntax> range, Modifiers modifiers)
+            String name,
+            List<LabelMatcher> matchers,
+            Optional<PromSyntax> range,
+            Modifiers modifiers)
             implements PromSyntax {}
 
     record Resampled(
@@ -47,7 +50,8 @@ sealed interface PromSyntax {
             implements PromSyntax {}
 
     record Modifiers(Optional<PromSyntax> offset, Optional<PromSyntax> at, Edges edges) {
-        static final Modifiers NONE = new Modifiers(Optional.empty(), Optional.empty(), Edges.PLAIN);
+        static final Modifiers NONE =
+                new Modifiers(Optional.empty(), Optional.empty(), Edges.PLAIN);
 
         private Stream<PromSyntax> parts() {
             return Stream.concat(offset.stream(), at.stream());

@@ -29,7 +29,8 @@ class PromFormatterTest {
             textBlock =
                     """
                     a/b # why                         | a / b
-                    SUM(rate(a{z='1',b!~'\\n'}[300]))BY(x,y) | sum by (x, y) (rate(a{b!~"\\n",z="1"}[5m]))
+                    SUM(rate(a[300]))BY(x,y)          | sum by (x, y) (rate(a[5m]))
+                    a{z='1',b!~'\\n'}                | a{b!~"\\n",z="1"}
                     sum by()(a) + sum without()(a)    | sum(a) + sum without () (a)
                     a>BOOL on(x)group_left b          | a > bool on (x) group_left () b
                     a*ignoring()group_right(x)b       | a * ignoring () group_right (x) b
@@ -159,7 +160,11 @@ class PromFormatterTest {
     }
 
     private String text() {
-        return any("'\"'", "`a\\b`", "\"\\x01\\u00a0\\t😀\\U000e0001\"", "'" + "long".repeat(20) + "'");
+        return any(
+                "'\"'",
+                "`a\\b`",
+                "\"\\x01\\u00a0\\t😀\\U000e0001\"",
+                "'" + "long".repeat(20) + "'");
     }
 
     private String duration() {
