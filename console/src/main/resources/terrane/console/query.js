@@ -39,9 +39,11 @@ export function Query({cluster, parameters}) {
     running.current = {mark};
     const began = performance.now();
     setBusy(Date.now());
-    sessionStorage.setItem("sql", editor.current.text());
+    // The browser's history keeps addresses, so a text with credentials stays out of them.
+    const kept = /\b(secret_access_key|session_token|account_key|sas_token|password|identified\s+by)\W*['"]/i.test(editor.current.text()) ? "" : editor.current.text();
+    sessionStorage.setItem("sql", kept);
     sessionStorage.setItem("promql", range);
-    history.replaceState(null, "", `#query?sql=${encodeURIComponent(editor.current.text())}${range ? `&promql=${range}` : ""}`);
+    history.replaceState(null, "", `#query?sql=${encodeURIComponent(kept)}${range ? `&promql=${range}` : ""}`);
     // The comment finds the query in the list of running ones, to cancel it.
     const sql = range ? tql(statement.text, range) : statement.text;
     const result = await run(range ? `${sql}\n# ${mark}` : `${sql}\n/* ${mark} */`).catch(reason => ({error: `no reply: ${reason.message}`}));

@@ -216,6 +216,11 @@ public enum SettingKey {
             "",
             "the only folder of a frontend's machine whose files COPY may read and write; empty:"
                     + " none"),
+    FRONTEND_COPY_ENDPOINTS(
+            "frontend.copy.endpoints",
+            "",
+            "URLs of the only stores that COPY may reach with CONNECTION, with commas between them;"
+                    + " empty: none"),
     FRONTEND_GRPC_BIND(
             "frontend.grpc.bind",
             "127.0.0.1:4001",

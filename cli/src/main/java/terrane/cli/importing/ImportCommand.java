@@ -18,6 +18,8 @@ import terrane.cli.importing.history.metrics.PrometheusCommand;
 import terrane.cli.importing.history.metrics.VictoriaMetricsCommand;
 import terrane.cli.importing.run.ImportOptions;
 import terrane.cli.importing.run.ImportSource;
+import terrane.cli.importing.run.InputFile;
+import terrane.cli.importing.run.SavedPipes;
 import terrane.query.file.FileOption;
 
 import java.nio.file.Path;
@@ -52,6 +54,7 @@ import java.util.concurrent.Callable;
             "  terrane import --dry-run -t cpu 2025/*.csv.gz",
             "  terrane import -y --time-unit s events.jsonl",
             "  terrane import --decimal-separator , --timestamp-format %%d.%%m.%%Y a.csv",
+            "  curl -s $URL | terrane import -y -t cpu -   # standard input",
             "  terrane import /backup                      # an export of GreptimeDB",
             "  terrane import --precision s points.lp      # line protocol",
             "  terrane import prometheus http://prometheus:9090",
@@ -62,8 +65,8 @@ public final class ImportCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             description =
-                    "CSV, JSON or Parquet files, also packed with gzip or zstd, or folders of them;"
-                            + " line protocol; or the folder of GreptimeDB's export")
+                    "CSV, JSON, Parquet or ORC files, also packed, or folders of them; line"
+                        + " protocol; the folder of GreptimeDB's export; or - for standard input")
     private List<Path> paths = new ArrayList<>();
 
     @Mixin private ImportOptions options = new ImportOptions();
@@ -74,20 +77,22 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return options.run(source());
-    }
-
-    private ImportSource source() {
         if (paths.isEmpty()) {
             throw usage("name a file, a folder or a source");
         }
+        try (var pipes = new SavedPipes(SavedPipes.usualFolder())) {
+            return options.run(source(pipes.take(paths)));
+        }
+    }
+
+    private ImportSource source(List<InputFile> inputs) {
         if (!files.options().has(FileOption.FORMAT)
-                && paths.stream().anyMatch(LineOptions::accepts)) {
-            return lineSource();
+                && inputs.stream().anyMatch(LineOptions::accepts)) {
+            return lineSource(inputs);
         }
         refuse("lines", "these files; for line protocol use 'terrane import lines'");
         if (paths.stream().noneMatch(GreptimeImport::accepts)) {
-            return new FileImport(paths, table, files.options());
+            return new FileImport(inputs, table, files.options());
         }
         if (paths.size() > 1) {
             throw usage("import an export of GreptimeDB by itself, without other files");
@@ -96,13 +101,13 @@ public final class ImportCommand implements Callable<Integer> {
         return new GreptimeImport(paths.getFirst(), options.database(), files.options());
     }
 
-    private ImportSource lineSource() {
-        if (!paths.stream().allMatch(LineOptions::accepts)) {
+    private ImportSource lineSource(List<InputFile> inputs) {
+        if (!inputs.stream().allMatch(LineOptions::accepts)) {
             throw usage("import line protocol without other files, or use 'terrane import lines'");
         }
         refuse("table", "line protocol, which names its tables");
         refuse("files", "line protocol", "--encoding");
-        return lines.source(paths, files.options().text(FileOption.ENCODING), options);
+        return lines.source(inputs, files.options().text(FileOption.ENCODING), options);
     }
 
     /// Refuses the options of a mixin that the source would ignore.

@@ -18,7 +18,7 @@ final class AzblobSettings {
             Pattern.compile("(?!.*--)[a-z0-9][a-z0-9-]{1,61}[a-z0-9]");
 
     /// The query of a URL, with a signature among its parameters.
-    private static final Pattern TOKEN = Pattern.compile("(?=(.*&)?sig=)[\\w%&=.:,+/~-]+");
+    static final Pattern TOKEN = Pattern.compile("(?=(.*&)?sig=)[\\w%&=.:,+/~-]+");
 
     private AzblobSettings() {}
 

@@ -20,11 +20,13 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/// The files in `frontend.copy.folder`, under any names that people give them. Names pass through
-/// URIs, because Java knows no accents in a path when the process has no locale.
+/// The files of COPY in a folder, under any names that people give them. Names pass through URIs,
+/// because Java knows no accents in a path when the process has no locale.
 ///
 /// The caller checks that no name leads out of the folder.
-record CopyFolder(Path root) {
+///
+/// @param label of the folder in messages
+record CopyFolder(Path root, String label) {
     /// Also finds a file whose accents are separate characters, as macOS stores them.
     Path file(String name) {
         for (var form :
@@ -89,14 +91,16 @@ record CopyFolder(Path root) {
     }
 
     /// The message of a file system's exception has a path of this machine, so it stays out.
-    private static TerraneException failed(String what, String name, IOException e) {
+    private TerraneException failed(String what, String name, IOException e) {
         var reason = e instanceof FileSystemException system ? system.getReason() : e.getMessage();
         return new TerraneException.Rejected(
                 ErrorCode.FOLDER_FAILED,
-                ("COPY cannot %s; check the room and the permissions in "
-                                + "frontend.copy.folder: path=%s error=%s")
+                ("COPY cannot %s; check the room and the permissions in " + "%s: path=%s error=%s")
                         .formatted(
-                                what, name, reason == null ? e.getClass().getSimpleName() : reason),
+                                what,
+                                label,
+                                name,
+                                reason == null ? e.getClass().getSimpleName() : reason),
                 e);
     }
 

@@ -22,7 +22,9 @@ final class Prompt {
 
     /// Lines that are not kept. JLine takes this for a regular expression with `*` for any text.
     private static final String WITH_PASSWORD =
-            "*[Pp][Aa][Ss][Ss][Ww][Oo][Rr][Dd]*:*[Ii][Dd][Ee][Nn][Tt][Ii][Ff][Ii][Ee][Dd]*";
+            "*[Pp][Aa][Ss][Ss][Ww][Oo][Rr][Dd]*:*[Ii][Dd][Ee][Nn][Tt][Ii][Ff][Ii][Ee][Dd]*"
+                    + ":*[Ss][Ee][Cc][Rr][Ee][Tt]_*:*_[Tt][Oo][Kk][Ee][Nn]*"
+                    + ":*[Aa][Cc][Cc][Oo][Uu][Nn][Tt]_[Kk][Ee][Yy]*";
 
     private final SqlSession session;
 

@@ -55,6 +55,8 @@ class CopyPropertyTest {
                     "csv.zst",
                     "tsv",
                     "tsv.zst",
+                    "csv.bz2",
+                    "json.xz",
                     "json",
                     "jsonl.gz",
                     "ndjson.zst",

@@ -61,6 +61,7 @@ final class AzureBlobStore implements ObjectStore {
     private final Randomness randomness = Randomness.system();
     private final AzureClients clients;
     private final RemoteRequests requests;
+    private final StoreUse use;
     private final String root;
     private final Duration timeout;
     private final int blockBytes;
@@ -70,14 +71,19 @@ final class AzureBlobStore implements ObjectStore {
     ///
     /// @throws TerraneException.Rejected if a setting is wrong
     AzureBlobStore(StorageConfig.Azblob config, Sizes sizes) {
+        this(config, sizes, StoreUse.CLUSTER);
+    }
+
+    AzureBlobStore(StorageConfig.Azblob config, Sizes sizes, StoreUse use) {
         ObjectNames.checkStorePrefix(config.root());
+        this.use = use;
         this.root = config.root();
         this.timeout = config.timeout();
         this.blockBytes = sizes.blockBytes();
         this.pageNames = sizes.pageNames();
         this.clients = new AzureClients(config, clock);
         var place = "container=%s object=%s".formatted(config.container(), root);
-        this.requests = new RemoteRequests(new AzureDialect(), place, timeout, clock);
+        this.requests = new RemoteRequests(new AzureDialect(), use, place, timeout, clock);
     }
 
     @Override
@@ -285,7 +291,7 @@ final class AzureBlobStore implements ObjectStore {
     public List<ObjectInfo> list(String prefix) throws InterruptedException {
         var options =
                 new ListBlobsOptions()
-                        .setPrefix(root + ObjectNames.checkPrefix(prefix))
+                        .setPrefix(root + use.prefix(prefix))
                         .setMaxResultsPerPage(pageNames);
         return requests.run("list", prefix, () -> list(options));
     }
@@ -343,7 +349,7 @@ final class AzureBlobStore implements ObjectStore {
     }
 
     private String key(String name) {
-        return root + ObjectNames.check(name);
+        return root + use.name(name);
     }
 
     /// Allows a transfer a second more for each MiB.

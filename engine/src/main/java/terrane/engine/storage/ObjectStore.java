@@ -27,6 +27,18 @@ public interface ObjectStore extends AutoCloseable {
         };
     }
 
+    /// Opens a bucket or a container for the files of users, whose names may have any characters.
+    ///
+    /// @throws IllegalArgumentException for a folder, which the caller reads directly
+    static ObjectStore openUserFiles(StorageConfig config) {
+        return switch (config) {
+            case StorageConfig.Folder _ -> throw new IllegalArgumentException("a folder");
+            case StorageConfig.S3 s3 -> S3ObjectStore.open(s3, StoreUse.USER_FILES);
+            case StorageConfig.Azblob azblob ->
+                    new AzureBlobStore(azblob, AzureBlobStore.Sizes.DEFAULT, StoreUse.USER_FILES);
+        };
+    }
+
     enum CreateResult {
         /// This call created the object.
         CREATED,

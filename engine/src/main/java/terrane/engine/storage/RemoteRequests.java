@@ -56,13 +56,15 @@ final class RemoteRequests {
     private final Map<String, Long> nextLogNanos = new HashMap<>();
 
     private final Dialect dialect;
+    private final StoreUse use;
     private final String place;
     private final Duration timeout;
     private final Clock clock;
 
     /// @param place stands before an object's name in messages: `bucket=b object=prefix/`
     /// @param timeout how long a request waits for its turn
-    RemoteRequests(Dialect dialect, String place, Duration timeout, Clock clock) {
+    RemoteRequests(Dialect dialect, StoreUse use, String place, Duration timeout, Clock clock) {
+        this.use = use;
         this.dialect = dialect;
         this.place = place;
         this.timeout = timeout;
@@ -169,7 +171,9 @@ final class RemoteRequests {
         return denied(
                 ErrorCode.STORAGE_UNAVAILABLE,
                 what,
-                "check the credentials, their permissions and the settings storage.*",
+                use == StoreUse.CLUSTER
+                        ? "check the credentials, their permissions and the settings storage.*"
+                        : "check the credentials and their permissions",
                 name,
                 e);
     }
@@ -180,7 +184,7 @@ final class RemoteRequests {
         var message =
                 "object store cannot %s, the request is denied; %s: %s%s error=%s"
                         .formatted(what, advice, place, name, dialect.reason(e));
-        if (isTimeToLog(what)) {
+        if (use == StoreUse.CLUSTER && isTimeToLog(what)) {
             LOG.log(System.Logger.Level.WARNING, "{0} ({1})", message, code.text());
         }
         return new TerraneException.Unavailable(

@@ -1,10 +1,13 @@
 package terrane.engine.storage;
 
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -18,6 +21,7 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 import terrane.core.ErrorCode;
+import terrane.core.Secret;
 import terrane.core.TerraneException;
 import terrane.core.time.SystemClock;
 
@@ -56,6 +60,7 @@ public final class S3ObjectStore implements ObjectStore {
     private final S3Client singleAttemptClient;
 
     private final AwsCredentialsProvider credentials;
+    private final StoreUse use;
     private final RemoteRequests requests;
     private final MultipartUploader uploader;
     private final S3Encryption encryption;
@@ -80,7 +85,17 @@ public final class S3ObjectStore implements ObjectStore {
             AwsCredentialsProvider credentials,
             int partBytes,
             long copyPartBytes) {
+        this(config, credentials, partBytes, copyPartBytes, StoreUse.CLUSTER);
+    }
+
+    private S3ObjectStore(
+            StorageConfig.S3 config,
+            AwsCredentialsProvider credentials,
+            int partBytes,
+            long copyPartBytes,
+            StoreUse use) {
         this.credentials = credentials;
+        this.use = use;
         var attemptTimeout = config.timeout().dividedBy(2);
         this.http =
                 Apache5HttpClient.builder()
@@ -102,7 +117,8 @@ public final class S3ObjectStore implements ObjectStore {
         this.encryption = config.encryption();
         this.requests =
                 new RemoteRequests(
-                        new AwsDialect(),
+                        new AwsDialect(token(config.credentials())),
+                        use,
                         "bucket=%s object=%s".formatted(bucket, prefix),
                         timeout,
                         new SystemClock());
@@ -121,8 +137,17 @@ public final class S3ObjectStore implements ObjectStore {
     /// @throws TerraneException.Rejected if the prefix is neither empty nor a name with a slash at
     ///   its end
     public static S3ObjectStore open(StorageConfig.S3 config) {
+        return open(config, StoreUse.CLUSTER);
+    }
+
+    static S3ObjectStore open(StorageConfig.S3 config, StoreUse use) {
         ObjectNames.checkStorePrefix(config.prefix());
-        return new S3ObjectStore(config, MultipartUploader.PART_BYTES);
+        return new S3ObjectStore(
+                config,
+                credentials(config.credentials()),
+                MultipartUploader.PART_BYTES,
+                MultipartUploader.COPY_PART_BYTES,
+                use);
     }
 
     private S3Client client(StorageConfig.S3 config, int attempts, Duration attemptTimeout) {
@@ -137,6 +162,10 @@ public final class S3ObjectStore implements ObjectStore {
                                         .apiCallAttemptTimeout(attemptTimeout)
                                         .retryStrategy(r -> r.maxAttempts(attempts)));
         config.endpoint().ifPresent(builder::endpointOverride);
+        if (use == StoreUse.USER_FILES) {
+            // The mode `auto`, which the environment can set, asks the instance for its region.
+            builder.defaultsMode(DefaultsMode.LEGACY);
+        }
         return builder.build();
     }
 
@@ -147,7 +176,18 @@ public final class S3ObjectStore implements ObjectStore {
             case StorageConfig.Credentials.KeyPair pair ->
                     StaticCredentialsProvider.create(
                             AwsBasicCredentials.create(pair.keyId(), pair.secret()));
+            case StorageConfig.Credentials.Anonymous _ -> AnonymousCredentialsProvider.create();
+            case StorageConfig.Credentials.Temporary(var keyId, var secret, var token) ->
+                    StaticCredentialsProvider.create(
+                            AwsSessionCredentials.create(keyId, secret.value(), token.value()));
         };
+    }
+
+    /// What requests carry in plain text, so that a store may quote it in its errors.
+    private static Optional<String> token(StorageConfig.Credentials credentials) {
+        return credentials instanceof StorageConfig.Credentials.Temporary temporary
+                ? Optional.of(temporary.token().value())
+                : Optional.empty();
     }
 
     @Override
@@ -288,8 +328,8 @@ public final class S3ObjectStore implements ObjectStore {
 
     @Override
     public List<ObjectInfo> list(String namePrefix) throws InterruptedException {
-        ObjectNames.checkPrefix(namePrefix);
-        return requests.run("list", namePrefix, () -> listKeys(prefix + namePrefix));
+        var keyPrefix = prefix + use.prefix(namePrefix);
+        return requests.run("list", namePrefix, () -> listKeys(keyPrefix));
     }
 
     private List<ObjectInfo> listKeys(String keyPrefix) {
@@ -334,7 +374,7 @@ public final class S3ObjectStore implements ObjectStore {
     }
 
     private String key(String name) {
-        return prefix + ObjectNames.check(name);
+        return prefix + use.name(name);
     }
 
     /// Allows a transfer a second more for each MiB. The socket's timeout ends one that makes no
@@ -347,7 +387,7 @@ public final class S3ObjectStore implements ObjectStore {
                 .build();
     }
 
-    private static final class AwsDialect implements RemoteRequests.Dialect {
+    private record AwsDialect(Optional<String> token) implements RemoteRequests.Dialect {
         @Override
         public OptionalInt status(RuntimeException e) {
             return e instanceof S3Exception reply
@@ -357,6 +397,10 @@ public final class S3ObjectStore implements ObjectStore {
 
         @Override
         public String reason(RuntimeException e) {
+            return token.map(text -> describe(e).replace(text, Secret.HIDDEN)).orElse(describe(e));
+        }
+
+        private static String describe(RuntimeException e) {
             if (e instanceof S3Exception reply
                     && reply.awsErrorDetails() != null
                     && reply.awsErrorDetails().errorCode() != null) {

@@ -1,5 +1,7 @@
 package terrane.engine.storage;
 
+import terrane.core.Secret;
+
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,6 +88,12 @@ public sealed interface StorageConfig {
         /// Credentials from the environment, searched in the order of the AWS SDK: system
         /// properties, environment variables, web identity, profile, container, instance.
         record Environment() implements Credentials {}
+
+        /// Requests have no signature, which is enough for a public bucket.
+        record Anonymous() implements Credentials {}
+
+        /// A key pair that holds only together with its token.
+        record Temporary(String keyId, Secret secret, Secret token) implements Credentials {}
 
         record KeyPair(String keyId, String secret) implements Credentials {
             /// Omits the secret, because configurations are logged.

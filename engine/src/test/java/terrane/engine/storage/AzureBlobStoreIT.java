@@ -71,6 +71,21 @@ class AzureBlobStoreIT extends ObjectStoreContract {
     }
 
     @Test
+    void filesOfUsersHaveAnyNames() throws Exception {
+        var config =
+                Azurite.config(server.endpoint(), Azurite.CONTAINER, root, Azurite.KEY, TIMEOUT);
+        var name = "städte a/50% a+b #2?.csv";
+        try (var store = ObjectStore.openUserFiles(config)) {
+            store.upload(name, Files.writeString(served.resolve("content"), "rows"));
+            assertThat(store.list("städte a/"))
+                    .map(ObjectStore.ObjectInfo::name)
+                    .containsExactly(name);
+            assertThat(store.download(name, served.resolve("back"))).isTrue();
+            assertThat(served.resolve("back")).hasContent("rows");
+        }
+    }
+
+    @Test
     void tokenThatMayOnlyReadIsDeniedAndNotQuoted() throws InterruptedException {
         try (var store = open(server.endpoint(), server.token("rl"), TIMEOUT)) {
             StorageCheck.checkAccess(store);

@@ -17,6 +17,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 
 import terrane.core.ErrorCode;
 import terrane.core.Randomness;
+import terrane.core.Secret;
 import terrane.core.TerraneException;
 import terrane.engine.storage.ObjectStore.CreateResult;
 import terrane.engine.storage.StrictS3Server.Condition;
@@ -60,6 +61,34 @@ class S3RulesIT {
     void uploadsAndCopiesInPartsKeepToTheRulesOnChecksums() throws Exception {
         writeInEveryWay(store);
         assertThat(server.requests()).allSatisfy(sent -> assertThat(sent.encryption()).isEmpty());
+    }
+
+    @Test
+    void filesOfUsersAreReachedWithTheGivenCredentialsAlone() throws Exception {
+        try (var files = openUserFiles(new StorageConfig.Credentials.Anonymous())) {
+            assertThat(files.read("städte a")).isEmpty();
+            assertThat(server.requests().getLast().key()).isEqualTo("städte a");
+            assertThat(server.requests().getLast().headers()).doesNotContainKey("authorization");
+        }
+        server.replyAlways(StrictS3Server.S3Reply.error(400, "InvalidToken", "unknown: hush"));
+        try (var files =
+                openUserFiles(
+                        new StorageConfig.Credentials.Temporary(
+                                "key", new Secret("secret"), new Secret("hush")))) {
+            assertThatThrownBy(() -> files.read("a")).hasMessageContaining("unknown: ***");
+        }
+    }
+
+    private ObjectStore openUserFiles(StorageConfig.Credentials credentials) {
+        return ObjectStore.openUserFiles(
+                new StorageConfig.S3(
+                        Optional.of(server.endpoint()),
+                        "us-east-1",
+                        S3Server.BUCKET,
+                        "",
+                        true,
+                        credentials,
+                        Duration.ofSeconds(60)));
     }
 
     @Test

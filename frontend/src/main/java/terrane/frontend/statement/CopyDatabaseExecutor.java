@@ -5,6 +5,7 @@ import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
+import terrane.core.table.ExemplarTable;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.frontend.catalog.CatalogCache;
@@ -53,7 +54,7 @@ final class CopyDatabaseExecutor {
     /// @return the number of rows
     long run(Statement.CopyDatabase copy, Session session, TableLoader loader)
             throws InterruptedException {
-        var storage = exports.storage(copy.path());
+        var storage = exports.storage(copy.path(), copy.connection());
         if (!copy.path().endsWith("/")) {
             throw invalid("COPY DATABASE takes a folder; end its name with /", copy.path());
         }
@@ -62,8 +63,17 @@ final class CopyDatabaseExecutor {
         var schema = catalog.database(copy.schema());
         var tables = cache.withLogical().filter(each -> each.name().schema().equals(schema));
         return copy.isExport()
-                ? export(copy, tables.filter(each -> !each.isPhysical()).toList(), storage, session)
-                : load(files(copy, tables.toList(), storage), copy.options(), session, loader);
+                ? export(
+                        copy,
+                        tables.filter(CopyDatabaseExecutor::isExported).toList(),
+                        storage,
+                        session)
+                : load(files(copy, tables.toList(), storage), copy, session, loader);
+    }
+
+    /// The rows of the other tables name their metrics by ids that no other database has.
+    private static boolean isExported(Table table) {
+        return !table.isPhysical() && !ExemplarTable.isOne(table);
     }
 
     private long export(
@@ -152,12 +162,15 @@ final class CopyDatabaseExecutor {
     }
 
     private static long load(
-            Map<TableName, String> paths, FileOptions options, Session session, TableLoader loader)
+            Map<TableName, String> paths,
+            Statement.CopyDatabase copy,
+            Session session,
+            TableLoader loader)
             throws InterruptedException {
         for (var table : paths.keySet()) {
             session.client().check(Privilege.WRITE, new AccessScope.OneTable(table));
         }
-        var values = new TreeMap<>(options.values());
+        var values = new TreeMap<>(copy.options().values());
         values.keySet().removeAll(List.of(FileOption.PATTERN, FileOption.PARALLELISM));
         var ofFile = new FileOptions(values, false);
         long rowCount = 0;
@@ -170,6 +183,7 @@ final class CopyDatabaseExecutor {
                                         List.of(),
                                         file.getValue(),
                                         ofFile,
+                                        copy.connection(),
                                         Long.MAX_VALUE));
             } catch (TerraneException e) {
                 throw rowCount == 0 ? e : partly(rowCount, file.getKey(), e);

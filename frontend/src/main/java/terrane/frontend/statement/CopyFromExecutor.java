@@ -62,13 +62,7 @@ final class CopyFromExecutor {
             Consumer<String> notices)
             throws InterruptedException {
         InsertExecutor.refuseClientKey(keys, "COPY");
-        var storage =
-                files.storage()
-                        .orElseThrow(() ->
-                                TerraneException.rejected(
-                                        ErrorCode.UNSUPPORTED,
-                                        "this frontend has no storage for COPY"));
-        storage.check(copy.path());
+        var storage = CopyToExecutor.storage(files, copy.path(), copy.connection());
         var table = catalog.existing(copy.table());
         var paths = paths(copy, storage);
         lock.lockInterruptibly();

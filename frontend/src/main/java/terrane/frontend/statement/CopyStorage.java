@@ -1,5 +1,7 @@
 package terrane.frontend.statement;
 
+import terrane.query.sql.parse.CopyConnection;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +10,13 @@ import java.util.Optional;
 public interface CopyStorage {
     /// @throws terrane.core.TerraneException.Rejected if COPY may not use the path
     void check(String path);
+
+    /// The storage that has a path: this one, or the bucket that a URL names.
+    ///
+    /// @throws terrane.core.TerraneException.Rejected if COPY may not connect to it
+    default CopyStorage of(String path, CopyConnection connection) {
+        return this;
+    }
 
     /// The paths of the files in a folder.
     List<String> list(String folder) throws InterruptedException;

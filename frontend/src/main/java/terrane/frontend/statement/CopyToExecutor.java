@@ -12,6 +12,7 @@ import terrane.query.export.ExportFormat;
 import terrane.query.export.FileExporter;
 import terrane.query.file.FileOption;
 import terrane.query.file.FileOptions;
+import terrane.query.sql.parse.CopyConnection;
 import terrane.query.sql.parse.Statement;
 
 import java.util.ArrayList;
@@ -42,20 +43,26 @@ final class CopyToExecutor {
     }
 
     /// @throws TerraneException.Rejected if COPY may not use the path
-    CopyStorage storage(String path) {
+    static CopyStorage storage(
+            StatementExecutor.CopyFiles files, String path, CopyConnection connection) {
         var storage =
                 files.storage()
                         .orElseThrow(() ->
                                 TerraneException.rejected(
                                         ErrorCode.UNSUPPORTED,
-                                        "this frontend has no storage for COPY"));
+                                        "this frontend has no storage for COPY"))
+                        .of(path, connection);
         storage.check(path);
         return storage;
     }
 
+    CopyStorage storage(String path, CopyConnection connection) {
+        return storage(files, path, connection);
+    }
+
     /// @return the number of rows
     long run(Statement.CopyTo copy, Session session) throws InterruptedException {
-        var storage = storage(copy.path());
+        var storage = storage(copy.path(), copy.connection());
         if (copy.path().endsWith("/")) {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_ARGUMENT,

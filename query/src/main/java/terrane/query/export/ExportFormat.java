@@ -1,48 +1,22 @@
 package terrane.query.export;
 
-import com.github.luben.zstd.ZstdOutputStream;
-
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.query.file.FileFormat;
 import terrane.query.file.FileOption;
 import terrane.query.file.FileOptions;
+import terrane.query.text.Packing;
 
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.util.Locale;
 import java.util.Set;
-import java.util.zip.GZIPOutputStream;
 
 /// What a file's name and the options say about its form. An option counts more than the name.
 ///
 /// @param packing of the whole file, but of the pages in Parquet
 public record ExportFormat(FileFormat format, Packing packing, FileOptions options) {
-    private static final int BUFFER_BYTES = 1 << 16;
-
     private static final Set<FileFormat> FORMATS =
             Set.of(FileFormat.PARQUET, FileFormat.CSV, FileFormat.TSV, FileFormat.JSON);
-
-    public enum Packing {
-        NONE(""),
-        GZIP(".gz"),
-        ZSTD(".zst");
-
-        private final String extension;
-
-        Packing(String extension) {
-            this.extension = extension;
-        }
-
-        OutputStream pack(OutputStream out) throws IOException {
-            return switch (this) {
-                case NONE -> out;
-                case GZIP -> new GZIPOutputStream(out, BUFFER_BYTES);
-                case ZSTD -> new ZstdOutputStream(out).setChecksum(true);
-            };
-        }
-    }
 
     /// @throws TerraneException.Rejected if an option does not fit the format or the others
     public static ExportFormat of(String path, FileOptions options) {
@@ -50,7 +24,7 @@ public record ExportFormat(FileFormat format, Packing packing, FileOptions optio
                 options.format().or(() -> FileFormat.ofFileName(path)).orElse(FileFormat.PARQUET);
         options.checkFor(format);
         var packing =
-                packing(
+                Packing.named(
                         options.text(FileOption.COMPRESSION_TYPE)
                                 .orElse(path.substring(path.lastIndexOf('.') + 1)));
         var export = new ExportFormat(format, packing, options);
@@ -58,24 +32,14 @@ public record ExportFormat(FileFormat format, Packing packing, FileOptions optio
         return export;
     }
 
-    private static Packing packing(String name) {
-        return switch (name.toLowerCase(Locale.ROOT)) {
-            case "gz", "gzip" -> Packing.GZIP;
-            case "zst", "zstd" -> Packing.ZSTD;
-            case "bz2", "bzip2", "xz" ->
-                    throw TerraneException.rejected(
-                            ErrorCode.UNSUPPORTED,
-                            "COPY TO does not write %s; choose gzip (.gz) or zstd (.zst)",
-                            name);
-            default -> Packing.NONE;
-        };
-    }
-
     private void check() {
         if (!FORMATS.contains(format)) {
-            refuse("of a written file is parquet, csv, tsv or json", FileOption.FORMAT);
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "FORMAT of a written file is parquet, csv, tsv or json");
         }
         if (format == FileFormat.PARQUET) {
+            var _ = parquetCodec();
             refuse(
                     "is for text, and Parquet has types; leave it out, or set FORMAT",
                     FileOption.TIMESTAMP_FORMAT,
@@ -114,7 +78,7 @@ public record ExportFormat(FileFormat format, Packing packing, FileOptions optio
     public String extension() {
         return "."
                 + format.name().toLowerCase(Locale.ROOT)
-                + (format == FileFormat.PARQUET ? "" : packing.extension);
+                + (format == FileFormat.PARQUET ? "" : packing.extension());
     }
 
     /// As DuckDB names it.
@@ -123,6 +87,11 @@ public record ExportFormat(FileFormat format, Packing packing, FileOptions optio
             case NONE -> options.has(FileOption.COMPRESSION_TYPE) ? "uncompressed" : "zstd";
             case GZIP -> "gzip";
             case ZSTD -> "zstd";
+            case BZIP2, XZ ->
+                    throw TerraneException.rejected(
+                            ErrorCode.INVALID_ARGUMENT,
+                            "bzip2 and xz are for CSV and JSON; set FORMAT, or compress Parquet"
+                                    + " with gzip or zstd");
         };
     }
 }

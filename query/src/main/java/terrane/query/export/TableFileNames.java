@@ -1,5 +1,7 @@
 package terrane.query.export;
 
+import terrane.query.text.Packing;
+
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.UUID;
@@ -39,6 +41,6 @@ public final class TableFileNames {
 
     /// A file's name without the extensions of its format and its compression.
     public static String stemOfFile(String name) {
-        return name.replaceFirst("(?i)\\.\\w+?(\\.(gz|gzip|zstd?|bz2|xz))?$", "");
+        return name.replaceFirst("(?i)\\.\\w+?(" + Packing.EXTENSIONS + ")?$", "");
     }
 }

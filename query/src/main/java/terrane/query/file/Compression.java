@@ -18,10 +18,6 @@ final class Compression {
         byte[] bytes = peeking.readNBytes(HEAD_BYTES);
         peeking.unread(bytes);
         var head = new String(bytes, StandardCharsets.ISO_8859_1);
-        if (head.matches("BZh[1-9](1AY&SY|\u0017rE8P\u0090)") || head.startsWith("\u00fd7zXZ\0")) {
-            throw source.refusal(
-                    "bzip2 and xz are not supported; unpack the file, or use gzip or zstd");
-        }
         if (head.startsWith("PK\3\4") || head.startsWith("\u00d0\u00cf\u0011\u00e0")) {
             throw source.refusal(
                     "this is a workbook or a ZIP archive; save the sheet as CSV, or unpack it");
@@ -29,6 +25,9 @@ final class Compression {
         if (head.startsWith("PAR1\u0015")) {
             throw source.refusal(
                     "this is Parquet; read it as that format, and not packed as a whole");
+        }
+        if (head.matches("(?s)ORC[^ -~\\t\\r\\n].*")) {
+            throw source.refusal("this is ORC; read it as that format, and not packed as a whole");
         }
         return peeking;
     }

@@ -2,7 +2,6 @@ package terrane.query.file;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.query.file.FieldScanner.Syntax;
 import terrane.query.file.FileRecord.Kind;
 import terrane.query.result.SpreadsheetText;
 
@@ -20,11 +19,9 @@ import java.util.stream.IntStream;
 /// around the names of its header, or by a row with a blank after every delimiter, also before a
 /// number.
 public final class DelimitedReader extends RecordReader {
-    private static final byte[] MYSQL_NULL = "NULL".getBytes(StandardCharsets.UTF_8);
-
     private final InputStream in;
     private final FieldScanner scanner;
-    private final Syntax syntax;
+    private final FieldSyntax syntax;
     private final byte[] nullText;
     private final List<String> names = new ArrayList<>();
     private final boolean isForSpreadsheets;
@@ -45,8 +42,9 @@ public final class DelimitedReader extends RecordReader {
         super(source, format, options);
         this.in = in;
         this.isForSpreadsheets = options.isOn(FileOption.SPREADSHEET);
-        this.syntax = Syntax.of(format, options.text(FileOption.DELIMITER).orElse("\t"), options);
-        this.scanner = new FieldScanner(in, source.label(), syntax);
+        this.syntax =
+                FieldSyntax.of(format, options.text(FileOption.DELIMITER).orElse("\t"), options);
+        this.scanner = new FieldScanner(in, source.label(), syntax, FileRecord.BYTES_MAX);
         this.nullText = options.nullText(format).getBytes(StandardCharsets.UTF_8);
     }
 
@@ -74,7 +72,7 @@ public final class DelimitedReader extends RecordReader {
         scanner.skipLines(options.text(FileOption.SKIP_LINES).map(Long::parseLong).orElse(0L));
         if (syntax.isCsv() && (hasNames() || !options.has(FileOption.DELIMITER))) {
             var layout = HeaderFinder.find(scanner.head(), format(), options, expected);
-            scanner.use(Syntax.of(format(), layout.delimiter(), options));
+            scanner.use(FieldSyntax.of(format(), layout.delimiter(), options));
             scanner.skipLines(layout.linesBefore());
             titleLines = layout.titleLines();
         }
@@ -212,8 +210,7 @@ public final class DelimitedReader extends RecordReader {
 
     private void markNulls() {
         if (!syntax.isCsv()) {
-            markEscaped();
-            return;
+            return; // the scanner has found them
         }
         boolean trims = isPadded || isPaddedRow();
         for (int cell = 0; cell < record.size(); cell++) {
@@ -244,16 +241,6 @@ public final class DelimitedReader extends RecordReader {
         return record.kind(cell) == Kind.BARE
                 && record.start(cell) < record.end(cell)
                 && record.bytes()[record.start(cell)] == ' ';
-    }
-
-    /// The scanner has found `\N`. If fields may have quotes, MySQL also takes the word.
-    private void markEscaped() {
-        boolean takesWord = format() == FileFormat.MYSQL && syntax.quote() != FieldScanner.NONE;
-        for (int cell = 0; takesWord && cell < record.size(); cell++) {
-            if (record.kind(cell) == Kind.BARE && record.is(cell, MYSQL_NULL)) {
-                record.setKind(cell, Kind.NULL);
-            }
-        }
     }
 
     @Override

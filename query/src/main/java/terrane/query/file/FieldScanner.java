@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.query.file.FieldSyntax.Style;
 import terrane.query.file.FileRecord.Kind;
 
 import java.io.IOException;
@@ -11,75 +12,58 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Splits UTF-8 into records and their fields. It guesses nothing.
-final class FieldScanner {
-    static final int NONE = -1;
-
+/// Splits bytes into records and their fields, for files and for the rows that clients send. It
+/// guesses nothing. It reads bytes, not characters, because escapes stand for bytes and MySQL
+/// writes binary values as they are.
+public final class FieldScanner {
     /// Also the part of a file in which its header is looked for.
     private static final int BUFFER_BYTES = 1 << 17;
 
-    /// @param quote a character of ASCII, or [#NONE]
-    /// @param escape the same. CSV has it only within quotes.
-    /// @param nullText for the formats with backslashes, which compare it before they unescape
-    record Syntax(FileFormat format, String delimiter, int quote, int escape, String nullText) {
-        static Syntax of(FileFormat format, String delimiter, FileOptions options) {
-            boolean isCsv = format == FileFormat.CSV || format == FileFormat.TSV;
-            int quote = character(options, FileOption.QUOTE, isCsv ? '"' : NONE);
-            int escape = character(options, FileOption.ESCAPE, isCsv ? NONE : '\\');
-            return new Syntax(
-                    format,
-                    delimiter,
-                    quote,
-                    escape == quote ? NONE : escape,
-                    options.nullText(format));
-        }
-
-        private static int character(FileOptions options, FileOption option, int otherwise) {
-            return options.text(option)
-                    .map(text -> text.isEmpty() ? NONE : text.charAt(0))
-                    .orElse(otherwise);
-        }
-
-        boolean isCsv() {
-            return format == FileFormat.CSV || format == FileFormat.TSV;
-        }
-    }
+    private static final byte[] NULL_WORD = {'N', 'U', 'L', 'L'};
+    private static final byte[] CRLF = {'\r', '\n'};
 
     private final InputStream in;
     private final String label;
+    private final int recordBytesMax;
     private final byte[] buffer;
     private int at;
     private int limit;
     private boolean isAtEnd;
 
-    private Syntax syntax;
+    private FieldSyntax syntax;
     private byte[] delimiter = {};
     private byte[] nullText = {};
+    private byte[] linePrefix = {};
+
+    /// Empty while every usual line end counts.
+    private byte[] lineEnd = {};
+
     private final boolean[] endsBare = new boolean[256];
     private final boolean[] endsQuoted = new boolean[256];
 
-    /// Whether a carriage return without a line feed ends a line. MySQL leaves it in values.
-    private boolean endsAtReturn = true;
-
+    private boolean isHeader;
+    private boolean isPadded;
     private long line = 1;
     private long recordLine = 1;
     private @Nullable String fault;
 
-    /// @param label of the file in errors
-    FieldScanner(InputStream in, String label, Syntax syntax) {
-        this(in, label, syntax, new byte[BUFFER_BYTES]);
+    /// @param label of the file in errors; may be empty
+    public FieldScanner(InputStream in, String label, FieldSyntax syntax, int recordBytesMax) {
+        this(in, label, syntax, recordBytesMax, new byte[BUFFER_BYTES]);
     }
 
     /// Scans a text that is in memory, and does not change it.
-    FieldScanner(byte[] text, Syntax syntax) {
-        this(InputStream.nullInputStream(), "", syntax, text);
+    FieldScanner(byte[] text, FieldSyntax syntax) {
+        this(InputStream.nullInputStream(), "", syntax, FileRecord.BYTES_MAX, text);
         limit = text.length;
         isAtEnd = true;
     }
 
-    private FieldScanner(InputStream in, String label, Syntax syntax, byte[] buffer) {
+    private FieldScanner(
+            InputStream in, String label, FieldSyntax syntax, int recordBytesMax, byte[] buffer) {
         this.in = in;
         this.label = label;
+        this.recordBytesMax = recordBytesMax;
         this.buffer = buffer;
         this.syntax = syntax;
         use(syntax);
@@ -92,19 +76,27 @@ final class FieldScanner {
         return fork;
     }
 
-    void use(Syntax newSyntax) {
+    void use(FieldSyntax newSyntax) {
         syntax = newSyntax;
         delimiter = syntax.delimiter().getBytes(StandardCharsets.UTF_8);
         nullText = syntax.nullText().getBytes(StandardCharsets.UTF_8);
-        endsAtReturn = syntax.format() != FileFormat.MYSQL;
+        linePrefix = syntax.linePrefix().getBytes(StandardCharsets.UTF_8);
+        lineEnd = syntax.lineEnd().getBytes(StandardCharsets.UTF_8);
         for (int c = 0; c < 256; c++) {
             boolean isLineEnd = c == '\n' || c == '\r';
             endsBare[c] =
                     isLineEnd
                             || c == (delimiter[0] & 0xff)
+                            || (lineEnd.length > 0 && c == (lineEnd[0] & 0xff))
+                            || (c == syntax.quote() && syntax.style() == Style.POSTGRES_CSV)
                             || (c == syntax.escape() && !syntax.isCsv());
             endsQuoted[c] = isLineEnd || c == syntax.quote() || c == syntax.escape();
         }
+    }
+
+    /// Makes blanks behind a delimiter no part of the next field.
+    public void skipPadding() {
+        isPadded = true;
     }
 
     /// The text that comes next, as far as the buffer holds it.
@@ -123,7 +115,7 @@ final class FieldScanner {
     }
 
     /// The line in which the last record begins.
-    long recordLine() {
+    public long recordLine() {
         return recordLine;
     }
 
@@ -132,16 +124,32 @@ final class FieldScanner {
         return fault;
     }
 
+    /// As [#next], for a title or a header, which has no prefix.
+    public boolean nextHeader(FileRecord record) throws IOException {
+        isHeader = true;
+        try {
+            return next(record);
+        } finally {
+            isHeader = false;
+        }
+    }
+
     /// @return false at the end
     /// @throws TerraneException.Rejected if the record has no end
-    boolean next(FileRecord record) throws IOException {
+    public boolean next(FileRecord record) throws IOException {
         record.clear(0);
         fault = null;
+        while (!isHeader && has(1) && !accept(linePrefix)) {
+            line += buffer[at++] == '\n' ? 1 : 0;
+        }
         recordLine = line;
         if (!has(1)) {
             return false;
         }
         while (true) {
+            while (isPadded && has(1) && buffer[at] == ' ') {
+                at++;
+            }
             readField(record);
             if (!has(1) || acceptLineEnd()) {
                 return true;
@@ -149,7 +157,9 @@ final class FieldScanner {
             at += delimiter.length;
             if (record.size() >= FileRecord.CELLS_MAX) {
                 throw refusal(
-                        recordLine, "the row has more than " + FileRecord.CELLS_MAX + " fields");
+                        recordLine,
+                        "the row has more than %d fields; check the delimiter and the line ends"
+                                .formatted(FileRecord.CELLS_MAX));
             }
         }
     }
@@ -157,12 +167,13 @@ final class FieldScanner {
     /// Stops before a delimiter, a line end, or the end.
     private void readField(FileRecord record) throws IOException {
         int start = record.sizeBytes();
-        if (!syntax.isCsv() && isAhead(nullText, 0) && isFieldEnd(nullText.length)) {
-            record.append(nullText, 0, nullText.length);
-            at += nullText.length;
+        if (syntax.style() != Style.CSV
+                && (acceptField(nullText, record)
+                        || (syntax.hasNullWord() && acceptField(NULL_WORD, record)))) {
             record.add(Kind.NULL, start);
         } else if (acceptOpeningQuote()) {
             readQuoted(record);
+            finishQuoted(record);
             record.add(Kind.TEXT, start);
         } else {
             readBare(record);
@@ -170,15 +181,27 @@ final class FieldScanner {
         }
     }
 
+    /// Reads a field that is written exactly so.
+    private boolean acceptField(byte[] text, FileRecord record) throws IOException {
+        boolean isThere = isAhead(text, 0) && isFieldEnd(text.length);
+        if (isThere) {
+            record.append(text, 0, text.length);
+            at += text.length;
+        }
+        return isThere;
+    }
+
     private boolean acceptOpeningQuote() throws IOException {
         int blanks = 0;
-        while (syntax.isCsv()
+        while (syntax.style() == Style.CSV
                 && has(blanks + 1)
                 && buffer[at + blanks] == ' '
                 && delimiter[0] != ' ') {
             blanks++;
         }
-        if (syntax.quote() == NONE || !has(blanks + 1) || buffer[at + blanks] != syntax.quote()) {
+        if (syntax.quote() == FieldSyntax.NONE
+                || !has(blanks + 1)
+                || buffer[at + blanks] != syntax.quote()) {
             return false;
         }
         at += blanks + 1;
@@ -191,7 +214,10 @@ final class FieldScanner {
             byte c = buffer[at++];
             if (c == syntax.escape() && !syntax.isCsv()) {
                 unescape(record);
+            } else if (c == syntax.quote() && syntax.style() == Style.POSTGRES_CSV) {
+                readQuoted(record);
             } else {
+                line += c == '\n' ? 1 : 0;
                 record.append(c);
             }
         }
@@ -199,13 +225,12 @@ final class FieldScanner {
 
     private void readQuoted(FileRecord record) throws IOException {
         long opened = line;
-        while (record.sizeBytes() <= FileRecord.BYTES_MAX && copyUntil(endsQuoted, record)) {
+        while (record.sizeBytes() <= recordBytesMax && copyUntil(endsQuoted, record)) {
             byte c = buffer[at++];
             if (c == syntax.quote()) {
-                if (has(1) && buffer[at] == c) {
+                if (isDoubled(c)) {
                     at++;
-                } else if (syntax.isCsv() || isFieldEnd(0)) {
-                    finishQuoted(record);
+                } else if (syntax.isCsv() || isFieldEnd(0) || isAhead(CRLF, 0)) {
                     return;
                 }
                 record.append(c);
@@ -218,10 +243,27 @@ final class FieldScanner {
         }
         throw refusal(
                 opened,
-                "the quote that begins field %d is not closed".formatted(record.size() + 1));
+                "the quote that begins field %d is not closed; check the quotes and their escape"
+                        .formatted(record.size() + 1));
+    }
+
+    /// With an escape of its own, PostgreSQL takes two quotes for an end and a beginning.
+    private boolean isDoubled(byte quote) throws IOException {
+        return has(1)
+                && buffer[at] == quote
+                && (syntax.style() != Style.POSTGRES_CSV || syntax.escape() == FieldSyntax.NONE);
     }
 
     private void finishQuoted(FileRecord record) throws IOException {
+        if (syntax.style() == Style.POSTGRES_CSV) {
+            readBare(record);
+            return;
+        }
+        if (!syntax.isCsv()) {
+            at += isFieldEnd(0) ? 0 : 1; // the CR of a CRLF
+            readBare(record);
+            return;
+        }
         while (!isFieldEnd(0) && FileRecord.isBlank(buffer[at])) {
             at++;
         }
@@ -241,7 +283,7 @@ final class FieldScanner {
         }
         byte c = buffer[at++];
         line += c == '\n' ? 1 : 0;
-        boolean isMySql = syntax.format() == FileFormat.MYSQL;
+        boolean isMySql = syntax.style() == Style.MYSQL;
         int known = (isMySql ? "bnrt0Z" : "bnrtfv").indexOf(c);
         if (known >= 0) {
             record.append((isMySql ? "\b\n\r\t\0\032" : "\b\n\r\t\f\013").charAt(known));
@@ -264,7 +306,7 @@ final class FieldScanner {
     }
 
     /// Skips PostgreSQL's end of data, a line of `\.`.
-    boolean acceptEndMark() throws IOException {
+    public boolean acceptEndMark() throws IOException {
         boolean isMark =
                 has(2) && buffer[at] == '\\' && buffer[at + 1] == '.' && (!has(3) || isLineEnd(2));
         if (isMark) {
@@ -291,9 +333,11 @@ final class FieldScanner {
     }
 
     private void checkSize(FileRecord record) {
-        if (record.sizeBytes() > FileRecord.BYTES_MAX) {
+        if (record.sizeBytes() > recordBytesMax) {
             throw refusal(
-                    recordLine, "the row is longer than 16 MiB; check that its quotes are closed");
+                    recordLine,
+                    "the row is longer than %d MiB; check its quotes and the line ends"
+                            .formatted(recordBytesMax >> 20));
         }
     }
 
@@ -301,22 +345,37 @@ final class FieldScanner {
         return !has(offset + 1) || isAhead(delimiter, offset) || isLineEnd(offset);
     }
 
+    /// MySQL writes a CR of a value without an escape, so there a single one ends only a header.
     private boolean isLineEnd(int offset) throws IOException {
+        if (lineEnd.length > 0) {
+            return isAhead(lineEnd, offset);
+        }
         byte c = buffer[at + offset];
         return c == '\n'
                 || (c == '\r'
-                        && (endsAtReturn || (has(offset + 2) && buffer[at + offset + 1] == '\n')));
+                        && (syntax.style() != Style.MYSQL || isHeader || isAhead(CRLF, offset)));
     }
 
     private boolean acceptLineEnd() throws IOException {
         if (!isLineEnd(0)) {
             return false;
         }
-        if (buffer[at++] == '\r' && has(1) && buffer[at] == '\n') {
-            at++;
+        // In MySQL's files the first line end stays. Behind a CRLF a single LF still ends a line,
+        // because no value has one without an escape.
+        if (lineEnd.length > 0) {
+            at += lineEnd.length;
+        } else if (!accept(CRLF)) {
+            byte found = buffer[at++];
+            lineEnd = syntax.style() == Style.MYSQL ? new byte[] {found} : lineEnd;
         }
         line++;
         return true;
+    }
+
+    private boolean accept(byte[] text) throws IOException {
+        boolean isThere = isAhead(text, 0);
+        at += isThere ? text.length : 0;
+        return isThere;
     }
 
     private boolean isAhead(byte[] text, int offset) throws IOException {
@@ -350,6 +409,10 @@ final class FieldScanner {
 
     private TerraneException refusal(long where, String problem) {
         return TerraneException.rejected(
-                ErrorCode.INVALID_ARGUMENT, "%s, line %d: %s", label, where, problem);
+                ErrorCode.INVALID_ARGUMENT,
+                "%sline %d: %s",
+                label.isEmpty() ? "" : label + ", ",
+                where,
+                problem);
     }
 }

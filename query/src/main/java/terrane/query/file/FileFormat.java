@@ -1,11 +1,15 @@
 package terrane.query.file;
 
+import terrane.query.text.Packing;
+
 import java.util.Locale;
 import java.util.Optional;
 
 /// The forms of files that COPY reads and writes.
 public enum FileFormat {
     PARQUET,
+    /// Only for reading.
+    ORC,
     CSV,
     /// CSV with tabs.
     TSV,
@@ -25,9 +29,10 @@ public enum FileFormat {
 
     /// The format that the end of a file's name stands for, also before `.gz` and the like.
     public static Optional<FileFormat> ofFileName(String name) {
-        var plain = name.toLowerCase(Locale.ROOT).replaceFirst("\\.(gz|gzip|zstd?|bz2|xz)$", "");
+        var plain = name.toLowerCase(Locale.ROOT).replaceFirst(Packing.EXTENSIONS + "$", "");
         return switch (plain.substring(plain.lastIndexOf('.') + 1)) {
             case "parquet", "pq" -> Optional.of(PARQUET);
+            case "orc" -> Optional.of(ORC);
             case "csv" -> Optional.of(CSV);
             case "tsv", "tab" -> Optional.of(TSV);
             case "json", "jsonl", "ndjson" -> Optional.of(JSON);

@@ -34,7 +34,7 @@ public final class FileOpener implements AutoCloseable {
     /// @param timeout for all its files
     public FileOpener(Path folder, Duration timeout, Clock clock) {
         this.folder = folder.toAbsolutePath().normalize();
-        this.link = this.folder.resolve("link.parquet");
+        this.link = this.folder.resolve("link");
         this.deadlineNanos = clock.nanosAfter(timeout);
         this.clock = clock;
     }
@@ -50,6 +50,7 @@ public final class FileOpener implements AutoCloseable {
                         DelimitedReader.open(source, format, options, expected);
                 case JSON -> JsonRecordReader.open(source, options);
                 case PARQUET -> parquet(source, options);
+                case ORC -> orc(source, options);
                 case BINARY -> throw source.refusal("the binary format is not for files");
             };
         } catch (IOException e) {
@@ -57,8 +58,8 @@ public final class FileOpener implements AutoCloseable {
         }
     }
 
-    /// The option decides, then Parquet's first bytes, then the name, then the first character.
-    /// Earlier releases wrote Parquet under any name that they did not know.
+    /// The option decides, then the first bytes of Parquet or ORC, then the name, then the first
+    /// character. Earlier releases wrote Parquet under any name that they did not know.
     private static FileFormat format(UserFile source, FileOptions options) throws IOException {
         var named = options.format().or(() -> FileFormat.ofFileName(source.name()));
         if (source.path().isEmpty()) {
@@ -72,8 +73,8 @@ public final class FileOpener implements AutoCloseable {
         if (isParquet && options.format().isEmpty()) {
             return FileFormat.PARQUET;
         }
-        if (head.matches("(?s)ORC[^ -~].")) {
-            throw source.refusal("ORC is not supported; convert the file to Parquet");
+        if (options.format().isEmpty() && isOrc(source.path().get(), head)) {
+            return FileFormat.ORC;
         }
         if (named.isPresent() && named.get() == FileFormat.PARQUET && !head.startsWith("PAR")) {
             throw source.refusal(
@@ -91,17 +92,43 @@ public final class FileOpener implements AutoCloseable {
         }
     }
 
-    /// Reads through a link, because DuckDB takes brackets and stars in a name as wildcards.
-    private RecordReader parquet(UserFile source, FileOptions options)
-            throws IOException, InterruptedException {
+    /// A text may begin with these letters too, but ORC also has them before its last byte.
+    private static boolean isOrc(Path file, String head) throws IOException {
+        if (!head.startsWith("ORC") || head.length() < 5) {
+            return false;
+        }
+        try (var in = Files.newInputStream(file)) {
+            in.skipNBytes(Files.size(file) - 5);
+            return head.matches("(?s)ORC[^ -~\\t\\r\\n].")
+                    || new String(in.readNBytes(4), StandardCharsets.ISO_8859_1).equals("\3ORC");
+        }
+    }
+
+    /// Makes the link by which libraries read a file, because DuckDB takes brackets and stars in a
+    /// name as wildcards, and Hadoop a colon as the end of a scheme.
+    ///
+    /// @return the real path
+    private Path link(UserFile source) throws IOException {
         var file =
                 source.path()
                         .orElseThrow(() ->
-                                source.refusal("Parquet cannot be read from a stream; name a file"))
+                                source.refusal(
+                                        "this format cannot be read from a stream; name a file"))
                         .toRealPath();
         Files.createDirectories(folder);
         Files.deleteIfExists(link);
         Files.createSymbolicLink(link, file);
+        return file;
+    }
+
+    private RecordReader orc(UserFile source, FileOptions options) throws IOException {
+        var _ = link(source);
+        return OrcRecordReader.open(source, options, link);
+    }
+
+    private RecordReader parquet(UserFile source, FileOptions options)
+            throws IOException, InterruptedException {
+        var file = link(source);
         long sizeBytes = Files.size(file);
         var session = database(file.resolveSibling("")).session(deadlineNanos);
         try {

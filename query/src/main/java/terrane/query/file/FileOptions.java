@@ -71,7 +71,7 @@ public record FileOptions(SortedMap<FileOption, String> values, boolean areFlags
 
     private String normal(FileOption option, String value) {
         return switch (option) {
-            case FORMAT -> format(value);
+            case FORMAT -> oneOf(option, value, "parquet orc csv tsv json text mysql binary");
             case COMPRESSION_TYPE -> oneOf(option, value, "gzip zstd bzip2 xz none");
             case HEADER -> oneOf(option, value, "true false match");
             case SKIP_BAD_RECORDS, STRICT_HEADERS, ALLOW_MISSING_KEYS, SPREADSHEET ->
@@ -100,14 +100,6 @@ public record FileOptions(SortedMap<FileOption, String> values, boolean areFlags
                     matching(option, value, "(?s).*%.*", "a format such as '%d.%m.%Y %H:%M:%S'");
             case PATTERN, NULL, FORCE_NULL, FORCE_NOT_NULL, FORCE_QUOTE -> value;
         };
-    }
-
-    private String format(String value) {
-        if (value.equalsIgnoreCase("orc")) {
-            throw TerraneException.rejected(
-                    ErrorCode.UNSUPPORTED, "ORC is not supported; convert the file to Parquet");
-        }
-        return oneOf(FileOption.FORMAT, value, "parquet csv tsv json text mysql binary");
     }
 
     private String oneOf(FileOption option, String value, String choices) {

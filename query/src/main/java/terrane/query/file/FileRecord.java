@@ -81,7 +81,7 @@ public final class FileRecord {
         return bytes;
     }
 
-    int sizeBytes() {
+    public int sizeBytes() {
         return sizeBytes;
     }
 

@@ -93,7 +93,7 @@ final class HeaderFinder {
 
     /// Begins anew in each line, because a title may have any quotes.
     private List<Candidate> candidates(String delimiter, int first) throws IOException {
-        var syntax = FieldScanner.Syntax.of(format, delimiter, options);
+        var syntax = FieldSyntax.of(format, delimiter, options);
         var found = new ArrayList<Candidate>();
         var record = new FileRecord();
         var lines = new FieldScanner(head, syntax);

@@ -54,8 +54,9 @@ final class JsonRecordReader extends RecordReader {
                     .build();
 
     /// No line has a line end in it, so each is one field.
-    private static final FieldScanner.Syntax LINES =
-            new FieldScanner.Syntax(FileFormat.CSV, "\n", FieldScanner.NONE, FieldScanner.NONE, "");
+    private static final FieldSyntax LINES =
+            new FieldSyntax(
+                    FieldSyntax.Style.CSV, "\n", FieldSyntax.NONE, FieldSyntax.NONE, "", "", "");
 
     private final Map<String, Integer> cells;
     private final boolean collectsKeys;
@@ -82,7 +83,10 @@ final class JsonRecordReader extends RecordReader {
             boolean isByLine =
                     options.isOn(FileOption.SKIP_BAD_RECORDS)
                             && !head.matches("(?s)\\s*(\\[|\\{[ \t]*[\r\n]).*");
-            this.lines = isByLine ? new FieldScanner(in, source.label(), LINES) : null;
+            this.lines =
+                    isByLine
+                            ? new FieldScanner(in, source.label(), LINES, FileRecord.BYTES_MAX)
+                            : null;
             this.parser =
                     JSON.createParser(
                             ObjectReadContext.empty(),

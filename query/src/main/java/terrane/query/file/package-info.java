@@ -1,5 +1,5 @@
-/// Reads the files of users, for COPY and `terrane import`: CSV and its relatives, JSON and
-/// Parquet.
+/// Reads the files of users, for COPY and `terrane import`: CSV and its relatives, JSON, Parquet
+/// and ORC.
 ///
 /// A [FileOpener] makes a [RecordReader] of a [UserFile], and a [BatchReader] turns its records
 /// into rows of a table. Memory does not grow with the file. What is ambiguous or would lose a

@@ -1,5 +1,7 @@
 package terrane.query.load;
 
+import terrane.query.file.FieldSyntax;
+
 import java.nio.charset.Charset;
 import java.util.Optional;
 
@@ -26,5 +28,22 @@ public record RecordLayout(
         /// Not text; the protocol reads and writes it.
         POSTGRES_BINARY,
         MYSQL
+    }
+
+    FieldSyntax syntax() {
+        boolean hasEscapes = !escape.isEmpty() && !escape.equals(quote);
+        return new FieldSyntax(
+                switch (style) {
+                    case POSTGRES_TEXT -> FieldSyntax.Style.POSTGRES_TEXT;
+                    case POSTGRES_CSV -> FieldSyntax.Style.POSTGRES_CSV;
+                    case MYSQL -> FieldSyntax.Style.MYSQL;
+                    case POSTGRES_BINARY -> throw new IllegalStateException("binary is no text");
+                },
+                delimiter,
+                FieldSyntax.character(quote),
+                FieldSyntax.character(escape),
+                style != Style.MYSQL ? nullText : hasEscapes ? escape + "N" : "NULL",
+                linePrefix,
+                lineEnd);
     }
 }

@@ -54,7 +54,8 @@ public final class TextRows implements ClientRows {
                 isMySql
                         && columns().stream().anyMatch(each -> each.type() == ColumnType.BINARY)
                         && load.layout().charset().map(TextRows::isSingleByte).orElse(true);
-        this.records = new ClientRecordReader(decoded(TextInput.unpacked(in)), load.layout());
+        this.records =
+                new ClientRecordReader(decoded(TextInput.unpackedRequest(in)), load.layout());
     }
 
     /// Reads up to the first row.

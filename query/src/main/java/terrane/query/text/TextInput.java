@@ -1,7 +1,5 @@
 package terrane.query.text;
 
-import com.github.luben.zstd.ZstdInputStream;
-
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 
@@ -18,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 
 /// Reads one text of a user. A byte order mark decides the encoding, then a charset that the user
 /// has named; all other text must be UTF-8. Line ends stay as they are.
@@ -32,10 +29,14 @@ public record TextInput(String name, Optional<Charset> charset, String advice) {
     private static final Pattern CHARSET =
             Pattern.compile(";\\s*charset\\s*=\\s*\"?([^\\s;\"]+)", Pattern.CASE_INSENSITIVE);
 
-    /// Of the longest byte order mark, and of the magic number of zstd.
-    private static final int HEAD_BYTES = 4;
+    /// What unpacking a request may take: enough for bzip2, and for `xz -6`, the default.
+    public static final int REQUEST_HEAP_BYTES_MAX = 9 << 20;
 
-    private static final int BUFFER_BYTES = 1 << 16;
+    /// Enough for `xz -9`.
+    private static final int FILE_HEAP_BYTES_MAX = 65 << 20;
+
+    /// Also covers the longest byte order mark.
+    private static final int HEAD_BYTES = Packing.HEAD_BYTES;
 
     /// A text whose encoding the user cannot name.
     public static TextInput of(String name) {
@@ -65,18 +66,20 @@ public record TextInput(String name, Optional<Charset> charset, String advice) {
         }
     }
 
-    /// Unpacks gzip and zstd, which it knows by their first bytes. Other bytes pass as they are.
-    /// The result may be far larger than the input.
+    /// Undoes each [Packing], which it knows by the first bytes. Other bytes pass as they are. The
+    /// result may be far larger than the input.
     public static InputStream unpacked(InputStream in) throws IOException {
+        return unpacked(in, FILE_HEAP_BYTES_MAX);
+    }
+
+    /// As [#unpacked], for what a client sends while many others may do the same.
+    public static InputStream unpackedRequest(InputStream in) throws IOException {
+        return unpacked(in, REQUEST_HEAP_BYTES_MAX);
+    }
+
+    private static InputStream unpacked(InputStream in, int heapBytesMax) throws IOException {
         var peeking = new PushbackInputStream(in, HEAD_BYTES);
-        byte[] head = peek(peeking);
-        if (ByteOrderMark.begins(head, 0x1f, 0x8b)) {
-            return new GZIPInputStream(peeking, BUFFER_BYTES);
-        }
-        boolean isZstd =
-                ByteOrderMark.begins(head, 0x28, 0xb5, 0x2f, 0xfd)
-                        || ByteOrderMark.begins(head, 0x50, 0x2a, 0x4d, 0x18); // a skippable frame
-        return isZstd ? new ZstdInputStream(peeking) : peeking;
+        return Packing.of(peek(peeking)).unpack(peeking, heapBytesMax);
     }
 
     private static byte[] peek(PushbackInputStream in) throws IOException {

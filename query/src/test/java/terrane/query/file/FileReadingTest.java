@@ -149,6 +149,28 @@ class FileReadingTest {
                 .hasMessageNotContaining(folder.toString());
     }
 
+    /// Arrow's library for C++ has written the file.
+    @Test
+    void orcKeepsItsValues() throws Exception {
+        columns =
+                "ts TIMESTAMP(9) TIME INDEX, \"at\" TIMESTAMP(6), host STRING, n BIGINT, f DOUBLE,"
+                        + " ok BOOLEAN, day STRING, price STRING, raw BINARY, doc STRING";
+        byte[] orc = Files.readAllBytes(Path.of("src/test/resources/files/types.orc"));
+        assertThat(file("f: [1]", orc, ""))
+                .containsExactly(
+                        "2026-03-04T10:00:00.123456789Z|2026-03-04T10:00:00Z|Zoë|"
+                                + "-9223372036854775808|0.1|1|1500-01-01|1.50|ab|"
+                                + "{\"l\":[1,null],\"m\":{\"k\":0.5}}",
+                        "1969-12-31T23:59:58.500Z|∅||∅|∅|0|∅|100.00|∅|∅",
+                        "1970-01-01T00:00:00Z|1900-01-01T00:00:00Z|∅|7|NaN|∅|1970-01-02|∅||"
+                                + "{\"l\":[],\"m\":null}");
+        assertRefused(() -> file("f.orc", Arrays.copyOf(orc, orc.length - 9), ""), "cut off");
+        assertRefused(() -> file("f.orc", new byte[0], ""), "cut off");
+        columns = "ts TIMESTAMP TIME INDEX, orc STRING";
+        assertThat(file("f", "ORC\tts\na\t0\n".getBytes(UTF_8), ""))
+                .containsExactly("1970-01-01T00:00:00Z|a");
+    }
+
     @Test
     void csvAsPeopleSaveItGivesTheSameRows() throws Exception {
         for (var text :

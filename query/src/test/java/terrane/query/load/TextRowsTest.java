@@ -83,6 +83,7 @@ class TextRowsTest {
     void csvTellsNullFromTextByItsQuotes() throws IOException {
         assertThat(read(COPY + "CSV", "1,,\"\"\n2, a ,\"x\"\"\r\ny\"\n"))
                 .isEqualTo("NULL '', ' a ' 'x\"\r\ny'");
+        assertThat(read(COPY + "CSV", "1, \"a,b\" c,\"d\"e\n")).isEqualTo("' a,b c' 'de'");
         assertThat(read(COPY + "(FORMAT csv, FORCE_NOT_NULL (a), FORCE_NULL (b))", "1,,\"\""))
                 .isEqualTo("'' NULL");
         assertThat(read(COPY + "(FORMAT 'csv', QUOTE '''', ESCAPE '\\')", "1,'a\\'b','\\\\'"))
@@ -140,7 +141,7 @@ class TextRowsTest {
     @Test
     void faultsNameTheirLineAndWhatHelps() {
         assertRefused(COPY + "CSV", "1,\"a\nb\",c\n2,a\n", "line 3: it has 2 fields");
-        assertRefused(COPY + "CSV", "1,a,b\n2,a,\"b\n3,a,b\n", "line 2: a quote begins");
+        assertRefused(COPY + "CSV", "1,a,b\n2,a,\"b\n3,a,b\n", "line 2: the quote that begins");
         assertRefused(COPY, "1,a,b\n", "write (FORMAT csv, DELIMITER ',')");
         assertRefused(LOAD, "ts\ta\tb\n", "skip it with IGNORE 1 LINES");
         assertRefused("COPY t FROM STDIN CSV HEADER", "ts,a,\n1,a,\n2,a,b\n", "line 3: field 3");

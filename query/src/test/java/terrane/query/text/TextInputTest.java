@@ -7,17 +7,19 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.github.luben.zstd.Zstd;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.tukaani.xz.LZMA2Options;
+import org.tukaani.xz.XZOutputStream;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
-import java.util.zip.GZIPOutputStream;
+import java.util.Arrays;
+import java.util.List;
 
 class TextInputTest {
     private static final TextInput FILE = TextInput.of("'a.txt'");
@@ -56,18 +58,40 @@ class TextInputTest {
                 .hasMessageContaining("UTF-16 without a byte order mark");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void packedBytesAreKnownByTheirBeginning(Packing packing) throws IOException {
+        var packed = new ByteArrayOutputStream();
+        for (var part : List.of("BZh9 is text, ", "Zoë\n".repeat(1_000))) {
+            try (var out = packing.pack(packed)) {
+                out.write(part.getBytes(UTF_8));
+            }
+        }
+        assertThat(Packing.of(packed.toByteArray())).isEqualTo(packing);
+        assertThat(unpacked(packed.toByteArray()))
+                .isEqualTo("BZh9 is text, " + "Zoë\n".repeat(1_000));
+        assertThat(unpacked(new byte[0])).isEmpty();
+        if (packing != Packing.NONE) {
+            assertThatThrownBy(
+                            () -> unpacked(Arrays.copyOf(packed.toByteArray(), packed.size() - 3)))
+                    .isInstanceOf(IOException.class);
+        }
+    }
+
     @Test
-    void packedBytesAreKnownByTheirBeginning() throws IOException {
-        byte[] plain = TEXT.getBytes(UTF_8);
-        var gzip = new ByteArrayOutputStream();
-        try (var out = new GZIPOutputStream(gzip)) {
-            out.write(plain);
+    void requestTakesNoMoreMemoryThanTheUsualXz() throws IOException {
+        var options = new LZMA2Options(0);
+        options.setDictSize(16 << 20);
+        var packed = new ByteArrayOutputStream();
+        try (var out = new XZOutputStream(packed, options)) {
+            out.write('a');
         }
-        for (byte[] bytes : new byte[][] {plain, gzip.toByteArray(), Zstd.compress(plain)}) {
-            assertThat(FILE.readAll(TextInput.unpacked(new ByteArrayInputStream(bytes))))
-                    .isEqualTo(TEXT);
-        }
-        assertThat(FILE.readAll(TextInput.unpacked(new ByteArrayInputStream(new byte[0]))))
-                .isEmpty();
+        assertThat(unpacked(packed.toByteArray())).isEqualTo("a");
+        var request = TextInput.unpackedRequest(new ByteArrayInputStream(packed.toByteArray()));
+        assertThatThrownBy(request::read).hasMessageContaining("xz -6");
+    }
+
+    private static String unpacked(byte[] bytes) throws IOException {
+        return FILE.readAll(TextInput.unpacked(new ByteArrayInputStream(bytes)));
     }
 }

@@ -161,9 +161,13 @@ class StatementsE2E {
                         "shared://a/../../x",
                         "shared:///x",
                         "/etc/x",
-                        "s3://bucket/x")) {
+                        "http://host/x")) {
             assertRefused("COPY (SELECT 1) TO '" + path + "'", "frontend.copy.folder");
         }
+        assertRefused(
+                "COPY (SELECT 1) TO 's3://bucket/x' CONNECTION (ENDPOINT = 'http://%s')"
+                        .formatted(cluster.frontendHttp()),
+                "frontend.copy.endpoints");
         assertRefused("COPY (FROM read_text('/etc/passwd')) TO 'shared://x'", "not allowed");
     }
 }

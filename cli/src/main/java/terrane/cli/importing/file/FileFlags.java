@@ -19,7 +19,7 @@ public final class FileFlags {
         @Option(
                 names = "--format",
                 paramLabel = "FORMAT",
-                description = "csv, tsv, json or parquet; default: by the file")
+                description = "csv, tsv, json, parquet or orc; default: by the file")
         private Optional<String> format = Optional.empty();
 
         @Option(

@@ -3,6 +3,7 @@ package terrane.cli.importing.file;
 import terrane.cli.importing.run.CountComparison;
 import terrane.cli.importing.run.ImportRun;
 import terrane.cli.importing.run.ImportSource;
+import terrane.cli.importing.run.InputFile;
 import terrane.cli.importing.table.LoadProgress;
 import terrane.cli.importing.table.RowFile;
 import terrane.cli.importing.table.TableLoad;
@@ -24,20 +25,26 @@ import java.util.Set;
 
 /// Imports files and folders, each into the table of its name or all into that of `--table`.
 public final class FileImport implements ImportSource {
-    private final Map<Path, List<LocalFile>> arguments = new LinkedHashMap<>();
+    private final Map<InputFile, List<LocalFile>> arguments = new LinkedHashMap<>();
     private final List<Path> passedOver = new ArrayList<>();
     private final TableFlags flags;
 
     /// @throws TerraneException.Rejected if a path has no file to read
-    public FileImport(List<Path> paths, TableFlags flags, FileOptions options) {
+    public FileImport(List<InputFile> inputs, TableFlags flags, FileOptions options) {
         this.flags = flags;
         var seen = new HashSet<String>();
-        for (var path : paths) {
-            var listing = FileListing.of(path, options, flags.columns());
+        for (var input : inputs) {
+            if (input.digest().isPresent() && flags.table().isEmpty()) {
+                throw TerraneException.rejected(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "name the table for %s with --table",
+                        input.name());
+            }
+            var listing = FileListing.of(input, options, flags.columns());
             passedOver.addAll(listing.passedOver());
             var fresh = listing.files().stream().filter(file -> seen.add(file.identity())).toList();
             if (!fresh.isEmpty()) {
-                arguments.put(path, fresh);
+                arguments.put(input, fresh);
             }
         }
     }
@@ -88,7 +95,8 @@ public final class FileImport implements ImportSource {
 
     private Map<String, List<LocalFile>> groups(Set<String> existing) {
         var groups = new LinkedHashMap<String, List<LocalFile>>();
-        arguments.forEach((path, files) -> {
+        arguments.forEach((input, files) -> {
+            var path = input.path();
             var stem = FileListing.stem(path);
             if (flags.table().isEmpty() && !existing.contains(plain(stem))) {
                 refuseFolderOfTables(path, files, existing);

@@ -1,5 +1,6 @@
 package terrane.cli.importing.file;
 
+import terrane.cli.importing.run.InputFile;
 import terrane.cli.process.FileErrors;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
@@ -7,6 +8,7 @@ import terrane.query.file.FileFormat;
 import terrane.query.file.FileOption;
 import terrane.query.file.FileOptions;
 import terrane.query.file.HiveFolders;
+import terrane.query.text.Packing;
 
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
@@ -26,12 +28,12 @@ import java.util.regex.PatternSyntaxException;
 public record FileListing(List<LocalFile> files, List<Path> passedOver) {
     /// @param columns of `--columns`
     /// @throws TerraneException.Rejected if there is no file to read
-    static FileListing of(Path path, FileOptions options, List<String> columns) {
-        var listing = list(path, options, columns);
+    static FileListing of(InputFile input, FileOptions options, List<String> columns) {
+        var listing = list(input, options, columns);
         if (listing.files.isEmpty()) {
             throw invalid(
-                    "%s has no CSV, JSON or Parquet file%s; --format reads files of any name",
-                    path, options.has(FileOption.PATTERN) ? " that matches --pattern" : "");
+                    "%s has no CSV, JSON, Parquet or ORC file%s; --format reads files of any name",
+                    input.name(), options.has(FileOption.PATTERN) ? " that matches --pattern" : "");
         }
         return listing;
     }
@@ -39,7 +41,7 @@ public record FileListing(List<LocalFile> files, List<Path> passedOver) {
     /// The files of a folder by the name of the file or folder in it, which is that of a table.
     public static SortedMap<String, List<LocalFile>> byTable(Path folder, FileOptions options) {
         var tables = new TreeMap<String, List<LocalFile>>();
-        for (var file : list(folder, options, List.of()).files) {
+        for (var file : list(InputFile.of(folder), options, List.of()).files) {
             if (!file.name().endsWith(".sql")) {
                 var top = folder.resolve(folder.relativize(file.path()).getName(0));
                 tables.computeIfAbsent(stem(top), _ -> new ArrayList<>()).add(file);
@@ -53,21 +55,22 @@ public record FileListing(List<LocalFile> files, List<Path> passedOver) {
         var name = String.valueOf(path.toAbsolutePath().normalize().getFileName());
         return Files.isDirectory(path)
                 ? name
-                : name.replaceFirst("(?i)(?<=.)(\\.[a-z]+)?(\\.(gz|gzip|zstd?|bz2|xz))?$", "");
+                : name.replaceFirst("(?i)(?<=.)(\\.[a-z]+)?(" + Packing.EXTENSIONS + ")?$", "");
     }
 
-    private static FileListing list(Path path, FileOptions options, List<String> columns) {
+    private static FileListing list(InputFile input, FileOptions options, List<String> columns) {
+        var path = input.path();
         var listing = new FileListing(new ArrayList<>(), new ArrayList<>());
         try {
             if (!Files.isDirectory(path)) {
-                listing.files.add(file(path, options, columns));
+                listing.files.add(file(input, options, columns));
                 return listing;
             }
             for (var file : filesBelow(path, pattern(options))) {
                 if (options.has(FileOption.FORMAT)
                         || options.has(FileOption.PATTERN)
                         || FileFormat.ofFileName(file.toString()).isPresent()) {
-                    listing.files.add(file(file, options, columns));
+                    listing.files.add(file(InputFile.of(file), options, columns));
                 } else {
                     listing.passedOver.add(file);
                 }
@@ -105,18 +108,14 @@ public record FileListing(List<LocalFile> files, List<Path> passedOver) {
         }
     }
 
-    private static LocalFile file(Path path, FileOptions options, List<String> columns)
+    private static LocalFile file(InputFile input, FileOptions options, List<String> columns)
             throws IOException {
-        if (path.toString().equals("-") || (Files.exists(path) && !Files.isRegularFile(path))) {
-            throw invalid(
-                    "%s is no file; an import reads its source more than once, so save it first",
-                    path);
-        }
+        var path = input.path();
         return new LocalFile(
-                path,
-                path.toRealPath().toString(),
+                input,
+                input.digest().orElse(path.toRealPath().toString()),
                 Files.size(path),
-                HiveFolders.values(path.toString()),
+                HiveFolders.values(input.name()),
                 options,
                 columns);
     }

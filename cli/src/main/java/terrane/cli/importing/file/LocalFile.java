@@ -1,5 +1,6 @@
 package terrane.cli.importing.file;
 
+import terrane.cli.importing.run.InputFile;
 import terrane.cli.importing.table.RowFile;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
@@ -20,20 +21,24 @@ import java.util.Optional;
 
 /// A file on the user's machine, and how to read it.
 ///
-/// @param identity its real path
+/// @param identity its real path, or the digest of a pipe
 /// @param folderValues that Hive's folders above it give to columns
 /// @param columns of `--columns`
 public record LocalFile(
-        Path path,
+        InputFile input,
         String identity,
         long sizeBytes,
         Map<String, String> folderValues,
         FileOptions options,
         List<String> columns)
         implements RowFile {
+    Path path() {
+        return input.path();
+    }
+
     @Override
     public String name() {
-        return path.toString();
+        return input.name();
     }
 
     @Override
@@ -41,19 +46,19 @@ public record LocalFile(
         try {
             return "%d %s %s %s %s"
                     .formatted(
-                            Files.size(path),
-                            Files.getLastModifiedTime(path),
+                            Files.size(path()),
+                            input.digest().isPresent() ? "" : Files.getLastModifiedTime(path()),
                             options.values(),
                             columns,
                             folderValues);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + path, e);
+            throw new UncheckedIOException("cannot read " + name(), e);
         }
     }
 
     /// @param expected the names by which the header is found
     OpenFile read(List<String> expected) throws InterruptedException {
-        return OpenFile.open(path, options, expected);
+        return OpenFile.open(input, options, expected);
     }
 
     @Override

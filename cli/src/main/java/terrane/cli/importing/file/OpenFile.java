@@ -1,5 +1,6 @@
 package terrane.cli.importing.file;
 
+import terrane.cli.importing.run.InputFile;
 import terrane.core.time.SystemClock;
 import terrane.query.file.FileOpener;
 import terrane.query.file.FileOptions;
@@ -19,7 +20,7 @@ record OpenFile(RecordReader reader, FileOpener opener, Path scratch) implements
     /// An import has no limit of time.
     private static final Duration READ_TIMEOUT = Duration.ofDays(365);
 
-    static OpenFile open(Path path, FileOptions options, List<String> expected)
+    static OpenFile open(InputFile input, FileOptions options, List<String> expected)
             throws InterruptedException {
         Path scratch;
         try {
@@ -29,7 +30,7 @@ record OpenFile(RecordReader reader, FileOpener opener, Path scratch) implements
         }
         var opener = new FileOpener(scratch, READ_TIMEOUT, new SystemClock());
         try {
-            var reader = opener.open(UserFile.of(path.toString(), path), options, expected);
+            var reader = opener.open(UserFile.of(input.name(), input.path()), options, expected);
             return new OpenFile(reader, opener, scratch);
         } catch (RuntimeException | InterruptedException e) {
             opener.close();

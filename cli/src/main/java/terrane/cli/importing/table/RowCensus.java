@@ -1,5 +1,6 @@
 package terrane.cli.importing.table;
 
+import terrane.cli.importing.run.DistinctHashes;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowBatch;
 import terrane.core.table.Column;
@@ -26,7 +27,10 @@ final class RowCensus implements AutoCloseable {
     private final TableSchema schema;
     private final List<Column> key;
     private final long firstSecond;
-    private final DistinctCounter keys = new DistinctCounter(DistinctCounter.RUN_LENGTH);
+
+    /// All under `true`.
+    private final DistinctHashes<Boolean> keys = new DistinctHashes<>();
+
     private long rows;
     private long expired;
 
@@ -59,7 +63,7 @@ final class RowCensus implements AutoCloseable {
             if (Math.floorDiv(times[row], units) < firstSecond) {
                 expired++;
             } else if (!isAppend()) {
-                keys.add(hashes[row]);
+                keys.add(true, hashes[row]);
             }
         }
     }
@@ -70,7 +74,7 @@ final class RowCensus implements AutoCloseable {
 
     /// Call it once, at the end.
     Counts counts() {
-        return new Counts(rows, expired, isAppend() ? 0 : rows - expired - keys.count());
+        return new Counts(rows, expired, isAppend() ? 0 : rows - expired - keys.count(true));
     }
 
     @Override

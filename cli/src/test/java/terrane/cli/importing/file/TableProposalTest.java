@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 
+import terrane.cli.importing.run.InputFile;
 import terrane.core.table.TableSchema;
 import terrane.query.sql.parse.Statement;
 import terrane.query.sql.parse.StatementParser;
@@ -34,7 +35,7 @@ class TableProposalTest {
         var flags = CommandLine.populateCommand(new Flags(), words);
         var options = flags.files.options();
         var path = Files.writeString(folder.resolve(name), text);
-        var files = FileListing.of(path, options, flags.table.columns()).files();
+        var files = FileListing.of(InputFile.of(path), options, flags.table.columns()).files();
         var sql =
                 TableProposal.of("t", FileProfile.of(files, _ -> {}), flags.table.wishes(), options)
                         .sql();

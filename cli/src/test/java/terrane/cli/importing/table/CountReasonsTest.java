@@ -2,15 +2,11 @@ package terrane.cli.importing.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import terrane.cli.importing.run.CountComparison;
-
-import java.util.HashSet;
-import java.util.Random;
 
 class CountReasonsTest {
     /// The files have 100 rows.
@@ -51,21 +47,5 @@ class CountReasonsTest {
         var counts = new CountComparison("t", "rows", 100, inTable, rule.explain(source, inTable));
 
         assertThat(counts.unexplained()).isEqualTo(Long.parseLong(numbers.get(7)));
-    }
-
-    @Test
-    void keysAreCountedExactlyAlsoOnDisk() {
-        var random = new Random(1);
-        for (int runLength : new int[] {1, 7, 600, 5_000}) {
-            var expected = new HashSet<Long>();
-            try (var counter = new DistinctCounter(runLength)) {
-                for (int i = 0; i < 2_000; i++) {
-                    long hash = random.nextInt(3_000) - 1_500L;
-                    expected.add(hash);
-                    counter.add(hash);
-                }
-                assertThat(counter.count()).isEqualTo(expected.size());
-            }
-        }
     }
 }

@@ -17,6 +17,7 @@ import terrane.core.TerraneException;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.frontend.session.Session;
+import terrane.query.text.Packing;
 import terrane.query.text.TextInput;
 
 import tools.jackson.core.JacksonException;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -141,6 +143,13 @@ public final class ApiCall {
         return form.getOrDefault(name, request.query().all(name, List::of));
     }
 
+    /// The names in the URL, then those of the form; a name that is in both comes twice.
+    public List<String> parameterNames() {
+        var names = new ArrayList<>(request.query().names());
+        names.addAll(form.keySet());
+        return names;
+    }
+
     public String required(String name) {
         return parameter(name)
                 .orElseThrow(() ->
@@ -205,23 +214,37 @@ public final class ApiCall {
         return bytes;
     }
 
-    /// As [#body], for text, which may also be a file in gzip or zstd that no header announces.
+    /// As [#body], for text, which may also be a packed file that no header announces.
     public byte[] textBody() throws InterruptedException {
         byte[] bytes = body(false);
-        int head = bytes.length < 4 ? 0 : ByteBuffer.wrap(bytes).getInt();
-        if (head >>> 16 != 0x1F8B && head != 0x28B52FFD && head != 0x502A4D18) {
+        var packing = Packing.of(bytes);
+        if (packing == Packing.NONE) {
             return bytes;
         }
-        release();
-        try (var counted = TextInput.unpacked(new ByteArrayInputStream(bytes));
-                var in = TextInput.unpacked(new ByteArrayInputStream(bytes))) {
-            reserve(counted.skip(Body.BYTES_MAX + 1L));
-            return in.readAllBytes();
+        // Only these two unpack with megabytes of the heap.
+        boolean isHeavy = packing == Packing.BZIP2 || packing == Packing.XZ;
+        long heapBytes = isHeavy ? TextInput.REQUEST_HEAP_BYTES_MAX : 0;
+        try {
+            release();
+            long size = unpackedSize(bytes, heapBytes);
+            reserve(Math.max(size, heapBytes / EXPANSION));
+            try (var in = TextInput.unpackedRequest(new ByteArrayInputStream(bytes))) {
+                return in.readAllBytes();
+            }
         } catch (IOException e) {
             throw new TerraneException.Rejected(
                     ErrorCode.INVALID_ARGUMENT,
-                    "the body begins like gzip or zstd, but is damaged or cut off",
+                    "the body begins like %s, but is damaged or cut off"
+                            .formatted(packing.name().toLowerCase(Locale.ROOT)),
                     e);
+        }
+    }
+
+    private long unpackedSize(byte[] packed, long heapBytes)
+            throws IOException, InterruptedException {
+        try (var _ = limits.budget().reserve(heapBytes, limits.clock(), MEMORY_TIMEOUT);
+                var in = TextInput.unpackedRequest(new ByteArrayInputStream(packed))) {
+            return in.skip(Body.BYTES_MAX + 1L);
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 final class CopyParser {
     private final Cursor cursor;
     private FileOptions options = FileOptions.NONE;
+    private CopyConnection connection = CopyConnection.NONE;
     private boolean isReading;
     private boolean isDatabase;
 
@@ -72,7 +73,7 @@ final class CopyParser {
             throw cursor.expected("TO or FROM");
         }
         var path = file();
-        return new Statement.CopyDatabase(schema, !isReading, path, options);
+        return new Statement.CopyDatabase(schema, !isReading, path, options, connection);
     }
 
     private Statement from(TableName table, List<String> columns) {
@@ -85,7 +86,7 @@ final class CopyParser {
             }
             limit = Long.parseLong(cursor.advance().text());
         }
-        return new Statement.CopyFrom(table, columns, path, options, limit);
+        return new Statement.CopyFrom(table, columns, path, options, connection, limit);
     }
 
     private Statement to(String sql, Optional<TableName> table) {
@@ -94,7 +95,7 @@ final class CopyParser {
         }
         var query = new Statement.Select(sql, cursor.schema());
         String path = file();
-        return new Statement.CopyTo(query, table, path, options);
+        return new Statement.CopyTo(query, table, path, options, connection);
     }
 
     /// Reads the path and the options behind it.
@@ -113,11 +114,7 @@ final class CopyParser {
             throw cursor.unsupported(
                     where, "the binary format is for STDIN and STDOUT; for a file, use parquet");
         }
-        if (cursor.at("CONNECTION")) {
-            throw cursor.unsupported(
-                    cursor.token(),
-                    "COPY reaches no other storage; write 'shared://name' for the cluster's own");
-        }
+        connection = CopyConnection.parse(cursor, where);
         return path;
     }
 

@@ -256,7 +256,12 @@ public sealed interface Statement {
     /// Writes the result of a query to a file.
     ///
     /// @param table if the statement names one instead of a query
-    record CopyTo(Select query, Optional<TableName> table, String path, FileOptions options)
+    record CopyTo(
+            Select query,
+            Optional<TableName> table,
+            String path,
+            FileOptions options,
+            CopyConnection connection)
             implements Statement {}
 
     /// Inserts the rows of files.
@@ -265,11 +270,21 @@ public sealed interface Statement {
     /// @param path of a file, or of a folder if it ends with a slash
     /// @param limit of rows
     record CopyFrom(
-            TableName table, List<String> columns, String path, FileOptions options, long limit)
+            TableName table,
+            List<String> columns,
+            String path,
+            FileOptions options,
+            CopyConnection connection,
+            long limit)
             implements Statement {}
 
     /// Writes each table of a database to a file in a folder, or reads them from there.
-    record CopyDatabase(String schema, boolean isExport, String path, FileOptions options)
+    record CopyDatabase(
+            String schema,
+            boolean isExport,
+            String path,
+            FileOptions options,
+            CopyConnection connection)
             implements Statement {}
 
     record Describe(TableName table) implements Statement {}

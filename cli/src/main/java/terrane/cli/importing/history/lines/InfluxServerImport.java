@@ -4,6 +4,7 @@ import terrane.cli.importing.history.SourceServer;
 import terrane.cli.importing.run.CountComparison;
 import terrane.cli.importing.run.ImportRun;
 import terrane.cli.importing.run.ImportSource;
+import terrane.cli.importing.run.InputFile;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -45,7 +46,13 @@ record InfluxServerImport(
                     state.remove("sent");
                 }
                 state.put("files", names);
-                var counts = lines.run(run, files, Optional.empty(), database, state);
+                var counts =
+                        lines.run(
+                                run,
+                                files.stream().map(InputFile::of).toList(),
+                                Optional.empty(),
+                                database,
+                                state);
                 isKept = false;
                 return counts;
             } finally {

@@ -1,10 +1,10 @@
 package terrane.cli.importing.history.lines;
 
-import terrane.cli.importing.history.DistinctHashes;
 import terrane.cli.importing.history.TargetDatabases;
 import terrane.cli.importing.history.lines.MeasurementSurvey.MeasurementId;
 import terrane.cli.importing.run.CountComparison;
 import terrane.cli.importing.run.CountComparison.Reason;
+import terrane.cli.importing.run.DistinctHashes;
 import terrane.cli.importing.run.ImportRun;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;

@@ -8,9 +8,11 @@ import terrane.cli.importing.run.CountComparison;
 import terrane.cli.importing.run.ImportOptions;
 import terrane.cli.importing.run.ImportRun;
 import terrane.cli.importing.run.ImportSource;
+import terrane.cli.importing.run.InputFile;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.frontend.protocol.influx.Precision;
+import terrane.query.text.Packing;
 import terrane.query.text.TextInput;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -19,7 +21,6 @@ import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -76,13 +77,15 @@ public final class LineOptions {
     private Optional<String> policy = Optional.empty();
 
     /// Whether a file is line protocol: by its name, or by its beginning if the name says nothing.
-    public static boolean accepts(Path file) {
-        var name = String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);
-        name = name.replaceFirst("\\.(gz|zst|zstd)$", "");
+    public static boolean accepts(InputFile input) {
+        var file = input.path();
+        var name = input.name().toLowerCase(Locale.ROOT);
+        name = name.replaceFirst(Packing.EXTENSIONS + "$", "");
         if (name.matches(".*\\.(lp|line|lines|influx)")) {
             return true;
         }
-        if (name.matches(".*\\.(csv|tsv|jsonl?|ndjson|parquet)") || !Files.isRegularFile(file)) {
+        if (name.matches(".*\\.(csv|tsv|jsonl?|ndjson|parquet|orc)")
+                || !Files.isRegularFile(file)) {
             return false;
         }
         try (var packed = Files.newInputStream(file);
@@ -94,11 +97,20 @@ public final class LineOptions {
         }
     }
 
-    public ImportSource source(List<Path> files, Optional<String> encoding, ImportOptions options) {
+    public ImportSource source(
+            List<InputFile> files, Optional<String> encoding, ImportOptions options) {
         return new ImportSource() {
             @Override
             public String identity() {
-                var paths = files.stream().map(file -> file.toAbsolutePath().normalize());
+                var paths =
+                        files.stream()
+                                .map(file ->
+                                        file.digest()
+                                                .orElse(
+                                                        file.path()
+                                                                .toAbsolutePath()
+                                                                .normalize()
+                                                                .toString()));
                 return "lines %s %s".formatted(paths.toList(), choice());
             }
 
@@ -118,14 +130,16 @@ public final class LineOptions {
         };
     }
 
-    private static String version(Path file) {
+    private static String version(InputFile input) {
+        if (input.digest().isPresent()) {
+            return input.digest().get();
+        }
+        var file = input.path();
         try {
             var attributes = Files.readAttributes(file, BasicFileAttributes.class);
             if (!attributes.isRegularFile()) {
                 throw TerraneException.rejected(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "%s is a folder or a pipe; name files, which can be read twice",
-                        file);
+                        ErrorCode.INVALID_ARGUMENT, "%s is a folder; name its files", file);
             }
             return attributes.size() + "@" + attributes.lastModifiedTime().toMillis();
         } catch (IOException e) {
@@ -168,7 +182,7 @@ public final class LineOptions {
 
     List<CountComparison> run(
             ImportRun run,
-            List<Path> files,
+            List<InputFile> files,
             Optional<String> encoding,
             Optional<String> database,
             ObjectNode state)

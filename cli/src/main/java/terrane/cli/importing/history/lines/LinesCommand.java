@@ -7,6 +7,7 @@ import picocli.CommandLine.Parameters;
 
 import terrane.cli.importing.history.SourceLogin;
 import terrane.cli.importing.run.ImportOptions;
+import terrane.cli.importing.run.SavedPipes;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 
@@ -24,7 +25,10 @@ import java.util.concurrent.Callable;
         description = "Imports line protocol, InfluxDB's export, or a running InfluxDB 1.",
         footer = {"", ImportOptions.EXIT_CODES})
 public final class LinesCommand implements Callable<Integer> {
-    @Parameters(arity = "1..*", paramLabel = "SOURCE", description = "files, or one URL")
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "SOURCE",
+            description = "files, - for standard input, or one URL")
     private List<String> sources = new ArrayList<>();
 
     @Option(names = "--encoding", paramLabel = "NAME", description = "of the files; default utf-8")
@@ -34,9 +38,9 @@ public final class LinesCommand implements Callable<Integer> {
             names = "--download-to",
             paramLabel = "FOLDER",
             description =
-                    "where the points of a URL are kept, packed, until they are imported; default:"
+                    "where the points of a URL or a pipe are kept until they are imported; default:"
                             + " the folder for temporary files")
-    private Path downloads = Path.of(System.getProperty("java.io.tmpdir"));
+    private Path downloads = SavedPipes.usualFolder();
 
     @Mixin private LineOptions lines = new LineOptions();
     @Mixin private SourceLogin login = new SourceLogin();
@@ -45,8 +49,10 @@ public final class LinesCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (sources.stream().noneMatch(source -> source.contains("://"))) {
-            var files = sources.stream().map(Path::of).toList();
-            return options.run(lines.source(files, encoding, options));
+            try (var pipes = new SavedPipes(downloads)) {
+                var files = pipes.take(sources.stream().map(Path::of).toList());
+                return options.run(lines.source(files, encoding, options));
+            }
         }
         if (sources.size() > 1) {
             throw TerraneException.rejected(ErrorCode.INVALID_ARGUMENT, "give files or one URL");

@@ -1,8 +1,8 @@
 package terrane.cli.importing.history.lines;
 
-import terrane.cli.importing.history.DistinctHashes;
 import terrane.cli.importing.history.lines.LinePoint.CellKind;
 import terrane.cli.importing.history.lines.LinePoint.TypedName;
+import terrane.cli.importing.run.DistinctHashes;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 

@@ -1,5 +1,6 @@
 package terrane.cli.importing.history.lines;
 
+import terrane.cli.importing.run.InputFile;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.query.text.TextInput;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 ///
 /// @param isWanted chooses databases and retention policies
 record PointFiles(
-        List<Path> files,
+        List<InputFile> files,
         Optional<Charset> charset,
         PointTimes times,
         Predicate<PointReader.Origin> isWanted) {
@@ -29,16 +29,15 @@ record PointFiles(
     /// @param mistakes takes the description of each bad line
     void read(Visitor visitor, Consumer<String> mistakes) throws InterruptedException {
         for (var file : files) {
-            var input =
-                    new TextInput(file.toString(), charset, "name its encoding with --encoding");
-            try (var packed = Files.newInputStream(file);
+            var input = new TextInput(file.name(), charset, "name its encoding with --encoding");
+            try (var packed = Files.newInputStream(file.path());
                     var plain = TextInput.unpacked(packed)) {
-                var reader = new PointReader(input.reader(plain), file.toString());
+                var reader = new PointReader(input.reader(plain), file.name());
                 for (var entry = reader.next(); entry != null; entry = reader.next()) {
                     visit(entry, visitor, mistakes);
                 }
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot read " + file, e);
+                throw new UncheckedIOException("cannot read " + file.name(), e);
             }
         }
     }

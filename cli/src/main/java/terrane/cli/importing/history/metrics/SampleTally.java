@@ -1,6 +1,6 @@
 package terrane.cli.importing.history.metrics;
 
-import terrane.cli.importing.history.DistinctHashes;
+import terrane.cli.importing.run.DistinctHashes;
 import terrane.core.scan.TimeRange;
 import terrane.query.promql.Labels;
 
@@ -19,8 +19,6 @@ final class SampleTally implements AutoCloseable {
 
         /// Of `samples`: those at a time for which their series has one already.
         long repeats;
-
-        long histograms;
     }
 
     private final Map<String, Counts> counts = new HashMap<>();
@@ -41,12 +39,11 @@ final class SampleTally implements AutoCloseable {
     /// Adds a slice that was read to its end.
     void add(Map<String, Counts> slice) {
         slice.forEach((metric, more) -> {
-            if (more.samples + more.histograms > 0) {
+            if (more.samples > 0) {
                 var sum = counts.computeIfAbsent(metric, _ -> new Counts());
                 sum.samples += more.samples;
                 sum.repeats += more.repeats;
-                sum.histograms += more.histograms;
-                samples += more.samples + more.histograms;
+                samples += more.samples;
             }
         });
     }

@@ -10,6 +10,7 @@ import terrane.cli.importing.history.lines.ColumnPlan.Conflicts;
 import terrane.cli.importing.history.lines.ColumnPlan.Existing;
 import terrane.cli.importing.history.lines.LinePoint.CellKind;
 import terrane.cli.importing.history.lines.PointReader.Origin;
+import terrane.cli.importing.run.InputFile;
 import terrane.frontend.protocol.influx.Precision;
 
 import java.nio.charset.StandardCharsets;
@@ -35,7 +36,7 @@ class LineReadingTest {
             out.write(text.getBytes(StandardCharsets.UTF_8));
         }
         var times = new PointTimes(Precision.NANOSECONDS, OptionalLong.empty(), false);
-        return new PointFiles(List.of(file), Optional.empty(), times, _ -> true);
+        return new PointFiles(List.of(InputFile.of(file)), Optional.empty(), times, _ -> true);
     }
 
     private List<LinePoint> points(String text) throws Exception {

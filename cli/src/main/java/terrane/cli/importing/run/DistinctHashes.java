@@ -1,4 +1,4 @@
-package terrane.cli.importing.history;
+package terrane.cli.importing.run;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +20,10 @@ import java.util.PriorityQueue;
 /// Counts the different hashes of each key in bounded memory. It writes sorted runs to a temporary
 /// file, eight bytes for a hash, and merges them. Not thread-safe.
 public final class DistinctHashes<K> implements AutoCloseable {
-    /// 16 MiB, and as much again while arrays grow.
-    private static final int BUFFERED_MAX = 2 << 20;
+    /// 8 MiB, and as much again while arrays grow.
+    private static final int BUFFERED_MAX = 1 << 20;
 
-    /// For each run in a merge: ten billion hashes of one key take 20 MiB.
+    /// For each run in a merge: ten billion hashes of one key take 40 MiB.
     private static final int BLOCK_BYTES = 4_096;
 
     private final int bufferedMax;
