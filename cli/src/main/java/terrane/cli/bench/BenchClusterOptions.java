@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /// Options that say which cluster a benchmark measures: one that runs already, or a new one with an
 /// embedded broker that acknowledges after fsync.
-final class BenchClusterOptions {
+public final class BenchClusterOptions {
     @Mixin private ClusterOptions options = new ClusterOptions();
 
     @Option(
@@ -35,7 +35,7 @@ final class BenchClusterOptions {
     private List<String> metasrvs = new ArrayList<>();
 
     /// The cluster to measure. Closing it ends the cluster only if the benchmark started it.
-    static final class BenchCluster implements AutoCloseable {
+    public static final class BenchCluster implements AutoCloseable {
         private final Address frontend;
         private final List<Address> metasrvs;
         private final Clock clock;
@@ -56,7 +56,12 @@ final class BenchClusterOptions {
             this.temporary = temporary;
         }
 
-        Address frontend() {
+        /// Whether the benchmark has started it.
+        public boolean isStarted() {
+            return started.isPresent();
+        }
+
+        public Address frontend() {
             return frontend;
         }
 
@@ -87,7 +92,7 @@ final class BenchClusterOptions {
         return frontend == null && options.plan(options.folder()).processes();
     }
 
-    BenchCluster open() throws InterruptedException {
+    public BenchCluster open() throws InterruptedException {
         var running = frontend;
         if (running != null) {
             return new BenchCluster(

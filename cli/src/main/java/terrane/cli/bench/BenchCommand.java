@@ -2,6 +2,7 @@ package terrane.cli.bench;
 
 import picocli.CommandLine.Command;
 
+import terrane.cli.bench.metrics.MetricsCommand;
 import terrane.cli.importing.bench.ImportBenchCommand;
 import terrane.cli.process.ExitCode;
 
@@ -14,6 +15,7 @@ import terrane.cli.process.ExitCode;
             MigrationCommand.class,
             DrainCommand.class,
             IngestCommand.class,
+            MetricsCommand.class,
             QueryCommand.class,
             MetasrvCommand.class,
             ImportBenchCommand.class,

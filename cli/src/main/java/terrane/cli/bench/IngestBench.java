@@ -6,7 +6,6 @@ import terrane.cli.bench.BenchClusterOptions.BenchCluster;
 import terrane.cli.client.LineProtocolClient;
 import terrane.cli.client.MetricsClient;
 import terrane.cli.client.SqlClient;
-import terrane.core.Address;
 import terrane.core.time.Clock;
 
 import java.time.Duration;
@@ -67,7 +66,7 @@ final class IngestBench implements AutoCloseable {
         this.progress = progress;
         this.sql = new SqlClient(cluster.frontend());
         this.client = new LineProtocolClient(cluster.frontend());
-        this.metrics = new MetricsClient(datanodes());
+        this.metrics = MetricsClient.ofDatanodes(sql);
         int first = 0;
         for (int i = 0; i < load.connections(); i++) {
             int end = (int) ((long) load.hosts() * (i + 1) / load.connections());
@@ -76,15 +75,6 @@ final class IngestBench implements AutoCloseable {
             writers.add(new IngestWriter(client, data, totals, Duration.ZERO, clock));
             first = end;
         }
-    }
-
-    private List<Address> datanodes() throws InterruptedException {
-        var addresses =
-                "SELECT http_addr FROM information_schema.cluster_info"
-                        + " WHERE peer_type = 'DATANODE' AND node_status = 'ALIVE'";
-        return sql.query(addresses).rows().stream()
-                .map(row -> Address.parse("http_addr", row.getFirst().asString()))
-                .toList();
     }
 
     IngestReport run() throws InterruptedException {

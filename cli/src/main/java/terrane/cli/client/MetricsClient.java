@@ -17,6 +17,17 @@ public final class MetricsClient implements AutoCloseable {
         this.nodes = nodes.stream().map(node -> new Http(node, "is the node running?")).toList();
     }
 
+    /// For the datanodes that are alive.
+    public static MetricsClient ofDatanodes(SqlClient sql) throws InterruptedException {
+        var addresses =
+                "SELECT http_addr FROM information_schema.cluster_info"
+                        + " WHERE peer_type = 'DATANODE' AND node_status = 'ALIVE'";
+        return new MetricsClient(
+                sql.query(addresses).rows().stream()
+                        .map(row -> Address.parse("http_addr", row.getFirst().asString()))
+                        .toList());
+    }
+
     /// Returns the sums over all nodes of the metrics that have no labels.
     ///
     /// @throws terrane.core.TerraneException.Unavailable if a node does not reply

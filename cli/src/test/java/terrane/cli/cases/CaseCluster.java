@@ -209,6 +209,11 @@ final class CaseCluster implements AutoCloseable {
         throw new IllegalStateException("the cluster is not ready: waited=" + START_TIMEOUT);
     }
 
+    /// Of the frontend's HTTP server.
+    Address address() {
+        return frontend.address();
+    }
+
     FrontendParts frontend() {
         return FrontendParts.of(frontend);
     }

@@ -1,5 +1,6 @@
 package terrane.cli.importing.bench;
 
+import terrane.cli.process.ResidentMemory;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
@@ -39,7 +40,7 @@ record ImportProcess(Duration elapsed, Duration processorTime, long peakBytes) {
         try {
             while (process.isAlive()) {
                 used = process.info().totalCpuDuration().orElse(used);
-                peak = Math.max(peak, peakBytes(process.pid()));
+                peak = Math.max(peak, ResidentMemory.peakBytes(process.pid()));
                 clock.sleep(SAMPLE_INTERVAL);
             }
         } finally {
@@ -50,16 +51,5 @@ record ImportProcess(Duration elapsed, Duration processorTime, long peakBytes) {
                     ErrorCode.INTERNAL, "the import failed: %s", Files.readString(log).strip());
         }
         return new ImportProcess(Duration.ofNanos(clock.nanos() - began), used, peak);
-    }
-
-    private static long peakBytes(long pid) {
-        try {
-            return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
-                    .filter(line -> line.startsWith("VmHWM:"))
-                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
-                    .sum();
-        } catch (IOException e) {
-            return 0; // it has ended
-        }
     }
 }
