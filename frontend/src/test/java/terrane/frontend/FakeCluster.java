@@ -150,6 +150,14 @@ public final class FakeCluster implements RpcClient {
         var schema = MetricSamples.SCHEMA.withOptions(options);
         var table = create(name, schema, PartitionRule.SINGLE);
         tables.put(name, new Table(table.id(), name, schema, PartitionRule.SINGLE));
+        createPhysical(catalog);
+    }
+
+    /// Creates the default physical table in a new catalog.
+    public static void createPhysical(Catalog catalog) {
+        var name = TableName.of(MetricTables.DEFAULT_NAME);
+        var options = new TreeMap<>(Map.of(MetricTables.PHYSICAL, ""));
+        var schema = MetricSamples.SCHEMA.withOptions(options);
         var placement = new Change.Placement(new ProcedureId(new UUID(1, 1)), node(1));
         List.<Change>of(
                         new Change.ConfigureWal(List.of(new WalPartition("wal", 0))),
@@ -157,7 +165,7 @@ public final class FakeCluster implements RpcClient {
                                 node(1),
                                 address(1),
                                 address(1),
-                                "0.1",
+                                FormatLevel.PROGRAM_VERSION,
                                 Instant.EPOCH,
                                 Optional.empty()),
                         new Change.StorageProven(node(1)),
@@ -330,6 +338,7 @@ public final class FakeCluster implements RpcClient {
                     FrontendRequest.CloneTable _,
                     FrontendRequest.GetSnapshot _,
                     FrontendRequest.RestoreTable _,
+                    FrontendRequest.WatchCatalogPage _,
                     FrontendRequest.UndropTable _ ->
                     throw new UnsupportedOperationException("no test renames a table here");
             case FrontendRequest.GetCluster _ ->
@@ -374,7 +383,7 @@ public final class FakeCluster implements RpcClient {
 
     private Reply replace(List<CatalogObject.Replacement> replacements) {
         var result =
-                catalog.reserveObstacle(replacements)
+                catalog.reserveObstacle(replacements, Long.MAX_VALUE)
                         .<ChangeResult>map(full -> full)
                         .orElseGet(() -> catalog.apply(new Change.ReplaceObjects(replacements)));
         if (result instanceof ChangeResult.Refused(var code, var text)) {

@@ -58,6 +58,7 @@ public final class MetasrvLeader implements AutoCloseable {
     record Dependencies(
             LeaseConfig leases,
             Duration dropKeep,
+            long logicalBytesMax,
             StorageProbe storage,
             WalTopics topics,
             Optional<RecoveryConfig> recovery,
@@ -103,6 +104,7 @@ public final class MetasrvLeader implements AutoCloseable {
                         regionStats,
                         migrations,
                         dependencies.dropKeep(),
+                        dependencies.logicalBytesMax(),
                         drains,
                         maintenance,
                         balanceDriver,

@@ -77,6 +77,7 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
     /// @param bindRaft listens for the other metasrvs
     /// @param directory of the Raft log and its snapshots
     /// @param dropKeep how long a dropped table can come back
+    /// @param logicalBytesMax of memory for logical tables
     /// @param version of this program, for people
     public record Config(
             List<Member> members,
@@ -86,9 +87,32 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
             Path directory,
             LeaseConfig leases,
             Duration dropKeep,
+            long logicalBytesMax,
             String version) {
         public Config {
             members = List.copyOf(members);
+        }
+
+        /// Without a limit for logical tables.
+        public Config(
+                List<Member> members,
+                String self,
+                Address bindRpc,
+                Address bindRaft,
+                Path directory,
+                LeaseConfig leases,
+                Duration dropKeep,
+                String version) {
+            this(
+                    members,
+                    self,
+                    bindRpc,
+                    bindRaft,
+                    directory,
+                    leases,
+                    dropKeep,
+                    Long.MAX_VALUE,
+                    version);
         }
 
         public RaftCatalogStore.Config raft() {
@@ -134,6 +158,7 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
                 new MetasrvLeader.Dependencies(
                         config.leases(),
                         config.dropKeep(),
+                        config.logicalBytesMax(),
                         dependencies.storage(),
                         dependencies.topics(),
                         dependencies.recovery(),

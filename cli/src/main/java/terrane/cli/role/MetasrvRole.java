@@ -6,6 +6,7 @@ import terrane.cli.upgrade.StoredFormat;
 import terrane.core.Address;
 import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
+import terrane.core.HeapLimit;
 import terrane.core.Readiness;
 import terrane.core.TerraneException;
 import terrane.core.access.Authenticator;
@@ -202,6 +203,7 @@ public final class MetasrvRole implements ServerRole {
                 settings.folder(SettingKey.METASRV_FOLDER),
                 settings.leases(),
                 settings.duration(SettingKey.DROP_KEEP),
+                HeapLimit.of(160L << 20, 6),
                 FormatLevel.PROGRAM_VERSION);
     }
 

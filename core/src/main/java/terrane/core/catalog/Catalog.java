@@ -13,6 +13,9 @@ import terrane.core.access.Access;
 import terrane.core.balance.BalancePolicy;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
+import terrane.core.catalog.logical.LogicalTableMap;
+import terrane.core.catalog.logical.LogicalTablePage;
+import terrane.core.catalog.logical.RecentDrops;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.table.TableRoute;
@@ -68,14 +71,26 @@ public final class Catalog {
     final TreeMap<RegionId, RegionOrigin> origins = new TreeMap<>();
     final TreeMap<PeerId, Drain> drains = new TreeMap<>();
     final TreeMap<String, Maintenance> maintenance = new TreeMap<>();
+
+    /// All but the logical tables.
     final TreeMap<ObjectKey, ObjectChanges.Stored> objects =
             new TreeMap<>(
                     Map.of(
                             CatalogObject.PUBLIC.key(),
                             ObjectChanges.Stored.of(CatalogObject.PUBLIC, 0)));
 
-    /// The version in which one of `objects` was dropped last.
+    final LogicalTableMap logicalTables = new LogicalTableMap();
+
+    /// What the logical tables take in the form of [CatalogObjectCodec].
+    long logicalTableBytes;
+
+    /// The version in which one of `objects` or `logicalTables` was dropped last.
     long objectDroppedVersion;
+
+    /// The same for `objects` alone. Each member computes it; after a restart it is the one above.
+    long otherDroppedVersion;
+
+    final RecentDrops logicalDrops = new RecentDrops();
 
     Access access = Access.OPEN;
 
@@ -216,12 +231,20 @@ public final class Catalog {
     }
 
     public Optional<CatalogObject> object(ObjectKey key) {
-        return Optional.ofNullable(objects.get(key)).map(ObjectChanges.Stored::object);
+        return key.kind() == ObjectKey.Kind.TABLE
+                ? logicalTables.get(key.name()).map(CatalogObject.class::cast)
+                : Optional.ofNullable(objects.get(key)).map(ObjectChanges.Stored::object);
     }
 
     /// See [ObjectChanges#reserveObstacle].
-    public Optional<ChangeResult.Refused> reserveObstacle(List<CatalogObject.Replacement> changes) {
-        return ObjectChanges.reserveObstacle(this, changes);
+    public Optional<ChangeResult.Refused> reserveObstacle(
+            List<CatalogObject.Replacement> changes, long logicalBytesMax) {
+        return ObjectChanges.reserveObstacle(this, changes, logicalBytesMax);
+    }
+
+    /// Whether all objects fit into one message. Always true below format level 4.
+    public boolean hasFewObjects() {
+        return ObjectChanges.areFew(this);
     }
 
     public Optional<CatalogObject.Database> database(String name) {
@@ -402,15 +425,42 @@ public final class Catalog {
 
     /// @param since a version from [CatalogDelta#version]; 0 for the whole catalog
     public CatalogDelta changesSince(long since) {
-        boolean unknown = since < droppedFloor || since > version;
-        if (since == 0 || unknown) {
+        return changesSince(since, true);
+    }
+
+    /// As [#changesSince(long)], without the logical tables.
+    public CatalogDelta otherChangesSince(long since) {
+        return changesSince(since, false);
+    }
+
+    /// The logical tables that have changed since a version. Only the first page has the drops.
+    ///
+    /// @param since 0 for all of them
+    /// @param after the last name of the page before
+    public LogicalTablePage logicalChangesSince(long since, Optional<TableName> after) {
+        if (after.isPresent()) {
+            var changed = logicalTables.changedSince(since == 0 ? -1 : since, after);
+            return LogicalTablePage.of(false, List.of(), changed);
+        }
+        return isUnknown(since) || !logicalDrops.hasAllSince(since)
+                ? LogicalTablePage.of(true, List.of(), logicalTables.entries())
+                : LogicalTablePage.of(
+                        false, logicalDrops.since(since), logicalTables.changedSince(since, after));
+    }
+
+    private boolean isUnknown(long since) {
+        return since == 0 || since < droppedFloor || since > version;
+    }
+
+    private CatalogDelta changesSince(long since, boolean withLogical) {
+        if (isUnknown(since)) {
             return new CatalogDelta(
                     version,
                     true,
                     List.copyOf(tables.keySet()),
                     List.of(),
                     true,
-                    ObjectChanges.since(this, -1));
+                    ObjectChanges.since(this, -1, withLogical));
         }
         var changed =
                 tables.values().stream()
@@ -423,7 +473,7 @@ public final class Catalog {
                 changed,
                 List.copyOf(dropped.tailMap(since, false).values()),
                 accessVersion > since,
-                ObjectChanges.since(this, since));
+                ObjectChanges.since(this, since, withLogical));
     }
 
     ChangeResult done() {

@@ -13,6 +13,7 @@ import terrane.core.balance.BalancePolicy;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
+import terrane.core.catalog.logical.LogicalTableCodec;
 import terrane.core.table.TableCodec;
 
 import java.util.Map;
@@ -61,13 +62,33 @@ final class CatalogCodec {
         out.list(catalog.maintenance.values(), OrderCodec::maintenance);
         out.list(catalog.access.users(), AccessCodec::user).varint(catalog.accessVersion);
         catalog.balancePolicy.encode(out);
+        objects(out, catalog);
+    }
+
+    private static void objects(ByteWriter out, Catalog catalog) {
+        boolean isApart = ObjectChanges.areLogicalApart(catalog);
         out.list(
-                catalog.objects.values(),
+                ObjectChanges.changedSince(catalog, -1, !isApart),
                 (o, stored) -> {
                     CatalogObjectCodec.object(o, stored.object());
                     o.varint(stored.changedAt());
                 });
         out.varint(catalog.objectDroppedVersion);
+        if (isApart) {
+            LogicalTableCodec.write(out, catalog.logicalTables.entries().iterator());
+        }
+    }
+
+    private static void objects(ByteReader in, Catalog catalog) {
+        in.list(each -> Map.entry(CatalogObjectCodec.object(each), each.varint()))
+                .forEach(each -> ObjectChanges.put(catalog, each.getKey(), each.getValue()));
+        catalog.objectDroppedVersion = in.varint();
+        catalog.otherDroppedVersion = catalog.objectDroppedVersion;
+        catalog.logicalDrops.beginAfter(catalog.objectDroppedVersion);
+        if (ObjectChanges.areLogicalApart(catalog)) {
+            LogicalTableCodec.read(
+                    in, each -> ObjectChanges.put(catalog, each.toTable(), each.changedAt()));
+        }
     }
 
     private static FormatLevel level(ByteReader in) {
@@ -123,9 +144,7 @@ final class CatalogCodec {
         catalog.access = new Access(in.list(AccessCodec::user));
         catalog.accessVersion = in.varint();
         catalog.balancePolicy = BalancePolicy.decode(in);
-        in.list(each -> ObjectChanges.Stored.of(CatalogObjectCodec.object(each), each.varint()))
-                .forEach(each -> catalog.objects.put(each.object().key(), each));
-        catalog.objectDroppedVersion = in.varint();
+        objects(in, catalog);
         return catalog;
     }
 

@@ -74,6 +74,6 @@ public record CatalogImport(
 
     private static void put(Catalog catalog, CatalogObject object) {
         catalog.version++;
-        catalog.objects.put(object.key(), ObjectChanges.Stored.of(object, catalog.version));
+        ObjectChanges.put(catalog, object, catalog.version);
     }
 }

@@ -22,6 +22,7 @@ public final class CatalogOutline {
         parts.add(catalog.drains.values().stream().map(CatalogOutline::order).toList());
         catalog.tables.values().forEach(record -> parts.add(record.table()));
         catalog.objects.values().forEach(stored -> add(stored.object()));
+        parts.add(catalog.logicalTables.state());
         catalog.snapshots
                 .values()
                 .forEach(each -> parts.add(List.of(each.id(), each.isTaken(), each.isReleasing())));

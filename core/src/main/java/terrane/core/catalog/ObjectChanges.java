@@ -1,17 +1,23 @@
 package terrane.core.catalog;
 
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.TableId;
 import terrane.core.bytes.ByteWriter;
+import terrane.core.catalog.CatalogObject.LogicalTable;
+import terrane.core.catalog.logical.LogicalEntry;
 import terrane.core.table.TableName;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Applies changes of [CatalogObject]s.
 final class ObjectChanges {
-    /// A frontend gets all of them in one message, beside the tables.
+    /// A frontend gets all of them in one message, beside the tables. From format level 4 on,
+    /// logical tables do not count: it can get them in pages.
     private static final int SIZE_BYTES_MAX = 5 << 20;
 
     /// Of these, kept for the leases of about a thousand rule groups.
@@ -49,26 +55,62 @@ final class ObjectChanges {
             return obstacle.get();
         }
         if (isTooLarge(catalog, open, SIZE_BYTES_MAX)) {
-            return full(SIZE_BYTES_MAX);
+            return full(catalog, SIZE_BYTES_MAX);
         }
         for (var change : open) {
             if (change.wanted().isPresent()) {
-                catalog.objects.put(
-                        change.wanted().get().key(),
-                        Stored.of(change.wanted().get(), catalog.version + 1));
+                put(catalog, change.wanted().get(), catalog.version + 1);
             } else {
-                catalog.objects.remove(change.key());
-                catalog.objectDroppedVersion = catalog.version + 1;
+                drop(catalog, change.key());
             }
         }
         return catalog.changed();
     }
 
+    static void put(Catalog catalog, CatalogObject object, long changedAt) {
+        if (object instanceof LogicalTable table) {
+            catalog.logicalTableBytes +=
+                    sizeBytes(Optional.of(table)) - sizeBytes(catalog.object(table.key()));
+            catalog.logicalTables.put(LogicalEntry.of(table, changedAt));
+        } else {
+            catalog.objects.put(object.key(), Stored.of(object, changedAt));
+        }
+    }
+
+    private static void drop(Catalog catalog, ObjectKey key) {
+        long version = catalog.version + 1;
+        catalog.objectDroppedVersion = version;
+        if (key.kind() == ObjectKey.Kind.TABLE) {
+            catalog.logicalTableBytes -= sizeBytes(catalog.object(key));
+            catalog.logicalTables.remove(key.name());
+            catalog.logicalDrops.add(key.name(), version);
+        } else {
+            catalog.objects.remove(key);
+            catalog.otherDroppedVersion = version;
+        }
+    }
+
+    /// Whether logical tables have a limit and a form of their own.
+    static boolean areLogicalApart(Catalog catalog) {
+        return catalog.formatLevel.isAtLeast(FormatLevel.METRICS);
+    }
+
+    static boolean areFew(Catalog catalog) {
+        return !areLogicalApart(catalog)
+                || otherBytes(catalog) + catalog.logicalTableBytes <= SIZE_BYTES_MAX;
+    }
+
+    private static long otherBytes(Catalog catalog) {
+        return catalog.objects.values().stream().mapToLong(Stored::sizeBytes).sum();
+    }
+
     /// Says why a leader should not propose changes that [#replace] may take: they would use the
     /// room that is kept for others. This is no rule of [#replace], because every release must
     /// compute the same catalog from a Raft log.
+    ///
+    /// @param logicalBytesMax of memory for logical tables, from format level 4 on
     static Optional<ChangeResult.Refused> reserveObstacle(
-            Catalog catalog, List<CatalogObject.Replacement> changes) {
+            Catalog catalog, List<CatalogObject.Replacement> changes, long logicalBytesMax) {
         var open =
                 changes.stream()
                         .filter(change -> change.key().kind() != ObjectKey.Kind.LEASE)
@@ -76,28 +118,58 @@ final class ObjectChanges {
                         .toList();
         boolean hasTables =
                 open.stream().anyMatch(change -> change.key().kind() == ObjectKey.Kind.TABLE);
-        int max = SIZE_BYTES_MAX - LEASE_BYTES - (hasTables ? DEFINITION_BYTES : 0);
-        return isTooLarge(catalog, open, max) ? Optional.of(full(max)) : Optional.empty();
+        boolean isApart = areLogicalApart(catalog);
+        int max = SIZE_BYTES_MAX - LEASE_BYTES - (hasTables && !isApart ? DEFINITION_BYTES : 0);
+        if (isTooLarge(catalog, open, max)) {
+            return Optional.of(full(catalog, max));
+        }
+        var tables = catalog.logicalTables;
+        long growth =
+                tables.growthBytes(
+                        logical(open.stream().map(CatalogObject.Replacement::expected)),
+                        logical(open.stream().map(CatalogObject.Replacement::wanted)));
+        return isApart && growth > 0 && growth + tables.sizeBytes() > logicalBytesMax
+                ? Optional.of(
+                        new ChangeResult.Refused(
+                                ErrorCode.TOO_LARGE,
+                                "logical tables take too much room; drop some, or raise"
+                                        + " metasrv.metrics.size, which may be a sixth of the"
+                                        + " metasrv's heap: bytes_max="
+                                        + logicalBytesMax))
+                : Optional.empty();
     }
 
-    private static ChangeResult.Refused full(int bytesMax) {
+    private static List<LogicalTable> logical(Stream<Optional<CatalogObject>> objects) {
+        return objects.flatMap(Optional::stream)
+                .filter(LogicalTable.class::isInstance)
+                .map(LogicalTable.class::cast)
+                .toList();
+    }
+
+    private static ChangeResult.Refused full(Catalog catalog, int bytesMax) {
         return new ChangeResult.Refused(
                 ErrorCode.TOO_LARGE,
-                "logical tables, views, flows, pipelines and rules take too much room; drop some:"
-                        + " bytes_max="
+                (areLogicalApart(catalog)
+                                ? "views, flows, pipelines and rules take too much room; drop some"
+                                : "logical tables, views, flows, pipelines and rules take too much"
+                                        + " room; drop some, or run 'terrane upgrade', which gives"
+                                        + " logical tables more")
+                        + ": bytes_max="
                         + bytesMax);
     }
 
     private static boolean isTooLarge(
             Catalog catalog, List<CatalogObject.Replacement> changes, int bytesMax) {
+        boolean isApart = areLogicalApart(catalog);
         long growth =
                 changes.stream()
                         .filter(change -> !isProgress(change))
+                        .filter(change -> !isApart || change.key().kind() != ObjectKey.Kind.TABLE)
                         .mapToLong(
                                 change -> sizeBytes(change.wanted()) - sizeBytes(change.expected()))
                         .sum();
         return growth > 0
-                && growth + catalog.objects.values().stream().mapToLong(Stored::sizeBytes).sum()
+                && growth + otherBytes(catalog) + (isApart ? 0 : catalog.logicalTableBytes)
                         > bytesMax;
     }
 
@@ -138,7 +210,7 @@ final class ObjectChanges {
 
     /// Says why no table or view can get this name.
     static Optional<ChangeResult> nameObstacle(Catalog catalog, TableName name) {
-        if (catalog.names.containsKey(name) || catalog.objects.containsKey(ObjectKey.table(name))) {
+        if (catalog.names.containsKey(name) || catalog.logicalTables.get(name).isPresent()) {
             return Optional.of(
                     new ChangeResult.Refused(ErrorCode.TABLE_EXISTS, "the table exists: " + name));
         }
@@ -162,12 +234,8 @@ final class ObjectChanges {
 
     /// Says why a physical table cannot be dropped.
     static Optional<ChangeResult> dropObstacle(Catalog catalog, TableId id) {
-        return catalog.objects.values().stream()
-                .map(Stored::object)
-                .filter(object ->
-                        object instanceof CatalogObject.LogicalTable table
-                                && table.physical().equals(id))
-                .findFirst()
+        return catalog.logicalTables
+                .firstOf(group -> group.physical().equals(id))
                 .map(object ->
                         new ChangeResult.Refused(
                                 ErrorCode.INVALID_ARGUMENT,
@@ -177,13 +245,7 @@ final class ObjectChanges {
     }
 
     private static Optional<ChangeResult> dropObstacle(Catalog catalog, ObjectKey key) {
-        var others =
-                catalog.objects.keySet().stream()
-                        .filter(other -> !other.equals(key))
-                        .map(ObjectKey::name);
-        if (key.kind() == ObjectKey.Kind.DATABASE
-                && Stream.concat(catalog.names.keySet().stream(), others)
-                        .anyMatch(name -> name.schema().equals(key.shortName()))) {
+        if (key.kind() == ObjectKey.Kind.DATABASE && hasContent(catalog, key)) {
             return Optional.of(
                     new ChangeResult.Refused(
                             ErrorCode.INVALID_ARGUMENT,
@@ -194,14 +256,40 @@ final class ObjectChanges {
         return Optional.empty();
     }
 
+    private static boolean hasContent(Catalog catalog, ObjectKey database) {
+        var schema = database.shortName();
+        var others =
+                catalog.objects.keySet().stream()
+                        .filter(other -> !other.equals(database))
+                        .map(ObjectKey::name);
+        return Stream.concat(catalog.names.keySet().stream(), others)
+                        .anyMatch(name -> name.schema().equals(schema))
+                || catalog.logicalTables
+                        .firstOf(group -> group.schema().equals(schema))
+                        .isPresent();
+    }
+
     /// @param since negative for all
-    static CatalogObject.Delta since(Catalog catalog, long since) {
-        boolean isComplete = since < catalog.objectDroppedVersion;
+    static CatalogObject.Delta since(Catalog catalog, long since, boolean withLogical) {
+        boolean isComplete =
+                since < (withLogical ? catalog.objectDroppedVersion : catalog.otherDroppedVersion);
         return new CatalogObject.Delta(
                 isComplete,
-                catalog.objects.values().stream()
-                        .filter(stored -> isComplete || stored.changedAt() > since)
+                changedSince(catalog, isComplete ? -1 : since, withLogical).stream()
                         .map(Stored::object)
                         .toList());
+    }
+
+    /// In order of their keys.
+    static List<Stored> changedSince(Catalog catalog, long since, boolean withLogical) {
+        var all = new ArrayList<Stored>();
+        catalog.objects.values().stream().filter(each -> each.changedAt > since).forEach(all::add);
+        if (withLogical) {
+            catalog.logicalTables
+                    .changedSince(since, Optional.empty())
+                    .forEach(each -> all.add(Stored.of(each.toTable(), each.changedAt())));
+            all.sort(Comparator.comparing(each -> each.object.key()));
+        }
+        return all;
     }
 }

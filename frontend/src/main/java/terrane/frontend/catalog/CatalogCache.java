@@ -16,8 +16,6 @@ import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.query.plan.TableLookup;
-import terrane.wire.message.FrontendRequest.CatalogChanges;
-import terrane.wire.message.FrontendRequest.WatchCatalog;
 import terrane.wire.message.UnreadableRecordReport;
 
 import java.lang.System.Logger;
@@ -30,6 +28,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Caches the tables and the leader of each region. A loop asks the metasrv for changes, and
 /// datanodes that no longer lead a region name its new leader.
@@ -45,7 +44,7 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    private final MetasrvClient metasrv;
+    private final CatalogFetcher fetcher;
     private final Clock clock;
     private final CatalogView view = new CatalogView();
     private final ReentrantLock lock = new ReentrantLock();
@@ -60,7 +59,7 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
     private volatile @Nullable Access access;
 
     public CatalogCache(MetasrvClient metasrv, Clock clock) {
-        this.metasrv = metasrv;
+        this.fetcher = new CatalogFetcher(metasrv::call);
         this.clock = clock;
         this.loop = Threads.virtual("catalog-watch", this::watch);
     }
@@ -69,8 +68,11 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
         try {
             while (true) {
                 try {
-                    var request = new WatchCatalog(version(), WATCH_INTERVAL);
-                    merge(metasrv.call(request, WATCH_INTERVAL.plus(REPLY_TIMEOUT)));
+                    merge(
+                            fetcher.fetch(
+                                    version(),
+                                    WATCH_INTERVAL,
+                                    () -> WATCH_INTERVAL.plus(REPLY_TIMEOUT)));
                 } catch (TerraneException e) {
                     LOG.log(Level.DEBUG, () -> "no reply from a metasrv: " + e.text());
                     clock.sleep(RETRY_DELAY);
@@ -93,8 +95,7 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
         long before = clock.nanosAfter(atMost);
         refreshing.lockInterruptibly();
         try {
-            var request = new WatchCatalog(version(), Duration.ZERO);
-            merge(metasrv.call(request, clock.until(before)));
+            merge(fetcher.fetch(version(), Duration.ZERO, () -> clock.until(before)));
         } finally {
             refreshing.unlock();
         }
@@ -169,9 +170,9 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
         });
     }
 
-    void merge(CatalogChanges changes) {
+    private void merge(CatalogFetcher.Changes changes) {
         locked(known -> {
-            if (known.merge(changes)) {
+            if (known.merge(changes.others(), changes.pages())) {
                 access = known.access();
                 changed.signalAll();
             }
@@ -221,10 +222,22 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
 
     @Override
     public List<CatalogObject> objects() {
-        return locked(CatalogView::objects);
+        return objects(CatalogObject.class).toList();
+    }
+
+    @Override
+    public <T extends CatalogObject> Stream<T> objects(Class<T> kind) {
+        return locked(known -> known.objects(kind));
+    }
+
+    /// The objects of one database, with itself. Does not look at the logical tables of others.
+    Stream<CatalogObject> objectsIn(String schema) {
+        return locked(known -> known.objectsIn(schema));
     }
 
     /// Does not look at the others, of which there may be many thousands.
+    ///
+    /// @param kind not that of logical tables
     public List<CatalogObject> objects(ObjectKey.Kind kind) {
         return locked(known -> known.objects(kind));
     }

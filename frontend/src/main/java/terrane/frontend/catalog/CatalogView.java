@@ -6,6 +6,9 @@ import terrane.core.TableId;
 import terrane.core.access.Access;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
+import terrane.core.catalog.logical.LogicalEntry;
+import terrane.core.catalog.logical.LogicalTableMap;
+import terrane.core.catalog.logical.LogicalTablePage;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The tables and leaders that a frontend knows, merged from replies of the metasrv and hints of
 /// datanodes in any order. Not thread-safe.
@@ -26,7 +30,11 @@ final class CatalogView {
     private final TreeMap<TableName, Table> names = new TreeMap<>();
     private final Map<RegionId, RegionLeader> leaders = new HashMap<>();
     private final Map<RegionId, UnreadableRecordReport> waiting = new HashMap<>();
+    private final LogicalTableMap logicalTables = new LogicalTableMap();
+
+    /// All but the logical tables.
     private final TreeMap<ObjectKey, CatalogObject> objects = new TreeMap<>();
+
     private Access access = Access.OPEN;
     private long version;
     private boolean loaded;
@@ -47,17 +55,16 @@ final class CatalogView {
 
     Optional<Table> table(TableName name) {
         var stored = names.get(name);
-        if (stored == null
-                && objects.get(ObjectKey.table(name))
-                        instanceof CatalogObject.LogicalTable logical) {
-            return table(logical.physical())
-                    .map(physical ->
-                            MetricTables.logical(
-                                    name,
-                                    logical.labels(),
-                                    new Table.Storage(physical, logical.dataId())));
-        }
-        return Optional.ofNullable(stored);
+        return stored == null ? logicalTables.get(name).flatMap(this::table) : Optional.of(stored);
+    }
+
+    private Optional<Table> table(CatalogObject.LogicalTable logical) {
+        return table(logical.physical())
+                .map(physical ->
+                        MetricTables.logical(
+                                logical.name(),
+                                logical.labels(),
+                                new Table.Storage(physical, logical.dataId())));
     }
 
     Optional<Table> table(TableId id) {
@@ -65,13 +72,38 @@ final class CatalogView {
     }
 
     Optional<CatalogObject> object(ObjectKey key) {
-        return Optional.ofNullable(objects.get(key));
+        return key.kind() == ObjectKey.Kind.TABLE
+                ? logicalTables.get(key.name()).map(CatalogObject.class::cast)
+                : Optional.ofNullable(objects.get(key));
     }
 
-    List<CatalogObject> objects() {
-        return List.copyOf(objects.values());
+    /// Those of a class, in order of their keys. Later changes do not affect the stream, and it
+    /// makes each logical table only when it is read.
+    <T extends CatalogObject> Stream<T> objects(Class<T> kind) {
+        var logical =
+                kind.isAssignableFrom(CatalogObject.LogicalTable.class)
+                        ? logicalTables.entries().<CatalogObject>map(LogicalEntry::toTable)
+                        : Stream.<CatalogObject>empty();
+        var border = ObjectKey.table(new TableName("", "", ""));
+        var before = List.copyOf(objects.headMap(border).values());
+        var behind = List.copyOf(objects.tailMap(border).values());
+        return Stream.concat(Stream.concat(before.stream(), logical), behind.stream())
+                .filter(kind::isInstance)
+                .map(kind::cast);
     }
 
+    Stream<CatalogObject> objectsIn(String schema) {
+        var others =
+                objects.values().stream().filter(each -> each.key().name().schema().equals(schema));
+        return Stream.concat(
+                others.toList().stream(),
+                logicalTables
+                        .changedSince(-1, Optional.of(TableName.of(schema, "")))
+                        .takeWhile(entry -> entry.group().schema().equals(schema))
+                        .map(LogicalEntry::toTable));
+    }
+
+    /// @param kind not that of logical tables
     List<CatalogObject> objects(ObjectKey.Kind kind) {
         var first = new ObjectKey(kind, new TableName("", "", ""));
         return objects.tailMap(first).values().stream()
@@ -95,6 +127,11 @@ final class CatalogView {
     /// @return whether anything may have changed. A reply older than this view is ignored, because
     ///   the newer one contained all of it
     boolean merge(CatalogChanges changes) {
+        return merge(changes, List.of());
+    }
+
+    /// @param pages the changes of logical tables; empty if `changes` has them
+    boolean merge(CatalogChanges changes, List<LogicalTablePage> pages) {
         if (loaded && changes.version() <= version) {
             return false;
         }
@@ -107,10 +144,7 @@ final class CatalogView {
         changes.dropped().forEach(this::forget);
         changes.changed().forEach(this::put);
         changes.users().ifPresent(users -> access = new Access(users));
-        if (changes.objects().isComplete()) {
-            objects.clear();
-        }
-        changes.objects().changed().forEach(object -> objects.put(object.key(), object));
+        merge(changes.objects(), pages);
         waiting.clear();
         changes.unreadableRecords()
                 .forEach(unreadableRecord ->
@@ -118,6 +152,23 @@ final class CatalogView {
         version = changes.version();
         loaded = true;
         return true;
+    }
+
+    private void merge(CatalogObject.Delta delta, List<LogicalTablePage> pages) {
+        if (delta.isComplete()) {
+            objects.clear();
+        }
+        if (delta.isComplete() && pages.isEmpty()) {
+            logicalTables.clear();
+        }
+        pages.forEach(page -> page.applyTo(logicalTables));
+        for (var object : delta.changed()) {
+            if (object instanceof CatalogObject.LogicalTable table) {
+                logicalTables.put(LogicalEntry.of(table, 0));
+            } else {
+                objects.put(object.key(), object);
+            }
+        }
     }
 
     private void put(TableDescription description) {

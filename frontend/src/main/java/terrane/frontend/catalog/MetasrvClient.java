@@ -97,6 +97,8 @@ public final class MetasrvClient {
                 switch (request) {
                     case FrontendRequest.WatchCatalog watch ->
                             watch.timeout().plus(ATTEMPT_TIMEOUT);
+                    case FrontendRequest.WatchCatalogPage watch ->
+                            watch.timeout().plus(ATTEMPT_TIMEOUT);
                     case FrontendRequest.CreateTable _,
                             FrontendRequest.DropTable _,
                             FrontendRequest.CloneTable _,

@@ -1,5 +1,7 @@
 package terrane.frontend.read;
 
+import terrane.core.TerraneException;
+import terrane.core.ErrorCode;
 import terrane.core.TableId;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
@@ -39,6 +41,10 @@ public record MetricCatalog(TableLookup tables, String schema) {
 
     private static final Set<String> DATABASE = Set.of("__schema__", "__database__");
 
+    /// A request has the data id of each metric twice and its name once, and a message has 8 MiB.
+    /// These are about 70,000 metrics.
+    private static final int NAME_BYTES_MAX = 7_900 << 10;
+
     /// Rows of one table that has regions.
     ///
     /// @param conditions on tags, which spare regions and series
@@ -70,7 +76,28 @@ public record MetricCatalog(TableLookup tables, String schema) {
 
     /// The logical tables that may have series of a selector. Names that begin with `__` are
     /// Terrane's own, and must be written out.
+    ///
+    /// @throws TerraneException.Rejected if they are too many for one request to a datanode
     public List<CatalogObject.LogicalTable> logical(List<LabelMatcher> matchers) {
+        var found = new ArrayList<CatalogObject.LogicalTable>();
+        long bytes = 0;
+        for (var left = candidates(matchers).iterator(); left.hasNext(); ) {
+            var table = left.next();
+            found.add(table);
+            bytes += 2L * table.dataId().length() + table.name().table().length() + 4;
+            if (bytes > NAME_BYTES_MAX) {
+                throw TerraneException.rejected(
+                        ErrorCode.TOO_LARGE,
+                        "a selector matches too many metrics; name one, or some as in"
+                                + " {__name__=~\"node_.*\"}: metrics_max=%d",
+                        found.size() - 1);
+            }
+        }
+        return found;
+    }
+
+    /// As [#logical], however many they are.
+    public Stream<CatalogObject.LogicalTable> candidates(List<LabelMatcher> matchers) {
         var database = value(matchers, DATABASE).orElse(schema);
         var candidates =
                 name(matchers)
@@ -90,7 +117,7 @@ public record MetricCatalog(TableLookup tables, String schema) {
                 candidates = candidates.filter(each -> test.test(each.name().table()));
             }
         }
-        return candidates.toList();
+        return candidates;
     }
 
     /// The ordinary tables that have a numeric field.

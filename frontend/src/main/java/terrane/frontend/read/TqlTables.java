@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Gives each `TQL EVAL` of a query a name, under which the planner finds it beside the tables.
 final class TqlTables implements TableLookup {
@@ -55,6 +56,11 @@ final class TqlTables implements TableLookup {
     @Override
     public List<CatalogObject> objects() {
         return catalog.tables().objects();
+    }
+
+    @Override
+    public <T extends CatalogObject> Stream<T> objects(Class<T> kind) {
+        return catalog.tables().objects(kind);
     }
 
     @Override

@@ -61,19 +61,23 @@ public final class ReadableTables implements TableLookup {
         return all.dialect();
     }
 
-    /// A client also sees the databases of the tables that it may read.
     @Override
     public List<CatalogObject> objects() {
+        return objects(CatalogObject.class).toList();
+    }
+
+    /// A client also sees the databases of the tables that it may read.
+    @Override
+    public <T extends CatalogObject> Stream<T> objects(Class<T> kind) {
         var databases =
                 Stream.concat(
                                 Stream.of(TableName.SCHEMA),
                                 all().stream().map(table -> table.name().schema()))
                         .map(ObjectKey::database)
                         .collect(Collectors.toSet());
-        return all.objects().stream()
+        return all.objects(kind)
                 .filter(object ->
                         databases.contains(object.key())
-                                || client.allows(Privilege.READ, object.key().scope()))
-                .toList();
+                                || client.allows(Privilege.READ, object.key().scope()));
     }
 }

@@ -79,7 +79,8 @@ final class BackupFunctions {
                         ? new ByteWriter()
                                 .list(List.copyOf(cache.access().users()), AccessCodec::user)
                                 .toBytes()
-                        : new CatalogContent(cache.all(), cache.objects()).encode();
+                        : CatalogContent.encode(
+                                cache.all(), () -> cache.objects(CatalogObject.class));
         return StatementResult.strings(
                 List.of("content"), List.of(List.of(Base64.getEncoder().encodeToString(content))));
     }

@@ -11,6 +11,7 @@ import terrane.core.table.Column;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.DatabaseName;
+import terrane.frontend.catalog.DatabaseObjects;
 import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
@@ -216,12 +217,7 @@ public final class ObjectExecutor {
         if (schema.equals(session.schema())) {
             throw invalid(database + " is in use by this session; USE another one first");
         }
-        ddl.changeAll(() ->
-                cache.objects().stream()
-                        .filter(object -> !(object instanceof Database))
-                        .filter(object -> object.key().name().schema().equals(schema))
-                        .map(CatalogObject.Replacement::drop)
-                        .toList());
+        new DatabaseObjects(schema, cache, ddl).drop();
         for (var table : cache.all()) {
             if (table.name().schema().equals(schema)) {
                 ddl.drop(new FrontendRequest.DropTable(table.name(), true, false));

@@ -36,7 +36,7 @@ public final class ShowStatements {
                 InformationSchemaTable.isSystem(statement.schema())
                         ? InformationSchemaTable.names(statement.schema())
                         : Stream.concat(
-                                        tables.withLogical().map(Table::name),
+                                        tables.names(),
                                         tables.objects(CatalogObject.View.class)
                                                 .map(CatalogObject.View::name))
                                 .filter(name -> name.schema().equals(statement.schema()))

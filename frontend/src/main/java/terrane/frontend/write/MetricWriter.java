@@ -44,6 +44,9 @@ final class MetricWriter {
     /// A metric may have so many over all its series: as many as a table has columns.
     private static final int LABELS_MAX = 4_000;
 
+    /// Of one change. Larger ones would be cut, and each part would look at all metrics again.
+    private static final int NEW_METRICS_MAX = 2_000;
+
     private final CatalogCache cache;
     private final DdlClient ddl;
     private final Inserter inserter;
@@ -342,7 +345,7 @@ final class MetricWriter {
             Map<TableName, Set<String>> missing,
             Map<String, TerraneException> failures)
             throws InterruptedException {
-        int count = isCatalogFull ? 1 : missing.size();
+        int count = isCatalogFull ? 1 : NEW_METRICS_MAX;
         while (!missing.isEmpty()) {
             var next = new TreeMap<TableName, Set<String>>();
             missing.entrySet().stream()
@@ -351,7 +354,7 @@ final class MetricWriter {
             try {
                 ddl.provideLogical(physical, next);
                 isCatalogFull = false;
-                count = 2 * next.size();
+                count = Math.min(2 * next.size(), NEW_METRICS_MAX);
             } catch (TerraneException.Rejected e) {
                 count = Math.max(1, next.size() / 2);
                 if (next.size() > 1) {

@@ -4,17 +4,21 @@ import terrane.core.ErrorCode;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.catalog.Catalog;
+import terrane.core.catalog.CatalogDelta;
 import terrane.core.catalog.TableRecord;
 import terrane.core.time.Clock;
 import terrane.metasrv.raft.CatalogStore;
 import terrane.wire.message.FrontendRequest.CatalogChanges;
+import terrane.wire.message.FrontendRequest.CatalogPage;
 import terrane.wire.message.FrontendRequest.TableDescription;
 import terrane.wire.message.FrontendRequest.WatchCatalog;
+import terrane.wire.message.FrontendRequest.WatchCatalogPage;
 import terrane.wire.message.UnreadableRecordReport;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Lets frontends wait for changes of the catalog: replies with what has changed since a version,
@@ -39,29 +43,65 @@ final class CatalogWatch {
         this.clock = clock;
     }
 
+    /// @throws TerraneException.Rejected if the frontend must ask for pages
     CatalogChanges watch(WatchCatalog request) throws InterruptedException {
-        var timeout =
-                request.timeout().compareTo(WAIT_TIMEOUT) < 0 ? request.timeout() : WAIT_TIMEOUT;
-        long deadline = clock.nanosAfter(timeout);
-        while (true) {
-            var delta = store.read(catalog -> catalog.changesSince(request.version()));
-            if (!delta.empty() || clock.passed(deadline)) {
-                var reports = quarantined.get();
-                return store.read(catalog -> changes(catalog, request.version(), reports));
+        long since = request.version();
+        await(
+                request.timeout(),
+                catalog -> !catalog.hasFewObjects() || !catalog.changesSince(since).empty());
+        var reports = quarantined.get();
+        return store.read(catalog -> {
+            if (!catalog.hasFewObjects()) {
+                throw TerraneException.rejected(
+                        ErrorCode.FORMAT_TOO_OLD,
+                        "the catalog is sent in pages, which a frontend of an older release cannot"
+                                + " read; start it with the new one");
+            }
+            return changes(catalog, catalog.changesSince(since), reports);
+        });
+    }
+
+    CatalogPage watch(WatchCatalogPage request) throws InterruptedException {
+        long since = request.version();
+        long logicalSince = request.logicalSince();
+        await(
+                request.timeout(),
+                catalog ->
+                        !catalog.otherChangesSince(since).empty()
+                                || !catalog.logicalChangesSince(logicalSince, request.after())
+                                        .isEmpty());
+        var reports = quarantined.get();
+        return store.read(catalog -> {
+            var page = catalog.logicalChangesSince(logicalSince, request.after());
+            return new CatalogPage(
+                    catalog.version(),
+                    page,
+                    request.after().isEmpty() && page.last().isEmpty()
+                            ? Optional.of(
+                                    changes(catalog, catalog.otherChangesSince(since), reports))
+                            : Optional.empty());
+        });
+    }
+
+    private void await(Duration wanted, Predicate<Catalog> hasNews) throws InterruptedException {
+        long deadline =
+                clock.nanosAfter(wanted.compareTo(WAIT_TIMEOUT) < 0 ? wanted : WAIT_TIMEOUT);
+        while (!clock.passed(deadline)) {
+            long seen = store.read(Catalog::version);
+            if (store.read(hasNews::test)) {
+                return;
             }
             if (store.leadingTerm().isEmpty()) {
                 throw new TerraneException.NotLeader(
                         ErrorCode.NO_METASRV_LEADER, "this metasrv no longer leads", null, null);
             }
             var rest = clock.until(deadline);
-            store.awaitChange(
-                    delta.version(), rest.compareTo(CHECK_INTERVAL) < 0 ? rest : CHECK_INTERVAL);
+            store.awaitChange(seen, rest.compareTo(CHECK_INTERVAL) < 0 ? rest : CHECK_INTERVAL);
         }
     }
 
     private static CatalogChanges changes(
-            Catalog catalog, long since, List<UnreadableRecordReport> quarantined) {
-        var delta = catalog.changesSince(since);
+            Catalog catalog, CatalogDelta delta, List<UnreadableRecordReport> quarantined) {
         return new CatalogChanges(
                 delta.version(),
                 delta.complete(),

@@ -63,20 +63,24 @@ final class DdlManager {
     private final PeerAllocator peerAllocator;
     private final SnapshotService snapshots;
     private final Duration dropKeep;
+    private final long logicalBytesMax;
     private final Clock clock;
     private final Randomness randomness;
 
     /// @param dropKeep how long a dropped table can come back; zero deletes it at once
+    /// @param logicalBytesMax of memory for logical tables
     DdlManager(
             CatalogStore store,
             Mailbox mailbox,
             SnapshotService snapshots,
             Duration dropKeep,
+            long logicalBytesMax,
             Clock clock,
             Randomness randomness) {
         this.store = store;
         this.snapshots = snapshots;
         this.dropKeep = dropKeep;
+        this.logicalBytesMax = logicalBytesMax;
         this.peerAllocator = new PeerAllocator(store, mailbox, randomness);
         this.clock = clock;
         this.randomness = randomness;
@@ -465,7 +469,8 @@ final class DdlManager {
             changingLogical.lockInterruptibly();
         }
         try {
-            var obstacle = store.read(catalog -> catalog.reserveObstacle(replacements));
+            var obstacle =
+                    store.read(catalog -> catalog.reserveObstacle(replacements, logicalBytesMax));
             if (obstacle.isPresent()) {
                 throw new TerraneException.Rejected(
                         obstacle.get().code(), obstacle.get().text(), null);

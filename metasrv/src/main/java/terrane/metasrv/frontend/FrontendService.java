@@ -42,12 +42,14 @@ public final class FrontendService {
     private final RefusedRowsLog refusedRows = new RefusedRowsLog();
 
     /// @param dropKeep how long a dropped table can come back
+    /// @param logicalBytesMax of memory for logical tables
     public FrontendService(
             CatalogStore store,
             DatanodeRegistry registry,
             RegionStats regionStats,
             RegionMigrationManager migrations,
             Duration dropKeep,
+            long logicalBytesMax,
             DrainManager drains,
             MaintenanceManager maintenanceModes,
             BalanceDriver balanceDriver,
@@ -61,7 +63,9 @@ public final class FrontendService {
         this.balanceDriver = balanceDriver;
         this.maintenance = new RegionMaintenance(store, registry, clock);
         this.snapshots = new SnapshotService(store, clock);
-        this.ddlManager = new DdlManager(store, registry, snapshots, dropKeep, clock, randomness);
+        this.ddlManager =
+                new DdlManager(
+                        store, registry, snapshots, dropKeep, logicalBytesMax, clock, randomness);
         this.droppedTables = new DroppedTables(store, maintenance, clock, randomness);
         this.quarantineReporter = new QuarantineReporter(store, regionStats, migrations);
         this.catalogWatch = new CatalogWatch(store, quarantineReporter::quarantined, clock);
@@ -97,6 +101,7 @@ public final class FrontendService {
             case FrontendRequest.ReplaceObjects r -> ddlManager.replace(r.replacements());
             case FrontendRequest.AlterUsers r -> alterUsers(r);
             case FrontendRequest.WatchCatalog r -> catalogWatch.watch(r);
+            case FrontendRequest.WatchCatalogPage r -> catalogWatch.watch(r);
             case FrontendRequest.FlushTable r -> maintenance.flush(r);
             case FrontendRequest.FlushRegion r -> maintenance.flush(r);
             case FrontendRequest.CompactTable r -> maintenance.compact(r);

@@ -61,6 +61,7 @@ class DdlManagerTest {
                         metasrv.nodes,
                         snapshots,
                         KEEP,
+                        Long.MAX_VALUE,
                         metasrv.clock,
                         metasrv::nextLong);
         var maintenance = new RegionMaintenance(metasrv.store, metasrv.nodes, metasrv.clock);

@@ -10,7 +10,8 @@ import terrane.query.sql.system.VirtualRow;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.List;
+import java.util.ArrayList;
+import java.util.stream.Stream;
 
 /// Fills the empty relation of a table of `information_schema`. It goes through Arrow, because an
 /// INSERT for each row would take seconds for some thousand tables.
@@ -21,16 +22,20 @@ final class VirtualLoad {
     private VirtualLoad() {}
 
     static void fill(
-            DuckSession session, SelectPlan.VirtualScan scan, List<? extends VirtualRow> rows)
+            DuckSession session, SelectPlan.VirtualScan scan, Stream<? extends VirtualRow> rows)
             throws InterruptedException {
         var columns =
                 scan.table().columns().stream()
                         .map(each -> new QueryResult.ResultColumn(each.name(), each.type().label()))
                         .toList();
-        for (int from = 0; from < rows.size(); from += CHUNK_ROWS) {
-            var part = rows.subList(from, Math.min(rows.size(), from + CHUNK_ROWS));
+        var left = rows.iterator();
+        for (int number = 0; left.hasNext(); number++) {
+            var part = new ArrayList<VirtualRow>();
+            while (left.hasNext() && part.size() < CHUNK_ROWS) {
+                part.add(left.next());
+            }
             var chunk = new QueryResult(columns, part.stream().map(VirtualRow::cells).toList());
-            var view = scan.relation() + "_" + from;
+            var view = scan.relation() + "_" + number;
             session.run(() -> {
                 ArrowLoad.insert(session, scan.relation(), view, arrow(session, chunk));
                 return true;

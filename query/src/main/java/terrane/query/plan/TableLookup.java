@@ -30,7 +30,14 @@ public interface TableLookup {
                         .flatMap(each -> table(each.name()).stream()));
     }
 
-    /// In order of their keys.
+    /// The names of [#withLogical], which take much less time.
+    default Stream<TableName> names() {
+        return Stream.concat(
+                all().stream().map(Table::name),
+                objects(CatalogObject.LogicalTable.class).map(CatalogObject.LogicalTable::name));
+    }
+
+    /// In order of their keys. There may be a million, so prefer [#objects(Class)].
     default List<CatalogObject> objects() {
         return List.of(CatalogObject.PUBLIC);
     }

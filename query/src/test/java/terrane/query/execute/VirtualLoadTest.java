@@ -31,7 +31,7 @@ class VirtualLoadTest {
                 session.execute("CREATE TEMP TABLE v (name VARCHAR, options VARCHAR)");
                 return true;
             });
-            VirtualLoad.fill(session, scan, rows);
+            VirtualLoad.fill(session, scan, rows.stream());
 
             var counts =
                     session.run(() -> {

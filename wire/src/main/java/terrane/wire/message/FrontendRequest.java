@@ -11,6 +11,7 @@ import terrane.core.TableId;
 import terrane.core.access.User;
 import terrane.core.access.UserChange;
 import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.logical.LogicalTablePage;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.partition.PartitionRule;
 import terrane.core.table.Table;
@@ -88,6 +89,22 @@ public sealed interface FrontendRequest<R extends Reply> extends Request<R> {
     /// is 0. The metasrv waits up to `timeout` for a change.
     record WatchCatalog(long version, Duration timeout)
             implements FrontendRequest<CatalogChanges> {}
+
+    /// Takes the place of [WatchCatalog], which the metasrv refuses with `FORMAT_TOO_OLD` if the
+    /// logical tables do not fit into one message. That can happen only from format level 4 on.
+    ///
+    /// @param logicalSince the version after which changes of logical tables are wanted; 0 for all
+    /// @param after the last name of the page before
+    record WatchCatalogPage(
+            long version, long logicalSince, Optional<TableName> after, Duration timeout)
+            implements FrontendRequest<CatalogPage> {}
+
+    /// @param version of the catalog from which the page was read
+    /// @param others all other changes up to that version; only beside a first page that is also
+    ///   the last
+    record CatalogPage(
+            long version, LogicalTablePage logicalTables, Optional<CatalogChanges> others)
+            implements Reply {}
 
     /// How long a frontend waits until rows are in files.
     Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);

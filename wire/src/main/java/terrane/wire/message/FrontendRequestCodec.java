@@ -418,34 +418,35 @@ final class FrontendRequestCodec {
                 in.optional(CoreTypeCodec::instant));
     }
 
+    static void changes(ByteWriter out, FrontendRequest.CatalogChanges m) {
+        out.varint(m.version())
+                .bool(m.complete())
+                .list(m.changed(), FrontendRequestCodec::description)
+                .list(m.dropped(), CoreTypeCodec::table)
+                .list(m.unreadableRecords(), FrontendRequestCodec::unreadableRecord)
+                .optional(m.users(), (o, users) -> o.list(users, AccessCodec::user))
+                .bool(m.objects().isComplete())
+                .list(m.objects().changed(), CatalogObjectCodec::object);
+    }
+
+    static FrontendRequest.CatalogChanges changes(ByteReader in) {
+        return new FrontendRequest.CatalogChanges(
+                in.varint(),
+                in.bool(),
+                in.list(FrontendRequestCodec::description),
+                in.list(CoreTypeCodec::table),
+                in.list(FrontendRequestCodec::unreadableRecord),
+                in.optional(each -> each.list(AccessCodec::user)),
+                new CatalogObject.Delta(in.bool(), in.list(CatalogObjectCodec::object)));
+    }
+
     private static Stream<MessageType<?>> changes() {
         return Stream.of(
                 MessageType.reply(
                         118,
                         FrontendRequest.CatalogChanges.class,
-                        (out, m) ->
-                                out.varint(m.version())
-                                        .bool(m.complete())
-                                        .list(m.changed(), FrontendRequestCodec::description)
-                                        .list(m.dropped(), CoreTypeCodec::table)
-                                        .list(
-                                                m.unreadableRecords(),
-                                                FrontendRequestCodec::unreadableRecord)
-                                        .optional(
-                                                m.users(),
-                                                (o, users) -> o.list(users, AccessCodec::user))
-                                        .bool(m.objects().isComplete())
-                                        .list(m.objects().changed(), CatalogObjectCodec::object),
-                        in ->
-                                new FrontendRequest.CatalogChanges(
-                                        in.varint(),
-                                        in.bool(),
-                                        in.list(FrontendRequestCodec::description),
-                                        in.list(CoreTypeCodec::table),
-                                        in.list(FrontendRequestCodec::unreadableRecord),
-                                        in.optional(each -> each.list(AccessCodec::user)),
-                                        new CatalogObject.Delta(
-                                                in.bool(), in.list(CatalogObjectCodec::object)))),
+                        FrontendRequestCodec::changes,
+                        FrontendRequestCodec::changes),
                 MessageType.request(
                         132,
                         FrontendRequest.ReplaceObjects.class,

@@ -29,6 +29,7 @@ public final class MessageCodec {
                             RegionRequestCodec.all(),
                             DatanodeRequestCodec.all(),
                             FrontendRequestCodec.all(),
+                            CatalogPageCodec.all(),
                             RefusedRowsCodec.all())
                     .<MessageType<?>>flatMap(types -> types)
                     .toList();

@@ -29,7 +29,11 @@ import java.util.stream.Stream;
 class MessageCodecTest {
     /// One for each format level that has added messages, and one for messages that need no level.
     private static final List<String> GOLDEN =
-            List.of("messages-1.golden", "messages-3.golden", "messages-refused-rows.golden");
+            List.of(
+                    "messages-1.golden",
+                    "messages-3.golden",
+                    "messages-catalog-pages.golden",
+                    "messages-refused-rows.golden");
 
     /// The golden file's labels of messages whose classes have other names now. Names are not sent.
     private static final Map<Class<?>, String> LABELS =

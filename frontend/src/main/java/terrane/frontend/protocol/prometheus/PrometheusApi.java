@@ -266,7 +266,7 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
         }
         var catalog = catalog(call);
         var names = new HashSet<>(List.of(Labels.NAME));
-        catalog.logical(List.of()).forEach(table -> names.addAll(table.labels()));
+        catalog.candidates(List.of()).forEach(table -> names.addAll(table.labels()));
         names.remove(MetricTables.HISTOGRAM);
         catalog.ordinary()
                 .forEach(table -> table.schema().tags().forEach(tag -> names.add(tag.name())));
@@ -287,7 +287,7 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
         send(
                 call,
                 Stream.concat(
-                                catalog.logical(List.of()).stream()
+                                catalog.candidates(List.of())
                                         .map(CatalogObject.LogicalTable::name),
                                 catalog.ordinary().map(Table::name))
                         .map(TableName::table)

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 public final class InformationSchemaRows {
     private InformationSchemaRows() {}
 
-    public static List<? extends VirtualRow> rows(
+    /// Makes those of logical tables only when they are read, because there may be millions.
+    public static Stream<? extends VirtualRow> rows(
             InformationSchemaTable table, TableLookup tables, InformationSchemaSource virtual)
             throws InterruptedException {
         var stored = tables.withLogical().filter(each -> !each.name().isDropped());
@@ -36,45 +37,39 @@ public final class InformationSchemaRows {
         return switch (table) {
             case TABLES ->
                     Stream.concat(
-                                    stored.map(InformationSchemaRows::table),
-                                    views.map(InformationSchemaRows::table))
-                            .toList();
-            case TABLE_SEMANTICS -> stored.flatMap(InformationSchemaRows::semantics).toList();
+                            stored.map(InformationSchemaRows::table),
+                            views.map(InformationSchemaRows::table));
+            case TABLE_SEMANTICS ->
+                    tables.all().stream()
+                            .filter(each -> !each.name().isDropped())
+                            .flatMap(InformationSchemaRows::semantics);
             case COLUMNS ->
                     Stream.concat(
-                                    stored.flatMap(
-                                            each -> columns(each.name(), each.schema().columns())),
-                                    views.flatMap(view -> columns(view.name(), view.columns())))
-                            .toList();
+                            stored.flatMap(each -> columns(each.name(), each.schema().columns())),
+                            views.flatMap(view -> columns(view.name(), view.columns())));
             case SCHEMATA ->
                     tables.objects(CatalogObject.Database.class)
-                            .map(each -> row(each.name(), options(each.options())))
-                            .toList();
+                            .map(each -> row(each.name(), options(each.options())));
             case VIEWS ->
                     views.map(view ->
-                                    row(
-                                            view.name().catalog(),
-                                            view.name().schema(),
-                                            view.name().table(),
-                                            view.query().statement()))
-                            .toList();
-            case FLOWS ->
-                    tables.objects(CatalogObject.Flow.class)
-                            .map(InformationSchemaRows::flow)
-                            .toList();
-            case PARTITIONS ->
-                    tables.all().stream().flatMap(InformationSchemaRows::partitions).toList();
-            case REGION_PEERS -> virtual.regionPeers();
-            case REGION_STATISTICS -> virtual.regionStatistics();
-            case BALANCE_PLAN -> virtual.balancePlan();
-            case CLUSTER_INFO -> virtual.members();
-            case MAINTENANCE -> virtual.maintenance();
-            case PROCEDURE_INFO -> virtual.procedures();
-            case REGION_MIGRATIONS -> virtual.regionMigrations();
-            case PROCESS_LIST -> virtual.processes();
-            case EVENTS -> virtual.events();
-            case REFUSED_ROWS -> virtual.refusedRows();
-            case SLOW_QUERIES -> virtual.slowQueries();
+                            row(
+                                    view.name().catalog(),
+                                    view.name().schema(),
+                                    view.name().table(),
+                                    view.query().statement()));
+            case FLOWS -> tables.objects(CatalogObject.Flow.class).map(InformationSchemaRows::flow);
+            case PARTITIONS -> tables.all().stream().flatMap(InformationSchemaRows::partitions);
+            case REGION_PEERS -> virtual.regionPeers().stream();
+            case REGION_STATISTICS -> virtual.regionStatistics().stream();
+            case BALANCE_PLAN -> virtual.balancePlan().stream();
+            case CLUSTER_INFO -> virtual.members().stream();
+            case MAINTENANCE -> virtual.maintenance().stream();
+            case PROCEDURE_INFO -> virtual.procedures().stream();
+            case REGION_MIGRATIONS -> virtual.regionMigrations().stream();
+            case PROCESS_LIST -> virtual.processes().stream();
+            case EVENTS -> virtual.events().stream();
+            case REFUSED_ROWS -> virtual.refusedRows().stream();
+            case SLOW_QUERIES -> virtual.slowQueries().stream();
         };
     }
 

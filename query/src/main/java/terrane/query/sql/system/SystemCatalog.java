@@ -140,10 +140,10 @@ public final class SystemCatalog {
         var parts = text.replace("\"", "").split("\\.", -1);
         String name = parts[parts.length - 1];
         String named = parts.length > 1 ? parts[parts.length - 2] : schema;
-        return tables.withLogical()
-                .filter(table -> table.name().table().equals(name))
-                .filter(table -> table.name().schema().equals(named))
+        return tables.names()
+                .filter(TableName.of(named, name)::equals)
                 .findFirst()
+                .flatMap(tables::table)
                 .map(SystemCatalog::oid)
                 .or(() -> tables.view(TableName.of(named, name)).map(SystemCatalog::oid))
                 .or(() -> Optional.ofNullable(RELATIONS.get(name)))
