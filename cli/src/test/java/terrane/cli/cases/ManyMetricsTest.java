@@ -55,8 +55,7 @@ class ManyMetricsTest {
                 response = client.write(packed, packed.length); // a busy machine needs longer
             }
             assertThat(response).isEqualTo(new PrometheusClient.Response(204, ""));
-            assertThat(client.query("query", "m1199" + LONG, "time=2").body())
-                    .contains("\"1199\"");
+            assertThat(client.query("query", "m1199" + LONG, "time=2").body()).contains("\"1199\"");
 
             session.execute("ALTER TABLE m7%s RENAME seven".formatted(LONG));
             session.execute("DROP TABLE m8" + LONG);
@@ -66,7 +65,8 @@ class ManyMetricsTest {
             var columns =
                     "SELECT count(*) FROM information_schema.columns"
                             + " WHERE table_schema = 'many_metrics' AND table_name LIKE 'm%'";
-            assertThat(session.run(columns).rows()).containsExactly("| " + (LABELS + 2) * (COUNT - 2) + " |");
+            assertThat(session.run(columns).rows())
+                    .containsExactly("| " + (LABELS + 2) * (COUNT - 2) + " |");
         }
         try (var again = cluster.open("many_metrics")) {
             assertThat(again.run("SHOW TABLES").rows()).isEmpty();

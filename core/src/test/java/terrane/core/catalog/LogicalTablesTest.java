@@ -1,7 +1,5 @@
 package terrane.core.catalog;
 
-import terrane.core.catalog.logical.LogicalTableCodec;
-import terrane.core.bytes.ByteWriter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -9,10 +7,12 @@ import org.junit.jupiter.api.Test;
 import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
 import terrane.core.TableId;
+import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.Golden;
 import terrane.core.catalog.CatalogObject.LogicalTable;
 import terrane.core.catalog.CatalogObject.Replacement;
 import terrane.core.catalog.logical.LogicalEntry;
+import terrane.core.catalog.logical.LogicalTableCodec;
 import terrane.core.catalog.logical.LogicalTableMap;
 import terrane.core.table.TableName;
 

@@ -1,8 +1,8 @@
 package terrane.frontend.read;
 
-import terrane.core.TerraneException;
 import terrane.core.ErrorCode;
 import terrane.core.TableId;
+import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
 import terrane.core.scan.Predicate;

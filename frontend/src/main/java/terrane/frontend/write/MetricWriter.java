@@ -139,15 +139,19 @@ final class MetricWriter {
         var forbidden = forbidden(shapes, session);
         var reasons = new TreeMap<Integer, String>();
         checkLevel(samples, reasons);
-        var allowed = new ArrayList<MetricSamples.Shape>(shapes.size());
+        var tables = find(shapes, session);
+        var missing = new ArrayList<MetricSamples.Shape>();
         for (int i = 0; i < shapes.size(); i++) {
-            if (!reasons.containsKey(i) && !forbidden.containsKey(shapes.get(i).metric())) {
-                allowed.add(shapes.get(i));
+            if (tables.get(i).isEmpty()
+                    && !reasons.containsKey(i)
+                    && !forbidden.containsKey(shapes.get(i).metric())) {
+                missing.add(shapes.get(i));
             }
         }
         var failures = new ConcurrentHashMap<String, TerraneException>();
-        if (allowed.stream().anyMatch(shape -> find(shape, session).isEmpty())) {
-            deadline.await(() -> provide(allowed, session, physical, failures));
+        if (!missing.isEmpty()) {
+            deadline.await(() -> provide(missing, session, physical, failures));
+            tables = find(shapes, session);
         }
         provideHistograms(samples, session, reasons, deadline);
         var dataIds = new LinkedHashMap<TableId, Map<Integer, String>>();
@@ -157,7 +161,7 @@ final class MetricWriter {
                 continue;
             }
             var shape = shapes.get(i);
-            var table = find(shape, session).filter(_ -> !forbidden.containsKey(shape.metric()));
+            var table = tables.get(i).filter(_ -> !forbidden.containsKey(shape.metric()));
             var failure = forbidden.getOrDefault(shape.metric(), failures.get(shape.metric()));
             if (table.isPresent()) {
                 dataIds.computeIfAbsent(table.get().physical(), _ -> new HashMap<>())
@@ -287,6 +291,11 @@ final class MetricWriter {
 
     private static TableName name(MetricSamples.Shape shape, Session session) {
         return TableName.of(session.schema(), shape.metric());
+    }
+
+    private List<Optional<CatalogObject.LogicalTable>> find(
+            List<MetricSamples.Shape> shapes, Session session) {
+        return shapes.stream().map(shape -> find(shape, session)).toList();
     }
 
     private Optional<CatalogObject.LogicalTable> find(MetricSamples.Shape shape, Session session) {

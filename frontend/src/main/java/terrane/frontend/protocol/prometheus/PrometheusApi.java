@@ -287,8 +287,7 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
         send(
                 call,
                 Stream.concat(
-                                catalog.candidates(List.of())
-                                        .map(CatalogObject.LogicalTable::name),
+                                catalog.candidates(List.of()).map(CatalogObject.LogicalTable::name),
                                 catalog.ordinary().map(Table::name))
                         .map(TableName::table)
                         .sorted()

@@ -25,8 +25,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// The endpoints of remote write and remote read.
-public record RemoteStorageApi(QueryService reads, WriteService writes) {
+public record RemoteStorageApi(QueryService reads, WriteService writes, ShapeCache shapes) {
     private static final String WRITTEN = "X-Prometheus-Remote-Write-%s-Written";
+
+    public RemoteStorageApi(QueryService reads, WriteService writes) {
+        this(reads, writes, new ShapeCache());
+    }
 
     public List<ApiEndpoint> endpoints() {
         return Stream.of("/v1/prometheus", PrometheusApi.PREFIX)
@@ -57,7 +61,10 @@ public record RemoteStorageApi(QueryService reads, WriteService writes) {
             return;
         }
         byte[] body = call.body(true);
-        var samples = isSecond ? RemoteWrite.decodeSecond(body) : RemoteWrite.decodeFirst(body);
+        var samples =
+                isSecond
+                        ? RemoteWrite.decodeSecond(body, shapes)
+                        : RemoteWrite.decodeFirst(body, shapes);
         long written =
                 writes.write(
                         samples,

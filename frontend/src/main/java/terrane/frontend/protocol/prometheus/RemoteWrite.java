@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// Decodes the requests of remote write.
 public final class RemoteWrite {
@@ -37,6 +38,10 @@ public final class RemoteWrite {
 
     private static final int EXEMPLAR_VALUE = 2 << 3 | WireFormat.WIRETYPE_FIXED64;
 
+    private static final Pattern PART = Pattern.compile("_(bucket|sum|count)$");
+
+    private static final int SINGLE_CACHE_BYTES = 1 << 20;
+
     private final MetricSamples samples = new MetricSamples(RefusedRows.Protocol.PROMETHEUS);
     private final List<ProtoMessage> pairs = new ArrayList<>();
 
@@ -47,13 +52,21 @@ public final class RemoteWrite {
         this.symbols = symbols;
     }
 
-    /// Version 1.0: `prometheus.WriteRequest`.
+    /// For a single request of version 1.0.
     public static MetricSamples decodeFirst(byte[] body) throws IOException {
+        return decodeFirst(body, new ShapeCache(SINGLE_CACHE_BYTES));
+    }
+
+    /// Version 1.0: `prometheus.WriteRequest`.
+    static MetricSamples decodeFirst(byte[] body, ShapeCache shapes) throws IOException {
         var request = new ProtoMessage(body);
         var decoder = new RemoteWrite(null);
+        var plain = new PlainSeriesReader(body, shapes, decoder.samples);
         for (var series : request.all(1)) {
-            decoder.readLabels(series);
-            decoder.series(series, 4, 3);
+            if (!plain.readFirst(series)) {
+                decoder.readLabels(series);
+                decoder.series(series, 4, 3);
+            }
         }
         for (var metadata : request.all(3)) {
             decoder.samples.describe(
@@ -62,22 +75,31 @@ public final class RemoteWrite {
         return decoder.samples;
     }
 
-    /// Version 2.0: `io.prometheus.write.v2.Request`, whose texts are references to symbols.
+    /// For a single request of version 2.0.
     public static MetricSamples decodeSecond(byte[] body) throws IOException {
+        return decodeSecond(body, new ShapeCache(SINGLE_CACHE_BYTES));
+    }
+
+    /// Version 2.0: `io.prometheus.write.v2.Request`, whose texts are references to symbols.
+    static MetricSamples decodeSecond(byte[] body, ShapeCache shapes) throws IOException {
         var request = new ProtoMessage(body);
         var symbols = request.all(4);
         var decoder = new RemoteWrite(symbols);
         var described = new HashSet<String>();
+        var plain = new PlainSeriesReader(body, shapes, decoder.samples);
         for (var series : request.all(5)) {
-            decoder.readLabels(series);
-            decoder.series(series, 3, 4);
-            var metadata = series.message(5);
+            if (!plain.readSecond(series, symbols)) {
+                decoder.readLabels(series);
+                decoder.series(series, 3, 4);
+            }
             var metric = decoder.samples.metric();
-            if (metadata.length() > 0 && described.add(metric)) {
+            var metadata = described.contains(metric) ? ProtoMessage.EMPTY : series.message(5);
+            if (metadata.length() > 0) {
+                described.add(metric);
                 var type = type(metadata);
                 decoder.samples.describe(
-                        type.matches("histogram|summary")
-                                ? metric.replaceFirst("_(bucket|sum|count)$", "")
+                        type.equals("histogram") || type.equals("summary")
+                                ? PART.matcher(metric).replaceFirst("")
                                 : metric,
                         type,
                         brief(symbol(symbols, metadata.number(3))),

@@ -56,7 +56,7 @@ class RemoteWriteTest {
         return message(1, value, 2, time);
     }
 
-    private static List<String> rows(MetricSamples samples) {
+    static List<String> rows(MetricSamples samples) {
         var ids = new HashMap<Integer, String>();
         samples.shapes().forEach(shape -> ids.put(ids.size(), shape.metric()));
         var rows = new ArrayList<String>();
