@@ -86,7 +86,7 @@ http 4000 POST '/v1/sql?db=information_schema' 'sql=SELECT+1+AS+one' 'Authorizat
 refused http 4000 POST /api/v2/write 'mem used='
 refused http 4000 POST /api/v2/write 'mem used="text"'
 later refused http 4000 POST '/api/v2/write?bucket=nowhere' 'mem used=1'
-refused http 4000 GET '/query?q=SHOW+DATABASES'
+if [ "$format" -lt 3 ]; then refused http 4000 GET '/query?q=SHOW+DATABASES'; fi
 for statement in 'SELECT * FROM nowhere' 'SELEC 1' 'SELECT nothing FROM cpu' 'CREATE TABLE cpu (ts TIMESTAMP TIME INDEX)' \
     "INSERT INTO cpu VALUES ('a')" 'ALTER TABLE cpu ADD COLUMN usage INT' 'DROP TABLE nowhere' \
     "CREATE TABLE gap (k INT PRIMARY KEY, ts TIMESTAMP TIME INDEX) PARTITION ON COLUMNS (k) (k < 0, k > 0)"; do

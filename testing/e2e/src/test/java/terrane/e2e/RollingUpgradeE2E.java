@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
@@ -24,24 +25,32 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/// Replaces each process of the last release by this build, one at a time, while clients write and
-/// read, and then raises the format level. No request fails, and no row is lost.
+/// Replaces each process of an earlier release by this build, one at a time, while clients write
+/// and read, and then raises the format level. No request fails, and no row is lost.
 ///
 /// After each step a region moves and new tables are written and flushed, so that old and new
 /// processes read each other's messages, records and manifests.
 @Tag("soak")
 class RollingUpgradeE2E {
-    private static final Release RELEASE = Release.ALL.getLast();
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private int steps;
 
-    @Test
-    void everyProcessIsUpgradedWithoutAFailedRequest() throws Exception {
-        var release = RELEASE.classPath();
+    /// The first release cannot run beside a later one.
+    static Stream<Release> releases() {
+        return Release.ALL.stream().skip(1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void everyProcessIsUpgradedWithoutAFailedRequest(Release earlier) throws Exception {
+        var release = earlier.classPath();
         var plan =
-                ClusterPlan.usual("rolling-upgrade", new StorageChoice.LocalFolder())
+                ClusterPlan.usual(
+                                "rolling-upgrade-" + earlier.format(),
+                                new StorageChoice.LocalFolder())
                         .with("frontend", "frontend.drain=5s");
         try (var cluster = TestCluster.startRelease(plan, release);
                 var load = Load.start(cluster, "upgrade")) {

@@ -16,7 +16,10 @@ import java.util.List;
 public record Release(int format, String commit) {
     /// Oldest first.
     public static final List<Release> ALL =
-            List.of(new Release(1, "d82b49eb"), new Release(2, "d6dcdb08"));
+            List.of(
+                    new Release(1, "d82b49eb"),
+                    new Release(2, "d6dcdb08"),
+                    new Release(3, "8dfb49db"));
 
     private static final Path ROOT = Path.of(System.getProperty("terrane.root", "../.."));
 
