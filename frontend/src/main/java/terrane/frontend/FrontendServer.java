@@ -188,7 +188,8 @@ public final class FrontendServer implements AutoCloseable {
             QueryService queries,
             WriteService writes,
             StatementExecutor sql,
-            LeaseScheduler flows) {}
+            LeaseScheduler flows,
+            AuditLog audit) {}
 
     private Services services(
             StatementExecutor.Catalog catalog,
@@ -220,7 +221,7 @@ public final class FrontendServer implements AutoCloseable {
                         audit,
                         randomness,
                         clock);
-        return new Services(catalog, queries, writes, sql, new LeaseScheduler(flows, clock));
+        return new Services(catalog, queries, writes, sql, new LeaseScheduler(flows, clock), audit);
     }
 
     private LineParserPool parsers(Randomness randomness) {

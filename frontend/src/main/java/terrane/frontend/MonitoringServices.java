@@ -21,8 +21,11 @@ import terrane.frontend.protocol.prometheus.PrometheusApi;
 import terrane.frontend.protocol.prometheus.QuerySyntaxApi;
 import terrane.frontend.protocol.prometheus.RemoteStorageApi;
 import terrane.frontend.protocol.prometheus.RulesApi;
+import terrane.frontend.protocol.prometheus.TsdbAdminApi;
 import terrane.frontend.read.QueryService;
+import terrane.frontend.session.AuditLog;
 import terrane.frontend.statement.StatementExecutor;
+import terrane.frontend.statement.series.SeriesDeleter;
 import terrane.frontend.write.WriteService;
 import terrane.frontend.write.log.LogWriter;
 import terrane.wire.tls.NodeTls;
@@ -40,6 +43,7 @@ final class MonitoringServices {
     private final LogWriter logs;
     private final PipelineStore pipelines;
     private final RuleStore rules;
+    private final AuditLog audit;
     private final Clock clock;
 
     MonitoringServices(FrontendServer.Services services, Clock clock) {
@@ -50,6 +54,7 @@ final class MonitoringServices {
         this.logs = new LogWriter(writes, clock);
         this.pipelines = new PipelineStore(catalog.cache(), catalog.ddl(), clock);
         this.rules = new RuleStore(catalog.cache(), catalog.ddl(), queries, logs);
+        this.audit = services.audit();
         this.clock = clock;
     }
 
@@ -62,6 +67,8 @@ final class MonitoringServices {
                         new PrometheusApi(queries, catalog.cache(), FrontendServer.VERSION)
                                 .endpoints(),
                         QuerySyntaxApi.endpoints(),
+                        new TsdbAdminApi(new SeriesDeleter(catalog, queries, writes), audit)
+                                .endpoints(),
                         new RemoteStorageApi(queries, writes).endpoints(),
                         new InfluxQueryApi(queries, writes, catalog.cache()).endpoints(),
                         new RulesApi(sql, rules).endpoints(),

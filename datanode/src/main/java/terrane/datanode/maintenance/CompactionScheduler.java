@@ -5,14 +5,20 @@ import terrane.core.ErrorCode;
 import terrane.core.Node;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.AppendSwitch;
+import terrane.core.table.TableSchema;
+import terrane.core.table.ThinningOptions;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.datanode.replica.RegionMap;
 import terrane.datanode.replica.RegionReplica;
 import terrane.datanode.replica.RegionRole;
 import terrane.engine.compaction.CompactionPicker;
+import terrane.engine.compaction.RowSieve;
 import terrane.engine.compaction.SmallFilePicker;
+import terrane.engine.compaction.ThinningPicker.Task;
+import terrane.engine.manifest.FileThinning;
 import terrane.engine.manifest.Manifest.DataFile;
 import terrane.engine.manifest.RegionPaths;
 import terrane.engine.region.FlushedFile;
@@ -29,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +45,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/// Merges small data files of the regions that this datanode leads, in the background.
+/// Merges small data files of the regions that this datanode leads, in the background. When a
+/// region needs no merge, it thins the old files of a physical table as [RegionThinning] says.
 ///
 /// A merge holds no lock, so writes, flushes and handovers never wait for one. Only the manifest
 /// version that replaces the files is created under the `ManifestLock`. If the region has another
@@ -54,6 +62,9 @@ public final class CompactionScheduler implements AutoCloseable {
 
     /// See [CompactionPicker#pick].
     private static final Duration QUIET_TIME = Duration.ofHours(1);
+
+    /// Files grow old without a change of the manifest.
+    private static final Duration THINNING_INTERVAL = Duration.ofMinutes(1);
 
     /// While the region is being flushed or moved.
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -73,14 +84,17 @@ public final class CompactionScheduler implements AutoCloseable {
     /// What clients wait for.
     private final Map<RegionReplica, Compaction> requested = new ConcurrentHashMap<>();
 
-    /// The name of a merged file that no manifest has yet.
-    private volatile Optional<String> unpublished = Optional.empty();
+    /// The names of merged files that no manifest has yet.
+    private volatile Set<String> unpublished = Set.of();
 
     private volatile boolean isClosed;
 
     public interface Listener {
         /// @param files which `merged` has replaced
         void onCompaction(List<DataFile> files, RegionEngine.Merged merged);
+
+        /// Takes the rows that the options `retention` and `downsample` have removed.
+        default void onThinning(long expiredRows, long thinnedRows) {}
     }
 
     /// A request to merge all files that a region had.
@@ -105,6 +119,12 @@ public final class CompactionScheduler implements AutoCloseable {
         private long doneVersion;
 
         private WalOffset doneQuiet = WalOffset.ZERO;
+
+        /// The schema version with which nothing was left to do, and when to look again if the
+        /// table is thinned.
+        private int doneSchema;
+
+        private long doneUntilNanos;
 
         /// Until then nothing is tried after a failure.
         private long pausedUntilNanos;
@@ -234,37 +254,66 @@ public final class CompactionScheduler implements AutoCloseable {
     private boolean compactOnce(
             RegionReplica replica, Epoch epoch, FlushHistory history, Optional<Compaction> request)
             throws InterruptedException {
-        var manifest = replica.data().manifest();
-        var picker = new CompactionPicker(manifest.schema().timeIndex().type());
         if (request.isPresent()) {
-            var files = filesBelow(replica, request.get().upTo);
-            var expired =
-                    CompactionPicker.expired(files, replica.retention(replica.data().schema()));
-            if (!expired.isEmpty()) {
-                return replace(replica, epoch, expired, Optional.empty());
-            }
-            var picked = picker.pickAny(files).or(() -> unmerged(replica, files));
-            if (picked.isEmpty()) {
-                finish(replica, request.get());
-            }
-            return picked.isEmpty() || merge(replica, epoch, picked.get());
+            return compactOnRequest(replica, epoch, request.get());
         }
+        var manifest = replica.data().manifest();
+        var schema = replica.data().schema();
         var quiet = history.advance(clock, manifest.flushed());
+        boolean mayHaveAged =
+                ThinningOptions.areIn(schema.options()) && clock.passed(history.doneUntilNanos);
         boolean isDone =
-                history.doneVersion == manifest.version() && history.doneQuiet.equals(quiet);
+                history.doneVersion == manifest.version()
+                        && history.doneQuiet.equals(quiet)
+                        && history.doneSchema == schema.version()
+                        && !mayHaveAged;
         if (isDone || (history.isPaused && !clock.passed(history.pausedUntilNanos))) {
             return false;
         }
         history.isPaused = false;
-        var files = replica.data().files();
-        var schema = replica.data().schema();
-        var small = new SmallFilePicker(schema.timeIndex().type(), schema.ttl());
-        var picked = picker.pick(files, quiet).or(() -> small.pick(files));
-        if (picked.isEmpty()) {
+        var thinning = new RegionThinning(schema, clock.now());
+        var files = thinning.young(replica.data().files());
+        var type = schema.timeIndex().type();
+        var picked =
+                new CompactionPicker(type)
+                        .pick(files, quiet)
+                        .or(() -> new SmallFilePicker(type, schema.ttl()).pick(files));
+        if (picked.isPresent()) {
+            return merge(replica, epoch, picked.get());
+        }
+        var task = thinning.pick(replica.data(), quiet);
+        if (task.isEmpty()) {
             history.doneVersion = manifest.version();
             history.doneQuiet = quiet;
+            history.doneSchema = schema.version();
+            history.doneUntilNanos = clock.nanosAfter(THINNING_INTERVAL);
         }
-        return picked.isPresent() && merge(replica, epoch, picked.get());
+        return task.isPresent() && thin(replica, epoch, thinning, task.get());
+    }
+
+    private boolean compactOnRequest(RegionReplica replica, Epoch epoch, Compaction request)
+            throws InterruptedException {
+        var schema = replica.data().schema();
+        var files = filesBelow(replica, request.upTo);
+        var expired = CompactionPicker.expired(files, replica.retention(schema));
+        if (!expired.isEmpty()) {
+            return replace(replica, epoch, expired, List.of());
+        }
+        var thinning = new RegionThinning(schema, clock.now());
+        var task = thinning.pickOnRequest(replica.data(), request.upTo);
+        if (task.isPresent()) {
+            return thin(replica, epoch, thinning, task.get());
+        }
+        var young = new ArrayList<>(thinning.young(replica.data().files()));
+        young.retainAll(Set.copyOf(files));
+        var picked =
+                new CompactionPicker(schema.timeIndex().type())
+                        .pickAny(young)
+                        .or(() -> unmerged(replica, files));
+        if (picked.isEmpty()) {
+            finish(replica, request);
+        }
+        return picked.isEmpty() || merge(replica, epoch, picked.get());
     }
 
     private static List<DataFile> filesBelow(RegionReplica replica, WalOffset offset) {
@@ -317,7 +366,7 @@ public final class CompactionScheduler implements AutoCloseable {
 
     /// The names of files that are or will be in storage before a manifest has them.
     public Set<String> unpublished() {
-        return unpublished.map(Set::of).orElse(Set.of());
+        return unpublished;
     }
 
     /// Replaces files by one.
@@ -325,46 +374,137 @@ public final class CompactionScheduler implements AutoCloseable {
     /// @return false if the result was not needed any more
     private boolean merge(RegionReplica replica, Epoch epoch, List<DataFile> files)
             throws InterruptedException {
-        var name = RegionPaths.newFile(epoch, settings.randomness().nextLong());
-        unpublished = Optional.of(name);
-        try {
-            var merged = mergeFiles(replica, files, name);
-            var result = merged.file().map(file -> file.named(name));
-            boolean isReplaced = replace(replica, epoch, files, result);
-            if (isReplaced) {
-                listener.onCompaction(files, merged);
-            }
-            return isReplaced;
-        } finally {
-            unpublished = Optional.empty();
-        }
-    }
-
-    /// Writes and uploads the merged file. Nothing of it stays on the disk if this fails.
-    private RegionEngine.Merged mergeFiles(RegionReplica replica, List<DataFile> files, String name)
-            throws InterruptedException {
         var oldest = files.getFirst().firstOffset();
         var older =
                 replica.data().files().stream()
                         .filter(file -> file.lastOffset().isBelow(oldest))
                         .map(DataFile::times)
                         .toList();
+        try {
+            var name = newName(epoch);
+            var merged =
+                    write(
+                            replica,
+                            files,
+                            name,
+                            (sources, schema, local) ->
+                                    Optional.of(engine.merge(sources, older, schema, local)));
+            var result = results(files, merged, name, FileThinning.ofMerged(files));
+            boolean isReplaced = replace(replica, epoch, files, result);
+            if (isReplaced) {
+                listener.onCompaction(files, merged.orElseThrow());
+            }
+            return isReplaced;
+        } finally {
+            unpublished = Set.of();
+        }
+    }
+
+    /// @return false if the result was not needed any more
+    private boolean thin(RegionReplica replica, Epoch epoch, RegionThinning thinning, Task task)
+            throws InterruptedException {
+        try {
+            return switch (task) {
+                case Task.Cut(var file, long time) -> cut(replica, epoch, file, time);
+                case Task.Rewrite rewrite -> rewrite(replica, epoch, thinning, rewrite);
+            };
+        } finally {
+            unpublished = Set.of();
+        }
+    }
+
+    private boolean cut(RegionReplica replica, Epoch epoch, DataFile file, long time)
+            throws InterruptedException {
+        var files = List.of(file);
+        var pieces = new ArrayList<DataFile>();
+        var halves =
+                List.of(
+                        new TimeRange(Long.MIN_VALUE, time - 1),
+                        new TimeRange(time, Long.MAX_VALUE));
+        for (var times : halves) {
+            var name = newName(epoch);
+            // With older files everywhere, all deletes stay.
+            var half = sifting(List.of(TimeRange.ALL), RowSieve.of(times));
+            pieces.addAll(results(files, write(replica, files, name, half), name, file.thinning()));
+        }
+        return replace(replica, epoch, files, pieces);
+    }
+
+    private boolean rewrite(
+            RegionReplica replica, Epoch epoch, RegionThinning thinning, Task.Rewrite task)
+            throws InterruptedException {
+        var files = task.files();
+        var sieve = thinning.sieve(task.times().to());
+        var name = newName(epoch);
+        var merged = write(replica, files, name, sifting(List.of(), sieve));
+        if (!thinning.isCurrent(replica.data().schema())) {
+            return false; // a user may have taken a mistake back
+        }
+        var done =
+                FileThinning.ofMerged(files)
+                        .and(sieve.thinnedSeconds(), task.times())
+                        .withRules(thinning.rulesAt(task.times().to()));
+        boolean isReplaced = replace(replica, epoch, files, results(files, merged, name, done));
+        if (isReplaced) {
+            merged.ifPresent(result -> listener.onCompaction(files, result));
+            listener.onThinning(sieve.expiredRows(), sieve.thinnedRows());
+        }
+        return isReplaced;
+    }
+
+    /// @param merged empty if the one file stays
+    private static List<DataFile> results(
+            List<DataFile> files,
+            Optional<RegionEngine.Merged> merged,
+            String name,
+            FileThinning thinning) {
+        var results =
+                merged.isEmpty()
+                        ? files.stream()
+                        : merged.get().file().map(file -> file.named(name)).stream();
+        return results.map(file -> file.with(thinning)).toList();
+    }
+
+    /// Names a file, and keeps [Housekeeping] from deleting it.
+    private String newName(Epoch epoch) {
+        var name = RegionPaths.newFile(epoch, settings.randomness().nextLong());
+        var names = new HashSet<>(unpublished);
+        names.add(name);
+        unpublished = Set.copyOf(names);
+        return name;
+    }
+
+    /// Makes one local file of some others, as [RegionEngine#sift] does.
+    private interface FileWriter {
+        Optional<RegionEngine.Merged> write(List<SourceFile> files, TableSchema schema, Path target)
+                throws InterruptedException;
+    }
+
+    private FileWriter sifting(List<TimeRange> older, RowSieve sieve) {
+        return (files, schema, target) -> engine.sift(files, older, sieve, schema, target);
+    }
+
+    /// Writes and uploads the merged file. Nothing of it stays on the disk if this fails.
+    private Optional<RegionEngine.Merged> write(
+            RegionReplica replica, List<DataFile> files, String name, FileWriter writer)
+            throws InterruptedException {
         var paths = new RegionPaths(replica.region());
         var local = settings.folder().resolve(replica.region() + "-" + name.replace('/', '-'));
         var open = new ArrayList<FileCache.Handle>();
-        RegionEngine.Merged merged;
+        Optional<RegionEngine.Merged> merged;
         try {
             var sources = new ArrayList<SourceFile>();
             for (var file : files) {
                 open.add(cache.openOnce(paths.object(file), file.sizeBytes()));
                 sources.add(new SourceFile(open.getLast().path(), file));
             }
-            merged = engine.merge(sources, older, replica.data().manifest().schema(), local);
+            merged = writer.write(sources, replica.data().manifest().schema(), local);
         } finally {
             open.forEach(FileCache.Handle::close);
         }
-        if (merged.file().isPresent()) {
-            upload(paths.object(name), merged.file().get());
+        var file = merged.flatMap(RegionEngine.Merged::file);
+        if (file.isPresent()) {
+            upload(paths.object(name), file.get());
         }
         return merged;
     }
@@ -392,7 +532,7 @@ public final class CompactionScheduler implements AutoCloseable {
     ///
     /// @return false if the merged file is not needed any more
     private boolean replace(
-            RegionReplica replica, Epoch epoch, List<DataFile> files, Optional<DataFile> merged)
+            RegionReplica replica, Epoch epoch, List<DataFile> files, List<DataFile> merged)
             throws InterruptedException {
         while (replica.role() instanceof RegionRole.Leading leading
                 && leading.epoch().equals(epoch)
@@ -412,7 +552,7 @@ public final class CompactionScheduler implements AutoCloseable {
     }
 
     private boolean replaceNow(
-            RegionReplica replica, Epoch epoch, List<DataFile> files, Optional<DataFile> merged)
+            RegionReplica replica, Epoch epoch, List<DataFile> files, List<DataFile> merged)
             throws InterruptedException {
         var now = replica.data().manifest();
         if (!replica.data().files().containsAll(files)) {
@@ -420,7 +560,7 @@ public final class CompactionScheduler implements AutoCloseable {
         }
         var left = new ArrayList<>(now.files());
         left.removeAll(Set.copyOf(files));
-        merged.ifPresent(left::add);
+        left.addAll(merged);
         var next =
                 now.withContent(now.schema(), now.flushed(), now.fenceEpoch(), left, now.keys())
                         .next(replica.manifests().writer(epoch, node.incarnation()));

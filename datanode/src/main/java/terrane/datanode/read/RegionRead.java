@@ -2,8 +2,12 @@ package terrane.datanode.read;
 
 import terrane.core.Epoch;
 import terrane.core.scan.ScanRequest;
+import terrane.core.scan.TimeRange;
 import terrane.datanode.replica.RegionReplica;
+import terrane.engine.manifest.FileThinning;
 import terrane.engine.region.RegionData;
+import terrane.query.promql.Fragment;
+import terrane.query.promql.FragmentCodec;
 import terrane.wire.message.RegionRequest;
 
 import java.util.Optional;
@@ -22,13 +26,51 @@ public record RegionRead<R>(RegionReplica replica, RegionData.View view, R reque
     ///   epoch
     public static RegionRead<RegionRequest.DirectQuery> ofLeader(
             RegionReplica replica, RegionRequest.DirectQuery query) throws InterruptedException {
-        return begin(replica, replica.read(query.epoch()), time -> from(query, time));
+        return begin(replica, replica.read(query.epoch()), query);
     }
 
     /// For warming the caches; empty if the replica has nothing to read yet.
     public static Optional<RegionRead<RegionRequest.DirectQuery>> ofFollower(
             RegionReplica replica, RegionRequest.DirectQuery query) {
-        return replica.followerView().map(view -> begin(replica, view, time -> from(query, time)));
+        return replica.followerView().map(view -> begin(replica, view, query));
+    }
+
+    private static RegionRead<RegionRequest.DirectQuery> begin(
+            RegionReplica replica, RegionData.View view, RegionRequest.DirectQuery query) {
+        var widened =
+                query instanceof RegionRequest.Evaluate evaluate ? widen(evaluate, view) : query;
+        return begin(replica, view, time -> from(widened, time));
+    }
+
+    /// A function over thinned times needs the samples around its windows too.
+    private static RegionRequest.Evaluate widen(
+            RegionRequest.Evaluate query, RegionData.View view) {
+        var type = view.schema().timeIndex().type();
+        var rows = query.rows();
+        var times = rows.times();
+        long millis =
+                FileThinning.timesOf(view.files(), type)
+                        .margin(
+                                FileThinning.millis(times.from(), type) - 1,
+                                FileThinning.millis(times.to(), type));
+        if (millis == 0 || !hasWindows(FragmentCodec.decode(query.fragment()).task())) {
+            return query;
+        }
+        long margin = millis / 1_000 * type.unitsPerSecond();
+        var wider =
+                new TimeRange(
+                        Math.max(times.from(), Long.MIN_VALUE + margin) - margin,
+                        Math.min(times.to(), Long.MAX_VALUE - margin) + margin);
+        return new RegionRequest.Evaluate(
+                query.region(),
+                query.epoch(),
+                query.leader(),
+                new ScanRequest(rows.columnIds(), wider, rows.predicates(), rows.limit()),
+                query.fragment());
+    }
+
+    private static boolean hasWindows(Fragment.Task task) {
+        return task instanceof Fragment.Values || task instanceof Fragment.Groups;
     }
 
     /// @param from makes the request without the rows before a time

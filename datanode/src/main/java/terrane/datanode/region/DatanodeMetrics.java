@@ -8,6 +8,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import terrane.core.MemoryLimiter;
+import terrane.core.table.ThinningOptions;
 import terrane.datanode.maintenance.CompactionScheduler;
 import terrane.datanode.maintenance.FlushScheduler;
 import terrane.datanode.replica.RegionMap;
@@ -44,6 +45,8 @@ final class DatanodeMetrics
     private final Counter compactedRows;
     private final Counter compactionWrittenBytes;
     private final Counter compactionSeconds;
+    private final Counter expiredSamples;
+    private final Counter thinnedSamples;
     private final Counter walReadBytes;
     private final Counter walForeign;
     private final Counter walDamaged;
@@ -73,6 +76,8 @@ final class DatanodeMetrics
                 Counter.builder("terrane_datanode_compaction_written_bytes").register(registry);
         compactionSeconds =
                 Counter.builder("terrane_datanode_compaction_cpu_seconds").register(registry);
+        expiredSamples = removedSamples(ThinningOptions.RETENTION);
+        thinnedSamples = removedSamples(ThinningOptions.DOWNSAMPLE);
         walReadBytes = Counter.builder("terrane_wal_read_bytes").register(registry);
         walForeign = Counter.builder("terrane_wal_foreign_records").register(registry);
         walDamaged = Counter.builder("terrane_wal_damaged_reads").register(registry);
@@ -176,12 +181,24 @@ final class DatanodeMetrics
         compactionSeconds.increment(merged.cpuNanos() / NANOS_PER_SECOND);
     }
 
+    private Counter removedSamples(String option) {
+        return Counter.builder("terrane_datanode_removed_samples")
+                .tag("option", option)
+                .register(registry);
+    }
+
+    @Override
+    public void onThinning(long expiredRows, long thinnedRows) {
+        expiredSamples.increment((double) expiredRows);
+        thinnedSamples.increment((double) thinnedRows);
+    }
+
     /// Shows whether the scheduler merges files now.
     void watch(CompactionScheduler scheduler) {
         Gauge.builder(
                         "terrane_datanode_running_compactions",
                         scheduler,
-                        running -> running.unpublished().size())
+                        running -> running.unpublished().isEmpty() ? 0 : 1)
                 .register(registry);
     }
 

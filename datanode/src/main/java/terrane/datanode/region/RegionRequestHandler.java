@@ -12,6 +12,7 @@ import terrane.datanode.read.RegionRead;
 import terrane.datanode.replica.RegionMap;
 import terrane.datanode.replica.RegionReplica;
 import terrane.datanode.write.WriteBufferManager;
+import terrane.engine.manifest.FileThinning;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.RegionPaths;
 import terrane.engine.memtable.MemtableSnapshot;
@@ -246,12 +247,16 @@ public final class RegionRequestHandler implements RequestHandler {
             RegionRequest.Evaluate request, RegionEngine.RegionSources region, QueryMemory memory)
             throws InterruptedException {
         var fragment = FragmentCodec.decode(request.fragment());
+        var thinned =
+                FileThinning.timesOf(
+                        region.files().stream().map(SourceFile::file).toList(),
+                        region.schema().timeIndex().type());
         var runs = new ArrayList<FragmentRun>();
         engine.samples(
                 request.rows(),
                 region,
                 () -> {
-                    runs.add(new FragmentRun(fragment, memory));
+                    runs.add(new FragmentRun(fragment, memory, thinned));
                     return runs.getLast();
                 });
         // The frontend adds them up as it does those of several regions.

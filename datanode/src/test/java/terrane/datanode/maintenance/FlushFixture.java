@@ -20,6 +20,7 @@ import terrane.datanode.region.TwoNodes;
 import terrane.datanode.replica.RegionMap;
 import terrane.datanode.write.WriteBufferManager;
 import terrane.duckdb.DuckDatabase;
+import terrane.engine.compaction.RowSieve;
 import terrane.engine.manifest.RegionPaths;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.FlushedFile;
@@ -222,6 +223,18 @@ public final class FlushFixture implements AutoCloseable {
                 throws InterruptedException {
             duringMerge.run();
             return engine.merge(files, older, schema, target);
+        }
+
+        @Override
+        public Optional<Merged> sift(
+                List<SourceFile> files,
+                List<TimeRange> older,
+                RowSieve sieve,
+                TableSchema schema,
+                Path target)
+                throws InterruptedException {
+            duringMerge.run();
+            return engine.sift(files, older, sieve, schema, target);
         }
 
         @Override

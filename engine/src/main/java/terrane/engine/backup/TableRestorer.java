@@ -1,12 +1,16 @@
 package terrane.engine.backup;
 
 import terrane.core.Epoch;
+import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.Incarnation;
 import terrane.core.Randomness;
 import terrane.core.RegionId;
+import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 import terrane.core.table.TableSchema;
+import terrane.core.table.ThinningOptions;
 import terrane.core.time.ParallelTasks;
 import terrane.core.wal.IdempotencyWindow;
 import terrane.engine.backup.BackupStore.StoredFile;
@@ -17,6 +21,7 @@ import terrane.engine.manifest.Manifest.DataFile;
 import terrane.engine.manifest.ManifestCodec;
 import terrane.engine.manifest.RegionPaths;
 import terrane.engine.storage.ObjectStore;
+import terrane.engine.storage.StorageMark;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -72,6 +77,7 @@ public final class TableRestorer {
             String target,
             BackupStore.Progress progress)
             throws InterruptedException {
+        checkLevel(table);
         long sizeBytes = table.files().mapToLong(DataFile::sizeBytes).sum();
         var done = new AtomicLong();
         for (int i = 0; i < table.regions().size(); i++) {
@@ -87,6 +93,24 @@ public final class TableRestorer {
                             count -> progress.update(done.addAndGet(count), sizeBytes));
             var restored = manifest(manifest, table.table().schema(), files);
             upload(restored, RegionPaths.manifest(regionFolder, 1));
+        }
+    }
+
+    /// The datanodes of a lower level could not read the manifests, or would ignore the options.
+    private void checkLevel(Backup.TableBackup table) throws InterruptedException {
+        boolean isThinned =
+                ThinningOptions.areIn(table.table().options())
+                        || table.regions().stream().anyMatch(Manifest::hasThinning);
+        if (isThinned
+                && StorageMark.read(cluster)
+                        .filter(mark -> mark.level().isAtLeast(FormatLevel.METRICS))
+                        .isEmpty()) {
+            throw TerraneException.rejected(
+                    ErrorCode.FORMAT_TOO_OLD,
+                    "a table with downsampling or retention by selector needs format level %s; run"
+                            + " 'terrane upgrade' first: table=%s",
+                    FormatLevel.METRICS,
+                    table.table().name());
         }
     }
 
@@ -164,7 +188,7 @@ public final class TableRestorer {
                             schema.version(),
                             output.hasState());
             cluster.upload(target + result.name(), rewritten);
-            return Optional.of(result);
+            return Optional.of(result.with(file.file().thinning()));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot rewrite a data file: " + local, e);
         } finally {

@@ -35,11 +35,11 @@ public final class CompactionPicker {
 
     /// Merging 64 files takes twice as long for each row as merging 16. Each needs a file
     /// descriptor and a megabyte of memory.
-    private static final int FILES_MAX = 64;
+    public static final int FILES_MAX = 64;
 
     /// A merge needs four bytes of memory for each row if the rows of the files alternate, and
     /// three times as much while it makes room for them. Larger files are left as they are.
-    private static final long ROWS_MAX = HeapLimit.of(12L << 26, 6) / 12;
+    static final long ROWS_MAX = HeapLimit.of(12L << 26, 6) / 12;
 
     private final ColumnType timeType;
 
@@ -77,19 +77,12 @@ public final class CompactionPicker {
     /// @return from the oldest to the newest; empty if each row has one version
     /// @throws TerraneException.Rejected if they are too many for one merge
     public static Optional<List<DataFile>> pickUnmerged(Collection<DataFile> files) {
-        var group = new ArrayList<DataFile>();
-        long end = Long.MIN_VALUE;
-        for (var file :
-                files.stream().sorted(Comparator.comparingLong(DataFile::minTime)).toList()) {
-            if (!group.isEmpty() && file.minTime() > end) {
-                if (isUnmerged(group)) {
-                    break;
-                }
-                group.clear();
-            }
-            group.add(file);
-            end = Math.max(end, file.maxTime());
-        }
+        var group =
+                FileGroup.of(files).stream()
+                        .filter(each -> each.files().size() > 1 || each.hasState())
+                        .map(FileGroup::files)
+                        .findFirst()
+                        .orElse(List.of());
         if (group.size() > FILES_MAX || (group.size() > 1 && rows(group) > ROWS_MAX)) {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
@@ -98,12 +91,7 @@ public final class CompactionPicker {
                     group.size(),
                     rows(group));
         }
-        group.sort(Comparator.comparing(DataFile::lastOffset));
-        return isUnmerged(group) ? Optional.of(List.copyOf(group)) : Optional.empty();
-    }
-
-    private static boolean isUnmerged(List<DataFile> group) {
-        return group.size() > 1 || group.stream().anyMatch(DataFile::hasState);
+        return group.isEmpty() ? Optional.empty() : Optional.of(group);
     }
 
     /// Finds the files in which all rows have expired. A file stays while it overlaps an older one

@@ -21,7 +21,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 
 /// Merges data files into one, without comparing rows: 0.1 µs for each.
 ///
@@ -126,13 +128,60 @@ public final class Compactor implements Closeable {
         }
     }
 
+    /// Writes some rows of a file, with their states, and syncs the result.
+    ///
+    /// @param target must not exist. Nothing is left of it when this fails
+    /// @return empty, without a file, if the sieve keeps all rows
+    /// @throws terrane.core.TerraneException.Corrupt if the file is damaged
+    public static Optional<Output> sift(
+            Path file, RowSieve sieve, TableSchema schema, WalOffset lastOffset, Path target)
+            throws IOException {
+        try (var compactor = new Compactor(schema)) {
+            compactor.inputs.add(new Input(file));
+            return compactor.sift(sieve, lastOffset, target);
+        }
+    }
+
+    private Optional<Output> sift(RowSieve sieve, WalOffset lastOffset, Path target)
+            throws IOException {
+        var input = inputs.getFirst();
+        var index = SeriesIndex.read(input.reader, tagIds());
+        var kept = sieve.choose(input.reader, index, schema);
+        if (kept.cardinality() == index.firstRow(index.seriesCount())) {
+            return Optional.empty();
+        }
+        var series = new MergedSeries(List.of(index), schema.tags(), List.of(input.file.name()));
+        int[] ends = order(series, each -> addKept(kept, each.firstRow(0), each.endRow(0)));
+        return Optional.of(write(series, ends, lastOffset, target));
+    }
+
+    private void addKept(BitSet kept, int from, int to) throws IOException {
+        var reader = inputs.getFirst().reader;
+        int stateId = FileColumn.STATE.fieldId();
+        boolean hasState = reader.footer().hasColumn(stateId);
+        for (int row = from; row < to; row++) {
+            steps.add(0, kept.get(row) ? MergeSteps.Action.COPY : MergeSteps.Action.SKIP, 1);
+            if (hasState && kept.get(row)) {
+                var page = reader.page(stateId, row);
+                int state = (int) page.longs()[row - page.firstRow()];
+                if (state != FileColumn.ORDINARY) {
+                    steps.mark(state);
+                }
+            }
+        }
+    }
+
+    private int[] tagIds() {
+        return schema.tags().stream().mapToInt(Column::id).toArray();
+    }
+
     private Compactor(TableSchema schema) {
         this.schema = schema;
     }
 
     private Output write(List<TimeRange> older, WalOffset lastOffset, Path target)
             throws IOException {
-        int[] tagIds = schema.tags().stream().mapToInt(Column::id).toArray();
+        int[] tagIds = tagIds();
         var indexes = new ArrayList<SeriesIndex>();
         var cursors = new ArrayList<TimeMerge.TimeCursor>();
         for (var input : inputs) {
@@ -143,7 +192,12 @@ public final class Compactor implements Closeable {
         }
         var names = inputs.stream().map(input -> input.file.name()).toList();
         var series = new MergedSeries(indexes, schema.tags(), names);
-        int[] ends = order(series, new TimeMerge(cursors, schema.mergeMode(), older, steps));
+        int[] ends = order(series, new TimeMerge(cursors, schema.mergeMode(), older, steps)::add);
+        return write(series, ends, lastOffset, target);
+    }
+
+    private Output write(MergedSeries series, int[] ends, WalOffset lastOffset, Path target)
+            throws IOException {
         if (steps.rowCount() == 0) {
             return new Output(0, 0, new TimeRange(minTime, maxTime), false);
         }
@@ -170,12 +224,17 @@ public final class Compactor implements Closeable {
         }
     }
 
+    /// Adds the steps for the series that was advanced to.
+    private interface Planner {
+        void add(MergedSeries series) throws IOException;
+    }
+
     /// @return the row behind each series of the result
-    private int[] order(MergedSeries series, TimeMerge times) throws IOException {
+    private int[] order(MergedSeries series, Planner planner) throws IOException {
         int[] ends = new int[64];
         while (series.advance()) {
             int before = steps.rowCount();
-            times.add(series);
+            planner.add(series);
             if (series.chosenCount() == ends.length) {
                 ends = Arrays.copyOf(ends, 2 * ends.length);
             }

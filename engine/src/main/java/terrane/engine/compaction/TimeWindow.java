@@ -37,7 +37,7 @@ public record TimeWindow(long number, int doublings) {
     }
 
     /// The first time of a 2 h window.
-    static long start(long number, ColumnType type) {
+    public static long start(long number, ColumnType type) {
         return number * WIDTH.toSeconds() * type.unitsPerSecond();
     }
 

@@ -142,6 +142,11 @@ public record Manifest(
                 newHolds);
     }
 
+    /// Whether a file has a [FileThinning], which only format level 4 can store.
+    public boolean hasThinning() {
+        return files.stream().anyMatch(file -> !file.thinning().equals(FileThinning.NONE));
+    }
+
     /// The version that a snapshot keeps; empty if it keeps none.
     public OptionalLong heldVersion(ProcedureId snapshot) {
         return holds.stream()
@@ -197,9 +202,43 @@ public record Manifest(
             WalOffset firstOffset,
             WalOffset lastOffset,
             int schemaVersion,
-            boolean hasState) {
+            boolean hasState,
+            FileThinning thinning) {
+        /// A file that has not been thinned.
+        public DataFile(
+                String name,
+                long sizeBytes,
+                long rowCount,
+                long minTime,
+                long maxTime,
+                WalOffset firstOffset,
+                WalOffset lastOffset,
+                int schemaVersion,
+                boolean hasState) {
+            this(
+                    name,
+                    sizeBytes,
+                    rowCount,
+                    minTime,
+                    maxTime,
+                    firstOffset,
+                    lastOffset,
+                    schemaVersion,
+                    hasState,
+                    FileThinning.NONE);
+        }
+
         /// The same file under another name.
         public DataFile named(String newName) {
+            return copy(newName, thinning);
+        }
+
+        /// The same file, with as much of a thinning as lies within its times.
+        public DataFile with(FileThinning newThinning) {
+            return copy(name, newThinning.within(times()));
+        }
+
+        private DataFile copy(String newName, FileThinning newThinning) {
             return new DataFile(
                     newName,
                     sizeBytes,
@@ -209,7 +248,8 @@ public record Manifest(
                     firstOffset,
                     lastOffset,
                     schemaVersion,
-                    hasState);
+                    hasState,
+                    newThinning);
         }
 
         /// From the smallest to the greatest.

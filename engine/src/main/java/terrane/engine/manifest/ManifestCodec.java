@@ -7,6 +7,7 @@ import terrane.core.WalOffset;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.TableSchema;
 import terrane.core.wal.IdempotencyWindow;
 
@@ -18,7 +19,13 @@ import java.util.zip.CRC32C;
 /// Encodes and decodes a [Manifest] as `docs/formats/manifest-file.md` describes it: a form number,
 /// the fields, and a CRC-32C over both.
 public final class ManifestCodec {
-    private static final int FORM = 1;
+    private static final int FORM_WITHOUT_THINNING = 1;
+
+    /// Only for a manifest that needs it. Files are thinned by options that need format level 4.
+    /// Form 2 was that of format level 1.
+    private static final int FORM = 3;
+
+    private static final long DAY_SECONDS = 86_400;
     private static final int CHECKSUM_BYTES = 4;
     private static final int DIGEST_BYTES = 16;
 
@@ -26,7 +33,8 @@ public final class ManifestCodec {
 
     public static byte[] encode(Manifest manifest) {
         var out = new ByteWriter(1024);
-        out.u8(FORM);
+        boolean hasThinning = manifest.hasThinning();
+        out.u8(hasThinning ? FORM : FORM_WITHOUT_THINNING);
         out.uuid(manifest.cluster().value());
         CoreTypeCodec.region(out, manifest.region());
         out.varint(manifest.version());
@@ -36,7 +44,14 @@ public final class ManifestCodec {
         manifest.schema().encode(out);
         CoreTypeCodec.offset(out, manifest.flushed());
         CoreTypeCodec.epoch(out, manifest.fenceEpoch());
-        out.list(manifest.files(), ManifestCodec::file);
+        out.list(
+                manifest.files(),
+                (o, file) -> {
+                    file(o, file);
+                    if (hasThinning) {
+                        thinning(o, file.thinning());
+                    }
+                });
         manifest.keys().encode(out);
         out.list(manifest.skipped(), CoreTypeCodec::offset);
         out.list(
@@ -77,19 +92,24 @@ public final class ManifestCodec {
             throw new ByteReader(bytes).corrupt("shorter than its checksum");
         }
         // Check the form first: a newer one may have another checksum.
-        new ByteReader(bytes).version(FORM, "manifest");
+        int form = Byte.toUnsignedInt(bytes[0]);
+        if (form != FORM && form != FORM_WITHOUT_THINNING) {
+            throw new ByteReader(bytes)
+                    .corrupt(
+                            "manifest has version %d, this program reads %d and %d"
+                                    .formatted(form, FORM_WITHOUT_THINNING, FORM));
+        }
         int expected = new ByteReader(bytes, length, CHECKSUM_BYTES).i32();
         if (checksum(bytes, length) != expected) {
             throw new ByteReader(bytes).corrupt("checksum does not match");
         }
         var in = new ByteReader(bytes, 0, length);
-        in.version(FORM, "manifest");
-        var manifest = fields(in);
+        var manifest = fields(in, in.u8() == FORM);
         in.end("manifest");
         return manifest;
     }
 
-    private static Manifest fields(ByteReader in) {
+    private static Manifest fields(ByteReader in, boolean hasThinning) {
         return new Manifest(
                 new ClusterId(in.uuid()),
                 CoreTypeCodec.region(in),
@@ -101,7 +121,7 @@ public final class ManifestCodec {
                 TableSchema.decode(in),
                 CoreTypeCodec.offset(in),
                 CoreTypeCodec.epoch(in),
-                in.list(ManifestCodec::file),
+                in.list(each -> hasThinning ? file(each).with(thinning(each)) : file(each)),
                 IdempotencyWindow.Image.decode(in),
                 in.list(CoreTypeCodec::offset),
                 in.list(each -> new Manifest.Hold(CoreTypeCodec.procedure(each), each.varint())));
@@ -143,6 +163,25 @@ public final class ManifestCodec {
                 new WalOffset(lastOffset),
                 in.varint32(),
                 in.bool());
+    }
+
+    private static void thinning(ByteWriter out, FileThinning thinning) {
+        out.varint(thinning.rules()).varint(thinning.intervalSeconds());
+        if (thinning.intervalSeconds() > 0) {
+            out.signed(thinning.times().from()).signed(thinning.times().to());
+        }
+    }
+
+    private static FileThinning thinning(ByteReader in) {
+        var applied = FileThinning.NONE.withRules(in.varint());
+        long seconds = in.varint();
+        if (seconds == 0) {
+            return applied;
+        }
+        if (seconds < 0 || DAY_SECONDS % seconds != 0) {
+            throw in.corrupt("interval of a thinned file");
+        }
+        return applied.and(seconds, new TimeRange(in.signed(), in.signed()));
     }
 
     private static int checksum(byte[] bytes, int length) {

@@ -13,6 +13,7 @@ import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSetup;
+import terrane.engine.compaction.RowSieve;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.scan.AggregateScanner;
 import terrane.engine.scan.RegionScanner;
@@ -22,6 +23,7 @@ import terrane.engine.series.FileCaches;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -64,6 +66,17 @@ public final class ParquetRegionEngine implements RegionEngine {
             List<SourceFile> files, List<TimeRange> older, TableSchema schema, Path target)
             throws InterruptedException {
         return merger.merge(files, older, schema, target);
+    }
+
+    @Override
+    public Optional<Merged> sift(
+            List<SourceFile> files,
+            List<TimeRange> older,
+            RowSieve sieve,
+            TableSchema schema,
+            Path target)
+            throws InterruptedException {
+        return merger.sift(files, older, sieve, schema, target);
     }
 
     @Override

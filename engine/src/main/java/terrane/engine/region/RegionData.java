@@ -332,6 +332,16 @@ public final class RegionData implements AutoCloseable {
         }
     }
 
+    /// Covers the times of the deletes that no file has yet.
+    public List<TimeRange> unflushedDeletes() {
+        lock.lock();
+        try {
+            return deleted.since(manifest.flushed());
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// Rows in files and in memory; duplicates that are not merged yet count each.
     public long rowCount() {
         lock.lock();

@@ -9,6 +9,7 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
+import terrane.engine.compaction.RowSieve;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.scan.ScanPart;
 
@@ -51,6 +52,18 @@ public interface RegionEngine extends AutoCloseable {
     /// @throws terrane.core.TerraneException.Unavailable if the disk does not take the file
     /// @throws terrane.core.TerraneException.Corrupt if a file cannot be read
     Merged merge(List<SourceFile> files, List<TimeRange> older, TableSchema schema, Path target)
+            throws InterruptedException;
+
+    /// As [#merge], for any number of files, and keeps only the rows of the result that a sieve
+    /// chooses.
+    ///
+    /// @return empty, without a file, if there is one file and it would stay as it is
+    Optional<Merged> sift(
+            List<SourceFile> files,
+            List<TimeRange> older,
+            RowSieve sieve,
+            TableSchema schema,
+            Path target)
             throws InterruptedException;
 
     /// @param file empty if all rows were deleted

@@ -9,6 +9,7 @@ import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
+import terrane.core.scan.SeriesChoice;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
@@ -117,9 +118,13 @@ public final class AggregateScanner implements AutoCloseable {
             int threads = Math.min(SAMPLE_THREADS_MAX, Runtime.getRuntime().availableProcessors());
             var series = SeriesRequest.of(request, region.schema());
             var first = sinks.get();
+            // The one series that stands for a value in a listing could be a deleted one.
+            var choice =
+                    groups.stream().anyMatch(group -> group.hasDeletes(region.memtables()))
+                            ? new SeriesChoice(first.choice().conditions(), Optional.empty())
+                            : first.choice();
             var selector =
-                    new SeriesSelector(
-                            region.schema(), series.tagConditions(), first.choice(), files);
+                    new SeriesSelector(region.schema(), series.tagConditions(), choice, files);
             Callable<List<SeriesShare>> begin =
                     () -> {
                         var shares = SeriesShare.divide(series, slices, threads, selector);

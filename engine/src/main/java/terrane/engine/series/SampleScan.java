@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,8 +41,12 @@ public final class SampleScan {
 
     private int[] numbers = new int[64];
 
+    /// For a listing: the series of the sources with deletes, by [#hash]. These are listed only if
+    /// they have a row left. Another series with the same hash is merely read too.
+    private final BitSet mayBeDeleted = new BitSet();
+
     /// @param rows its columns are tags and one numeric field, and maybe then the native histograms
-    ///   of a physical table; without a field no rows are read
+    ///   of a physical table; without a field only the rows of series with deletes are read
     public SampleScan(
             ScanRequest rows,
             TableSchema schema,
@@ -61,6 +66,9 @@ public final class SampleScan {
     /// @return the number of rows read
     public long run(List<SeriesSlice> slices) throws IOException {
         long rows = 0;
+        if (request.columns().size() == 1) {
+            noteDeletes(slices);
+        }
         for (var slice : slices) {
             if (request.columns().size() == 1) {
                 list(slice);
@@ -77,6 +85,49 @@ public final class SampleScan {
             chosen.of(chosen.selector().index(file.file().name(), file.path()).series());
         }
         slice.memtables().forEach(memtable -> chosen.of(chosen.selector().series(memtable)));
+        if (mayBeDeleted.isEmpty()) {
+            return;
+        }
+        try (var reader = SliceReader.open(request, slice, chosen, files)) {
+            for (var run = reader.next(); run.isPresent(); run = reader.next()) {
+                var tags = tagIds.stream().map(run.get().series()::tag).toList();
+                if (run.get().to() > run.get().from()) {
+                    var _ = sink.open(texts(tags, run.get().number()));
+                }
+            }
+        }
+    }
+
+    /// Looks at all slices first: a file may reach beyond the times of the deletes of its rows.
+    private void noteDeletes(List<SeriesSlice> slices) throws IOException {
+        var selector = chosen.selector();
+        var seen = new HashSet<>();
+        for (var slice : slices) {
+            for (var file : slice.files()) {
+                if (file.file().hasState() && seen.add(file.file().name())) {
+                    noteDeletes(selector.index(file.file().name(), file.path()).series());
+                }
+            }
+            slice.memtables().stream()
+                    .filter(memtable -> memtable.hasDeletes() && seen.add(memtable))
+                    .forEach(memtable -> noteDeletes(selector.series(memtable)));
+        }
+    }
+
+    private void noteDeletes(SeriesTable.View series) {
+        var tags = tagIds.stream().map(series::tag).toList();
+        for (int number = 0; number < series.count(); number++) {
+            mayBeDeleted.set(hash(tags, number));
+        }
+    }
+
+    /// Has 24 bits, so that a set of them takes at most 2 MiB.
+    private static int hash(List<Optional<SeriesTable.TagView>> tags, int series) {
+        int hash = 0;
+        for (var tag : tags) {
+            hash = (hash + value(tag, series).map(Arrays::hashCode).orElse(0)) * 0x9E3779B9;
+        }
+        return hash >>> 8;
     }
 
     private long read(SeriesSlice slice) throws IOException {
@@ -154,7 +205,8 @@ public final class SampleScan {
     /// Asks the sink, unless it has wanted the same series in another source.
     private int open(List<Optional<SeriesTable.TagView>> tags, int series) {
         if (request.columns().size() == 1) { // a listing, which wants no samples
-            return sink.open(texts(tags, series));
+            boolean isRead = !mayBeDeleted.isEmpty() && mayBeDeleted.get(hash(tags, series));
+            return isRead ? 0 : sink.open(texts(tags, series));
         }
         var key = new ByteWriter(128);
         for (var tag : tags) {

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import terrane.core.ClusterId;
 import terrane.core.Epoch;
+import terrane.core.FormatLevel;
 import terrane.core.Incarnation;
 import terrane.core.RegionId;
 import terrane.core.TableId;
@@ -16,6 +17,7 @@ import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 import terrane.core.partition.PartitionRule;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
@@ -24,6 +26,7 @@ import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.core.time.SystemClock;
 import terrane.core.wal.IdempotencyWindow;
+import terrane.engine.manifest.FileThinning;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.Manifest.DataFile;
 import terrane.engine.manifest.RegionCopy;
@@ -34,6 +37,7 @@ import terrane.engine.parquet.PageLayout;
 import terrane.engine.parquet.ParquetWriter;
 import terrane.engine.storage.MemoryObjectStore;
 import terrane.engine.storage.ObjectStore;
+import terrane.engine.storage.StorageMark;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -197,6 +201,26 @@ class BackupStoreTest {
             var object = new RegionPaths(region).object(file);
             assertThat(RegionVerifier.findDamage(other, object, file, SCHEMA, _ -> {})).isEmpty();
         }
+    }
+
+    @Test
+    void thinnedFileIsRestoredAsSuchIfTheClusterCanReadThat() throws Exception {
+        var thinning = new FileThinning(7, 300, new TimeRange(1_000, 2_000));
+        var files = List.of(write(1, 1_000, OFFSET).with(thinning));
+        copy(files);
+        backups.add(backup("monday", files));
+        var table = backups.list().getFirst().tables().getFirst();
+        var other = new MemoryObjectStore();
+        var restorer = new TableRestorer(backups, other, work, new SplittableRandom(1)::nextLong);
+        assertThatThrownBy(() -> restorer.restore(table, "restores/7/", (_, _) -> {}))
+                .hasMessageContaining("terrane upgrade");
+
+        new StorageMark(new ClusterId(new UUID(3, 4)), FormatLevel.METRICS).write(other);
+        restorer.restore(table, "restores/7/", (_, _) -> {});
+        var region = new TableId(2000).region(0);
+        assertThat(RegionCopy.open(other, new SystemClock(), "restores/7/0/", 1, region).files())
+                .extracting(DataFile::thinning)
+                .containsExactly(thinning);
     }
 
     @Test

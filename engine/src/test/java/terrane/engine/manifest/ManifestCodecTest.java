@@ -8,11 +8,13 @@ import org.junit.jupiter.api.Test;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.core.scan.TimeRange;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 
 class ManifestCodecTest {
@@ -27,8 +29,25 @@ class ManifestCodecTest {
     @Test
     void encodedBytesNeverChange() throws IOException {
         assertThat(HexFormat.of().formatHex(ManifestCodec.encode(Manifests.withHold())))
-                .isEqualTo(HexFormat.of().formatHex(golden()));
-        assertThat(ManifestCodec.decode(golden())).isEqualTo(Manifests.withHold());
+                .isEqualTo(HexFormat.of().formatHex(golden(1)));
+        assertThat(ManifestCodec.decode(golden(1))).isEqualTo(Manifests.withHold());
+    }
+
+    @Test
+    void thinnedFilesHaveAFormOfTheirOwn() throws IOException {
+        var plain = Manifests.withHold();
+        var seen = FileThinning.NONE.withRules(0x1_0000_0000L);
+        var files =
+                List.of(
+                        plain.files().getFirst().with(seen.and(300, new TimeRange(-3, 7_200_000))),
+                        plain.files().getLast().with(seen),
+                        Manifests.file("data/6-00000000000000cc.parquet"));
+        var thinned =
+                plain.withContent(
+                        plain.schema(), plain.flushed(), plain.fenceEpoch(), files, plain.keys());
+        assertThat(HexFormat.of().formatHex(ManifestCodec.encode(thinned)))
+                .isEqualTo(HexFormat.of().formatHex(golden(3)));
+        assertThat(ManifestCodec.decode(golden(3))).isEqualTo(thinned);
     }
 
     @Test
@@ -105,10 +124,11 @@ class ManifestCodecTest {
                 .isEqualTo(ErrorCode.CORRUPT_MANIFEST);
     }
 
-    private static byte[] golden() throws IOException {
+    private static byte[] golden(int form) throws IOException {
         try (var stream =
                 Objects.requireNonNull(
-                        ManifestCodecTest.class.getResourceAsStream("/golden/manifest-1.hex"))) {
+                        ManifestCodecTest.class.getResourceAsStream(
+                                "/golden/manifest-%d.hex".formatted(form)))) {
             var text = new String(stream.readAllBytes(), StandardCharsets.US_ASCII);
             return HexFormat.of().parseHex(text.replaceAll("\\s", ""));
         }

@@ -58,6 +58,7 @@ public final class DdlClient {
     private final Clock clock;
     private final Randomness randomness;
     private final Duration atMost;
+    private final ThinningDdl thinning;
 
     /// @param atMost for one change, the wait for all its regions included
     public DdlClient(
@@ -71,12 +72,14 @@ public final class DdlClient {
         this.cache = cache;
         this.clock = clock;
         this.atMost = atMost;
+        this.thinning = new ThinningDdl(metasrv, cache, atMost);
     }
 
     public void create(CreateTable request) throws InterruptedException {
         if (request.ifNotExists() && logical(request.name()).isPresent()) {
             return;
         }
+        thinning.checkCreate(request);
         var physical = request.options().get(MetricTables.LOGICAL);
         if (physical == null) {
             boolean isPhysical = request.options().containsKey(MetricTables.PHYSICAL);
@@ -266,6 +269,7 @@ public final class DdlClient {
 
     public void rename(TableName name, TableName to) throws InterruptedException {
         if (existing(name).isLogical()) {
+            thinning.checkRename(name, to);
             changeLogical(
                     name,
                     known ->
@@ -291,6 +295,7 @@ public final class DdlClient {
         }
         request.alterations().forEach(alteration -> MetricDdl.check(table, alteration));
         checkFlows(table, request.alterations());
+        thinning.checkAlter(table, request.alterations());
         alterStored(table, request);
     }
 

@@ -1,7 +1,10 @@
 package terrane.frontend.read;
 
+import org.apache.arrow.vector.VectorSchemaRoot;
+
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
+import terrane.core.scan.ScanRequest;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.duckdb.DuckDatabase;
@@ -37,6 +40,15 @@ public final class QueryService {
     /// What a client does with the series that it may read.
     public interface MetricQuery {
         void run(RegionMetricStore store, QueryMemory memory) throws InterruptedException;
+    }
+
+    /// Takes the rows of a scan.
+    public interface PartReader {
+        /// @param rows stay the caller's
+        void add(VectorSchemaRoot rows);
+
+        /// Is called after each part of about a megabyte.
+        void endPart() throws InterruptedException;
     }
 
     private final DuckDatabase database;
@@ -146,6 +158,12 @@ public final class QueryService {
     public SelectedKeys keys(Table table, Statement.Delete delete, Session session)
             throws InterruptedException {
         return selects.keys(table, delete, session);
+    }
+
+    /// See [SelectRunner#scan]. The caller must have checked the client's privileges.
+    public void scan(Table table, ScanRequest rows, Session session, PartReader reader)
+            throws InterruptedException {
+        selects.scan(table, rows, session, reader);
     }
 
     /// See [SelectRunner#changes].

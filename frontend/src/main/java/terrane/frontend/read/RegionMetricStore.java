@@ -77,11 +77,7 @@ public final class RegionMetricStore implements MetricStore {
                                     task.needsSamples() ? fields(target, matchers) : Stream.empty())
                             .map(Column::id)
                             .toList();
-            long perSecond = table.schema().timeIndex().type().unitsPerSecond();
-            var times =
-                    new TimeRange(
-                            units(task.times().from(), perSecond),
-                            units(task.times().to() + 1, perSecond) - 1);
+            var times = times(task.times(), table);
             var rows = new ScanRequest(columns, times, target.conditions(), ScanRequest.NO_LIMIT);
             byte[] fragment =
                     FragmentCodec.encode(new Fragment(target.source(), target.matchers(), task));
@@ -111,6 +107,13 @@ public final class RegionMetricStore implements MetricStore {
         } catch (TerraneException e) {
             // No metasrv replied: use the metrics that this frontend knows.
         }
+    }
+
+    /// Converts milliseconds to the unit of a table's time index.
+    public static TimeRange times(TimeRange millis, Table table) {
+        long perSecond = table.schema().timeIndex().type().unitsPerSecond();
+        return new TimeRange(
+                units(millis.from(), perSecond), units(millis.to() + 1, perSecond) - 1);
     }
 
     /// The first time in a table's unit that is not before `millis`.

@@ -10,6 +10,7 @@ import terrane.core.TerraneException.Rejected;
 import terrane.core.TerraneException.Unavailable;
 import terrane.core.TerraneException.Uncertain;
 import terrane.core.WalOffset;
+import terrane.core.scan.ScanRequest;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
@@ -164,6 +165,30 @@ final class SelectRunner {
                                 new VisibleInformationSchema(sources.virtual(), session.client()),
                                 atMost),
                 () -> false);
+    }
+
+    /// Passes rows of a table on while they arrive. If a region moves meanwhile, it begins again,
+    /// so the reader may get a row twice.
+    void scan(Table table, ScanRequest spec, Session session, QueryService.PartReader reader)
+            throws InterruptedException {
+        var _ =
+                repeat(
+                        session,
+                        atMost -> {
+                            try (var parts = regions(atMost).scan(table, spec)) {
+                                for (var part = parts.next();
+                                        part.isPresent();
+                                        part = parts.next()) {
+                                    executor.read(
+                                            part.get().arrow(),
+                                            _ -> {},
+                                            (rows, _) -> reader.add(rows));
+                                    reader.endPart();
+                                }
+                            }
+                            return true;
+                        },
+                        () -> false);
     }
 
     /// Asks a region's leader at which times rows have changed from an offset on.

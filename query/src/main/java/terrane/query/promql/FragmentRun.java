@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.SeriesChoice;
+import terrane.core.scan.ThinnedTimes;
 import terrane.query.promql.histogram.PromAnnotations;
 import terrane.query.promql.histogram.StepSink;
 import terrane.query.promql.select.MatcherPushdown;
@@ -71,6 +72,11 @@ public final class FragmentRun implements SampleSink {
     }
 
     public FragmentRun(Fragment fragment, QueryMemory memory) {
+        this(fragment, memory, ThinnedTimes.NONE);
+    }
+
+    /// @param thinned a function gets samples around its windows too, by [ThinnedTimes#margin]
+    public FragmentRun(Fragment fragment, QueryMemory memory, ThinnedTimes thinned) {
         this.fragment = fragment;
         this.memory = memory;
         this.isWanted = LabelMatcher.compile(fragment.matchers());
@@ -80,7 +86,8 @@ public final class FragmentRun implements SampleSink {
                     case Fragment.Groups grouped -> grouped.rollup();
                     case Fragment.Listing _, Fragment.Samples _ -> null;
                 };
-        this.window = rollup == null ? null : new SampleWindow(rollup, memory, annotations);
+        this.window =
+                rollup == null ? null : new SampleWindow(rollup, memory, annotations, thinned);
         this.keepsStaleMarkers =
                 fragment.source() instanceof Fragment.Source.Physical
                         && (rollup == null || rollup.needsStaleMarkers());

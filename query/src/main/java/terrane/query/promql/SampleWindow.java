@@ -6,12 +6,17 @@ import static terrane.core.scan.SampleSink.isAbsent;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.histogram.NativeHistogram;
+import terrane.core.scan.ThinnedTimes;
 import terrane.query.promql.PromExpr.Edges;
 import terrane.query.promql.histogram.HistogramWindow;
 import terrane.query.promql.histogram.PromAnnotations;
 import terrane.query.promql.histogram.StepSink;
+import terrane.query.promql.thinning.ThinnedWindow;
 
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /// Computes a [Rollup] while the samples of series arrive in pieces. Between its pieces, a series
 /// keeps only the samples of windows that are not complete. For one thread.
@@ -19,10 +24,20 @@ final class SampleWindow {
     /// A function over more samples takes long enough to look for an interrupt first.
     private static final int LONG_WINDOW = 1_024;
 
+    /// Of an entry of a sorted set.
+    private static final int BREAK_BYTES = 64;
+
     private final Rollup rollup;
     private final QueryMemory memory;
     private final PromAnnotations annotations;
+    private final ThinnedTimes thinned;
     private final double[] results;
+
+    /// The steps from this one on lie behind all thinned times.
+    private final int thinnedSteps;
+
+    /// How far around their windows the steps before it need samples.
+    private final long thinnedMargin;
 
     /// For each step where its samples begin and end.
     private final int[] firstSamples;
@@ -48,6 +63,9 @@ final class SampleWindow {
         private double[] values = {};
         private int nextStep;
 
+        /// In thinned times, where stale markers or histograms follow a float.
+        private NavigableSet<Long> breaks = Collections.emptyNavigableSet();
+
         /// @param metric its name, for warnings
         Progress(String metric, StepSink output) {
             this.metric = metric;
@@ -56,6 +74,11 @@ final class SampleWindow {
     }
 
     SampleWindow(Rollup rollup, QueryMemory memory, PromAnnotations annotations) {
+        this(rollup, memory, annotations, ThinnedTimes.NONE);
+    }
+
+    SampleWindow(
+            Rollup rollup, QueryMemory memory, PromAnnotations annotations, ThinnedTimes thinned) {
         this.rollup = rollup;
         this.annotations = annotations;
         this.memory = memory;
@@ -63,6 +86,15 @@ final class SampleWindow {
         this.results = new double[rollup.ends().count()];
         this.firstSamples = new int[results.length];
         this.endSamples = new int[results.length];
+        this.thinned = thinned;
+        var all = rollup.times();
+        this.thinnedMargin = thinned.margin(all.from() - 1, all.to());
+        int steps = thinnedMargin == 0 ? 0 : results.length;
+        while (steps > 0
+                && thinned.margin(rollup.ends().time(steps - 1) - rollup.before(), all.to()) == 0) {
+            steps--;
+        }
+        this.thinnedSteps = steps;
     }
 
     /// @param keepsStaleMarkers whether an absent value ends the series, or is skipped
@@ -75,6 +107,19 @@ final class SampleWindow {
             boolean keepsStaleMarkers) {
         select(series);
         append(moreTimes, moreValues, from, to, keepsStaleMarkers);
+        for (int i = from; series.nextStep < thinnedSteps && i < to; i++) {
+            if (isAbsent(moreValues[i]) && (i == from || !isAbsent(moreValues[i - 1]))) {
+                addBreak(series, moreTimes[i]);
+            }
+        }
+    }
+
+    private void addBreak(Progress series, long time) {
+        if (series.breaks.isEmpty()) {
+            series.breaks = new TreeSet<>();
+        }
+        memory.add(BREAK_BYTES);
+        series.breaks.add(time);
     }
 
     void add(Progress series, long time, NativeHistogram histogram) {
@@ -82,6 +127,11 @@ final class SampleWindow {
         if (series.histograms == null) {
             series.histograms =
                     new HistogramWindow(rollup, series.metric, series.output, memory, annotations);
+        }
+        if (series.nextStep < thinnedSteps
+                && count > 0
+                && times[count - 1] > series.histograms.lastTime()) {
+            addBreak(series, time);
         }
         series.histograms.add(time, histogram);
         if (series.histograms.isDue()) {
@@ -143,12 +193,15 @@ final class SampleWindow {
         QueryMemory.checkInterrupt();
         var ends = rollup.ends();
         long before = rollup.before();
-        int step =
-                findWindows(series.nextStep, known, series.histograms == null ? count : count + 1);
+        int limit = series.histograms == null ? count : count + 1;
+        int step = findWindows(series.nextStep, known - margin(series), limit);
         if (rollup.function() == RollupFunction.RATE && rollup.edges() == Edges.PLAIN) {
             computeRates(series.nextStep, step);
         } else {
             computeOthers(series.nextStep, step);
+        }
+        if (series.nextStep < thinnedSteps) {
+            correctThinned(series, Math.min(step, thinnedSteps));
         }
         if (series.histograms != null) {
             var floats =
@@ -158,7 +211,8 @@ final class SampleWindow {
         int from = step > series.nextStep ? firstSamples[step - 1] : 0;
         series.output.add(results, series.nextStep, step);
         series.nextStep = step;
-        int kept = step == results.length ? count : behind(from, ends.time(step) - before);
+        long needed = ends.time(step) - before - margin(series);
+        int kept = step == results.length ? count : behind(margin(series) > 0 ? 0 : from, needed);
         if (count - kept != series.times.length) {
             memory.add(16L * (count - kept - series.times.length));
             series.times = new long[count - kept];
@@ -166,6 +220,20 @@ final class SampleWindow {
         }
         System.arraycopy(times, kept, series.times, 0, count - kept);
         System.arraycopy(values, kept, series.values, 0, count - kept);
+    }
+
+    private long margin(Progress series) {
+        return series.nextStep < thinnedSteps ? thinnedMargin : 0;
+    }
+
+    private void correctThinned(Progress series, int endStep) {
+        var window =
+                new ThinnedWindow(
+                        thinned, rollup, times, values, count, series.breaks, this::value);
+        for (int step = series.nextStep; step < endStep; step++) {
+            QueryMemory.checkInterrupt();
+            results[step] = window.correct(step, results[step]);
+        }
     }
 
     /// Finds the samples of each step whose window is complete.

@@ -3,12 +3,15 @@ package terrane.query.sql.parse;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.Column;
+import terrane.core.table.Downsampling;
 import terrane.core.table.KeptOption;
 import terrane.core.table.MergeMode;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
+import terrane.core.table.ThinningOptions;
 import terrane.core.time.Durations;
+import terrane.query.promql.thinning.RetentionRules;
 import terrane.query.sql.dialect.Dialect;
 import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Token;
@@ -22,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -36,16 +40,23 @@ public final class TableOptions {
     /// Parses the options of a database, or of tables that writes create.
     static SortedMap<String, String> parse(Cursor cursor) {
         var where = cursor.token();
-        return withoutInstant(cursor, where, parseOfTable(cursor));
+        return withoutOwnOfTables(cursor, where, parseOfTable(cursor));
     }
 
-    private static SortedMap<String, String> withoutInstant(
+    private static SortedMap<String, String> withoutOwnOfTables(
             Cursor cursor, Token where, SortedMap<String, String> options) {
         if (TableSchema.INSTANT.equals(options.get(TableSchema.TTL))) {
             throw cursor.rejected(
                     where,
                     ErrorCode.INVALID_ARGUMENT,
                     "ttl = 'instant' keeps no rows, so only CREATE TABLE and ALTER TABLE take it");
+        }
+        if (ThinningOptions.areIn(options)) {
+            throw cursor.rejected(
+                    where,
+                    ErrorCode.INVALID_ARGUMENT,
+                    "downsample and retention are options of a physical table; set them with ALTER"
+                            + " TABLE greptime_physical_table SET");
         }
         return options;
     }
@@ -69,7 +80,7 @@ public final class TableOptions {
         do {
             option(cursor, options);
         } while (cursor.acceptSymbol(","));
-        return withoutInstant(cursor, where, options);
+        return withoutOwnOfTables(cursor, where, options);
     }
 
     /// Parses what stands behind SET in ALTER TABLE. NULL and `''` remove a [KeptOption].
@@ -139,6 +150,7 @@ public final class TableOptions {
             var where = cursor.token();
             String name = name(cursor);
             if (!name.matches("append_mode|merge_mode|ttl|followers")
+                    && !ThinningOptions.isOne(name)
                     && !(Dialect.isOption(name) && cursor.acceptsDialect())
                     && KeptOption.named(name).isEmpty()) {
                 throw cursor.rejected(
@@ -200,6 +212,10 @@ public final class TableOptions {
                             "'last_row' or 'last_non_null'");
             case MetricTables.PHYSICAL, MetricTables.LOGICAL -> {}
             case TableSchema.TTL -> checkTtl(cursor, value);
+            case ThinningOptions.DOWNSAMPLE ->
+                    checkThinning(cursor, name, value, Downsampling::parse);
+            case ThinningOptions.RETENTION ->
+                    checkThinning(cursor, name, value, RetentionRules::parse);
             case "followers" ->
                     checkValue(
                             cursor,
@@ -217,8 +233,8 @@ public final class TableOptions {
                     where,
                     ErrorCode.INVALID_ARGUMENT,
                     "table option '%s' is not supported; there are: append_mode,".formatted(name)
-                            + " merge_mode, ttl, followers, and those by which"
-                            + " GreptimeDB tunes its storage, which change nothing here");
+                            + " merge_mode, ttl, followers, downsample, retention, and those by"
+                            + " which GreptimeDB tunes its storage, which change nothing here");
         }
         if (!kept.get().canBe(value.text())) {
             throw cursor.rejected(
@@ -245,6 +261,20 @@ public final class TableOptions {
             Durations.parse(TableSchema.TTL, value.text());
         } catch (TerraneException.Rejected e) {
             throw cursor.rejected(value, e.text() + ", or ttl = 'forever'");
+        }
+    }
+
+    private static void checkThinning(
+            Cursor cursor, String name, Token value, Consumer<String> parser) {
+        try {
+            parser.accept(value.text());
+        } catch (TerraneException.Rejected e) {
+            throw cursor.rejected(
+                    value,
+                    ErrorCode.INVALID_ARGUMENT,
+                    value.is("NULL") || value.text().isEmpty()
+                            ? "option '%s' cannot be empty; remove it with UNSET".formatted(name)
+                            : "option '%s': %s".formatted(name, e.text()));
         }
     }
 

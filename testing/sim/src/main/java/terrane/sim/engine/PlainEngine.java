@@ -14,6 +14,7 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
+import terrane.engine.compaction.RowSieve;
 import terrane.engine.compaction.TimeWindow;
 import terrane.engine.memtable.BatchColumns;
 import terrane.engine.memtable.MemtableSnapshot;
@@ -85,6 +86,16 @@ public final class PlainEngine implements RegionEngine {
         process.clock().sleep(process.world().random().between(Duration.ZERO, MERGE_MAX));
         var rows = files.stream().flatMap(file -> read(file.path()).stream()).toList();
         return new Merged(Optional.of(write(rows, schema, target)), 0);
+    }
+
+    @Override
+    public Optional<Merged> sift(
+            List<SourceFile> files,
+            List<TimeRange> older,
+            RowSieve sieve,
+            TableSchema schema,
+            Path target) {
+        throw new UnsupportedOperationException("the simulation has no physical tables");
     }
 
     private FlushedFile write(List<PlainRow> rows, TableSchema schema, Path target)

@@ -1,0 +1,70 @@
+package terrane.cli.cases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+
+/// What `delete-series.sql` cannot see: the label APIs, and the audit log.
+@ExtendWith(CaseCluster.Shared.class)
+class DeleteSeriesTest {
+    private static String ask(CaseSession session, String path, String form)
+            throws IOException, InterruptedException {
+        var reply =
+                session.post(
+                        "/v1/prometheus/api/v1/" + path,
+                        "application/x-www-form-urlencoded",
+                        form.getBytes(StandardCharsets.UTF_8));
+        assertThat(reply.statusCode())
+                .as(reply.body())
+                .isEqualTo(path.startsWith("admin") ? 204 : 200);
+        return reply.body();
+    }
+
+    private static void assertListed(CaseSession session, String... jobs)
+            throws IOException, InterruptedException {
+        for (var form : new String[] {"", "match[]=up"}) {
+            var values = CaseSession.JSON.readTree(ask(session, "label/job/values", form));
+            assertThat(values.get("data").valueStream().map(each -> each.asString()))
+                    .containsExactly(jobs);
+        }
+        assertThat(ask(session, "series", "match[]=up")).contains(jobs).doesNotContain("rare");
+        assertThat(ask(session, "labels", "match[]=up")).contains("job").doesNotContain("rare");
+    }
+
+    @Test
+    void deletedSeriesAreNotListedUntilTheyComeBack(CaseCluster cluster)
+            throws IOException, InterruptedException {
+        try (var session = cluster.open("deleted_listing")) {
+            var prometheus = new PromCommands(session);
+            // Over three days, so that the deletes lie in wider files than the samples.
+            prometheus.load("LOAD EVERY 1h up{job=\"api\",z=\"1\"} 1x72");
+            prometheus.load("LOAD EVERY 1h up{job=\"api\",rare=\"1\"} 1x72");
+            prometheus.load("LOAD EVERY 1h up{job=\"gone\"} _ 1x60");
+            prometheus.load("LOAD EVERY 1h up{job=\"half\"} 1x72");
+            session.execute("ADMIN flush_table('up')");
+
+            session.execute("DELETE FROM up WHERE rare = '1'");
+            assertListed(session, "api", "gone", "half");
+            ask(session, "admin/tsdb/delete_series", "match[]={job=\"gone\"}");
+            ask(session, "admin/tsdb/delete_series", "match[]={job=\"half\"}&start=1");
+            assertListed(session, "api", "half");
+
+            ask(session, "admin/tsdb/clean_tombstones", "");
+            assertListed(session, "api", "half");
+            assertThat(session.run("SELECT count(*) FROM up").rows()).containsExactly("| 74 |");
+
+            prometheus.load("LOAD EVERY 1h up{job=\"gone\"} _ 1");
+            assertListed(session, "api", "gone", "half");
+            var events =
+                    "SELECT action FROM information_schema.events WHERE action LIKE '%listing%'";
+            assertThat(session.run(events).rows())
+                    .contains(
+                            "| DELETE SERIES IN deleted_listing: {job=\"gone\"} |",
+                            "| CLEAN TOMBSTONES IN deleted_listing |");
+        }
+    }
+}

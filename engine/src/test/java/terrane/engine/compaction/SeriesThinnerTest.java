@@ -1,0 +1,56 @@
+package terrane.engine.compaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+class SeriesThinnerTest {
+    private static final double STALE = Double.NEGATIVE_INFINITY;
+
+    /// The samples are a millisecond apart, and an interval has ten.
+    private static List<Integer> kept(String metric, double... values) {
+        var thinner = new SeriesThinner(10);
+        for (int i = 0; i < values.length; i++) {
+            if (values[i] == STALE) {
+                thinner.addWithoutValue(i + 1);
+            } else {
+                thinner.add(i + 1, values[i]);
+            }
+        }
+        return thinner.end(metric).stream().boxed().toList();
+    }
+
+    @Test
+    void counterKeepsItsBeginningAndTheEndsOfEachInterval() {
+        assertThat(kept("c", 0, 1, 2, 3, 4, 5, 6, 7, 7, 7, 8, 8, 9, 9, 9))
+                .containsExactly(0, 1, 9, 10, 14);
+    }
+
+    @Test
+    void counterKeepsBothSamplesOfEachReset() {
+        assertThat(kept("c", 0, 1, 2, 5, 1, 2, 3, 7, 8, 9)).containsExactly(0, 1, 3, 4, 9);
+    }
+
+    @Test
+    void gaugeKeepsItsExtremesButNotItsFalls() {
+        double[] values = {50, 49, 48, 47, 60, 55, 54, 40, 45, 44};
+        assertThat(kept("g", values)).containsExactly(0, 1, 4, 7, 9);
+        assertThat(kept("g_total", values)).as("a counter by its name").hasSize(values.length);
+        assertThat(kept("g", 3, 2, 1, 0, -1)).containsExactly(0, 1, 4);
+    }
+
+    @Test
+    void rowsWithoutValueAreKeptWithTheirNeighbours() {
+        assertThat(kept("c", 1, 1, 1, 1, STALE, STALE, STALE, 1, 1, 1))
+                .containsExactly(0, 1, 3, 4, 5, 6, 7, 9);
+    }
+
+    @Test
+    void stretchOfNanKeepsItsEnds() {
+        double nan = Double.NaN;
+        assertThat(kept("c", 5, 5, 5, 5, nan, nan, nan, 1, 1, 1))
+                .containsExactly(0, 1, 3, 4, 6, 7, 9);
+    }
+}
