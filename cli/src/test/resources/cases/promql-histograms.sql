@@ -12,7 +12,7 @@ LOAD EVERY 1m
   sized{pod="a"} {{sum:30 bounds:[1 5 10] buckets:[2 4 0 2]}}
   sized{pod="b"} {{sum:10 bounds:[5 20] buckets:[1 1]}}
   waiting {{buckets:[5] hint:gauge}} {{buckets:[2] hint:gauge}}
-  spoiled {{sum:NaN nans:2 offset:1 buckets:[2]}}
+  spoiled {{sum:NaN nans:2 offset:1 buckets:[2]}} {{sum:1}} {{sum:2}}
   turned 1 2 {{sum:1 buckets:[1]}} {{sum:3 buckets:[3]}} 7;
 
 -- Selectors.
@@ -100,6 +100,9 @@ PROMQL AT 1m histogram_avg(latency{pod="c"}) + histogram_sum(latency{pod="c"});
 PROMQL AT 1m histogram_stddev(latency{pod="c"});
 | {pod="c"} | 1.3137084989847612 |
 
+PROMQL AT 2m mad_over_time(histogram_sum(spoiled)[3m:1m]);
+| {} | NaN |
+
 PROMQL AT 0 histogram_count(turned) or abs(signed) or sort(signed);
 
 -- Aggregations and operators.
@@ -135,6 +138,27 @@ PROMQL AT 0 waiting > 1;
 PROMQL AT 0 waiting - ignoring (pod) sized{pod="a"};
 | PromQL warning: incompatible bucket layout encountered for binary operator - |
 
+PROMQL AT 0 signed </ 0;
+| signed{} | count:5 sum:-5.90685 [-2,-1):4 [-0.5,0.5]:1 |
+
+PROMQL AT 1m latency{pod="a"} >/ 2^1.5;
+| latency{pod="a"} | count:30 sum:100.908 (2,4]:30 |
+
+PROMQL AT 0 sized{pod="a"} >/ on () group_left () (turned * 3);
+| sized{pod="a"} | count:4 sum:28 (1,5]:2 (10,+Inf]:2 |
+
+PROMQL AT 0 sized{pod="a"} </ 100;
+| sized{pod="a"} | count:6 sum:13 [-Inf,1]:2 (1,5]:4 |
+
+PROMQL AT 0 sized{pod="a"} >/ -1 </ +Inf;
+| sized{pod="a"} | count:8 sum:30 [-Inf,1]:2 (1,5]:4 (10,+Inf]:2 |
+
+PROMQL AT 0 turned </ 5;
+| PromQL info: incompatible sample types encountered for binary operator "</": float </ float |
+
+PROMQL AT 0 1 </ 5;
+error: only native histograms can be trimmed
+
 -- TQL.
 TQL EVAL (60, 120, '1m') turned AS v;
 | 2.0 | 1970-01-01T00:01:00Z |
@@ -164,6 +188,16 @@ EVALUATE AT 9m;
 | {alertname="Observed", pod="a"} | firing | 600 requests |
 
 PROMQL AT 9m all:latency:rate3m;
+
+RULES
+  groups:
+    - name: negative
+      rules:
+        - record: negated
+          expr: -latency;
+
+EVALUATE AT 5m;
+error: must not have a negative count
 
 -- The routes that only read a query.
 POST /v1/prometheus/api/v1/format_query application/x-www-form-urlencoded

@@ -11,6 +11,8 @@ public enum PromOperator {
     AT_MOST("<=", 3),
     GREATER(">", 3),
     AT_LEAST(">=", 3),
+    TRIM_UPPER("</", 3),
+    TRIM_LOWER(">/", 3),
     ADD("+", 4),
     SUBTRACT("-", 4),
     MULTIPLY("*", 5),
@@ -31,6 +33,12 @@ public enum PromOperator {
         return precedence < EQUAL.precedence;
     }
 
+    /// Whether it takes observations out of a native histogram.
+    public boolean isTrim() {
+        return this == TRIM_UPPER || this == TRIM_LOWER;
+    }
+
+    /// Also true for a trim, which keeps the labels as a comparison does.
     public boolean isComparison() {
         return precedence == EQUAL.precedence;
     }
@@ -55,7 +63,8 @@ public enum PromOperator {
                     left == 1 || (left == -1 && Double.isInfinite(right))
                             ? 1
                             : Math.pow(left, right);
-            case OR, AND, UNLESS -> throw new IllegalStateException(symbol + " has no value");
+            case OR, AND, UNLESS, TRIM_UPPER, TRIM_LOWER ->
+                    throw new IllegalStateException(symbol + " has no value");
         };
     }
 }

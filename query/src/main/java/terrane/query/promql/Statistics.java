@@ -74,6 +74,9 @@ public final class Statistics {
     }
 
     static double medianDeviation(double[] values) {
+        if (Arrays.stream(values).anyMatch(Double::isNaN)) {
+            return Double.NaN;
+        }
         double median = quantile(0.5, values);
         Arrays.setAll(values, i -> Math.abs(values[i] - median));
         return quantile(0.5, values);

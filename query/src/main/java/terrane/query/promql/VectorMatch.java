@@ -23,6 +23,7 @@ final class VectorMatch {
     private final int steps;
     private final QueryMemory memory;
     private final HistogramOperator ofHistograms;
+    private final boolean takesFloats;
     private final boolean isSwapped;
     private final Map<Labels, StepSeries> results = new LinkedHashMap<>();
 
@@ -35,6 +36,7 @@ final class VectorMatch {
         this.matching = binary.matching();
         this.steps = steps;
         this.memory = memory;
+        this.takesFloats = !binary.operator().isTrim();
         this.isSwapped = matching.cardinality() == Cardinality.ONE_TO_MANY;
     }
 
@@ -55,9 +57,9 @@ final class VectorMatch {
         QueryMemory.checkInterrupt();
         double[] values = series.values();
         for (int step = 0; step < steps; step++) {
-            if (series.hasFloat(step)) {
+            if (takesFloats && series.hasFloat(step)) {
                 values[step] = value(left.values()[step], right.values()[step], values[step]);
-            } else if (series.histogram(step) != null) {
+            } else if (series.has(step)) {
                 ofHistograms.apply(left, right, step, series);
             }
         }
@@ -202,7 +204,7 @@ final class VectorMatch {
                         "vector cannot contain metrics with the same labelset: " + labels);
             }
             used.set(step);
-            if (many.hasFloat(step) && one.hasFloat(step)) {
+            if (takesFloats && many.hasFloat(step) && one.hasFloat(step)) {
                 result.values()[step] = value(left[step], right[step], left[step]);
             } else {
                 ofHistograms.apply(isSwapped ? one : many, isSwapped ? many : one, step, result);

@@ -11,7 +11,7 @@ import terrane.query.promql.PromOperator;
 import terrane.query.promql.QueryMemory;
 import terrane.query.promql.StepSeries;
 
-/// Applies a binary operator to two samples of which at least one is a histogram.
+/// Applies a binary operator to two samples, unless they are floats and it takes floats.
 public record HistogramOperator(Binary binary, QueryMemory memory, PromAnnotations annotations) {
     /// @param result gets a sample at this step, or none. It may be one of the operands
     public void apply(StepSeries left, StepSeries right, int step, StepSeries result) {
@@ -32,6 +32,9 @@ public record HistogramOperator(Binary binary, QueryMemory memory, PromAnnotatio
             histogram = one.times(right.values()[step]);
         } else if (one != null && operator == PromOperator.DIVIDE) {
             histogram = one.dividedBy(right.values()[step]);
+        } else if (one != null && operator.isTrim()) {
+            boolean keepsLower = operator == PromOperator.TRIM_UPPER;
+            histogram = new HistogramStatistics(one).trimmed(right.values()[step], keepsLower);
         } else if (other != null && operator == PromOperator.MULTIPLY) {
             histogram = other.times(left.values()[step]);
         } else {

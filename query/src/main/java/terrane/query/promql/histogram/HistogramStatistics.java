@@ -1,5 +1,6 @@
 package terrane.query.promql.histogram;
 
+import terrane.core.histogram.HistogramBuckets;
 import terrane.core.histogram.NativeHistogram;
 
 import java.util.List;
@@ -46,9 +47,11 @@ public final class HistogramStatistics {
         if (histogram.isCustom()) {
             return (bucket.lower() + bucket.upper()) / 2;
         }
-        return bucket.hasZero()
-                ? 0
-                : Math.copySign(Math.sqrt(bucket.lower() * bucket.upper()), bucket.upper());
+        return bucket.hasZero() ? 0 : geometricMean(bucket);
+    }
+
+    private static double geometricMean(BoundedBucket bucket) {
+        return Math.copySign(Math.sqrt(bucket.lower() * bucket.upper()), bucket.upper());
     }
 
     /// Whether some observations were NaN. They count as greater than all others.
@@ -153,5 +156,73 @@ public final class HistogramStatistics {
         return isLinear(bucket)
                 ? (value - bucket.lower()) / (bucket.upper() - bucket.lower())
                 : Math.log(value / bucket.lower()) / Math.log(bucket.upper() / bucket.lower());
+    }
+
+    /// Keeps the observations on one side of a limit. If it loses any, the sum is an estimate. The
+    /// observations of a bucket without an end are taken to lie beyond every finite limit.
+    NativeHistogram trimmed(double limit, boolean keepsLower) {
+        double[] kept = new double[buckets.size()];
+        double count = 0;
+        double sum = 0;
+        boolean isWhole = true;
+        for (int i = 0; i < kept.length; i++) {
+            var bucket = narrowed(buckets.get(i));
+            kept[i] = bucket.count() * shareKept(bucket, limit, keepsLower);
+            isWhole &= kept[i] == bucket.count();
+            if (kept[i] != 0) {
+                var rest =
+                        keepsLower
+                                ? bucket.between(bucket.lower(), Math.min(bucket.upper(), limit))
+                                : bucket.between(Math.max(bucket.lower(), limit), bucket.upper());
+                count += kept[i];
+                sum += kept[i] * typicalValue(rest, isLinear(bucket));
+            }
+        }
+        return isWhole ? histogram : withCounts(kept, count, sum);
+    }
+
+    private double shareKept(BoundedBucket bucket, double limit, boolean keepsLower) {
+        if (keepsLower ? limit >= bucket.upper() : limit <= bucket.lower()) {
+            return 1;
+        }
+        if (!(limit > bucket.lower() && limit < bucket.upper())
+                || (Double.isInfinite(bucket.lower()) && Double.isInfinite(bucket.upper()))) {
+            return 0;
+        }
+        double below = shareBelow(bucket, limit);
+        return keepsLower ? below : 1 - below;
+    }
+
+    private static double typicalValue(BoundedBucket bucket, boolean isLinear) {
+        if (Double.isInfinite(bucket.lower()) || Double.isInfinite(bucket.upper())) {
+            return Double.isFinite(bucket.lower())
+                    ? bucket.lower()
+                    : Double.isFinite(bucket.upper()) ? bucket.upper() : 0;
+        }
+        return isLinear ? (bucket.lower() + bucket.upper()) / 2 : geometricMean(bucket);
+    }
+
+    /// @param counts one for each of [#buckets]
+    private NativeHistogram withCounts(double[] counts, double count, double sum) {
+        int negatives = histogram.negative().size();
+        int positives = histogram.positive().size();
+        var negative = new HistogramBuckets.Builder(negatives);
+        for (int i = 0; i < negatives; i++) {
+            negative.add(histogram.negative().index(i), counts[negatives - 1 - i]);
+        }
+        var positive = new HistogramBuckets.Builder(positives);
+        for (int i = 0; i < positives; i++) {
+            positive.add(histogram.positive().index(i), counts[counts.length - positives + i]);
+        }
+        return new NativeHistogram(
+                histogram.schema(),
+                histogram.zeroThreshold(),
+                histogram.zeroCount() == 0 ? 0 : counts[negatives],
+                count,
+                sum,
+                positive.build(),
+                negative.build(),
+                histogram.bounds(),
+                histogram.hint());
     }
 }

@@ -23,7 +23,8 @@ final class PromLexer {
     private static final Pattern NUMBER =
             Pattern.compile("0[xX]\\w*|(\\d[\\d_]*\\.?|\\.\\d)[\\d_]*([eE][+-]\\d)?\\w*");
     private static final Pattern WORD = Pattern.compile("[a-zA-Z_:][\\w:]*");
-    private static final Pattern SYMBOL = Pattern.compile("[=!][=~]|[<>]=?|[-+*/%^(){}\\[\\],=@:]");
+    private static final Pattern SYMBOL =
+            Pattern.compile("[=!][=~]|[<>][=/]?|[-+*/%^(){}\\[\\],=@:]");
     private static final Pattern ESCAPE =
             Pattern.compile(
                     "\\\\([abfnrtv\\\\'\"]|[0-3][0-7]{2}|x\\p{XDigit}{2}"

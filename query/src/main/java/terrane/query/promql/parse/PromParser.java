@@ -172,8 +172,9 @@ public final class PromParser {
                 isNumeric(left) && isNumeric(right),
                 "binary expression must contain only scalar and instant vector types");
         require(
-                !isBool || operator.isComparison(),
+                !isBool || (operator.isComparison() && !operator.isTrim()),
                 "bool modifier can only be used on comparison operators");
+        require(scalars < 2 || !operator.isTrim(), "only native histograms can be trimmed");
         require(
                 scalars < 2 || isBool || !operator.isComparison(),
                 "comparisons between scalars must use BOOL modifier");

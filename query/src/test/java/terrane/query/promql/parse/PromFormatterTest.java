@@ -178,7 +178,7 @@ class PromFormatterTest {
     }
 
     private String operator() {
-        return any("+", "-", "*", " / ", "%", "^", " atan2 ", "==bool ", " < bool ");
+        return any("+", "-", "*", " / ", "%", "^", " atan2 ", "==bool ", " < bool ", "</");
     }
 
     private String matching() {
