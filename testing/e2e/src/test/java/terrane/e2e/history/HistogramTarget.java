@@ -15,15 +15,13 @@ import java.util.stream.LongStream;
 /// A program on loopback that exposes native histograms and exemplars in Prometheus' protobuf
 /// format. Its values depend on the number of the scrape.
 final class HistogramTarget implements AutoCloseable {
-    /// At this scrape one series is reset, one gets a lower schema, and one ends.
-    static final int TURN = 6;
-
     private static final int COUNTER = 0;
     private static final int HISTOGRAM = 4;
     private static final int GAUGE_HISTOGRAM = 5;
 
     private final HttpServer server;
     private final AtomicInteger scrapes = new AtomicInteger();
+    private volatile boolean hasTurned;
 
     HistogramTarget() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -33,6 +31,11 @@ final class HistogramTarget implements AutoCloseable {
 
     String address() {
         return "127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    /// From now on one series is reset, one has a lower schema, and one has ended.
+    void turn() {
+        hasTurned = true;
     }
 
     /// Some fields of a message.
@@ -67,32 +70,23 @@ final class HistogramTarget implements AutoCloseable {
     private void answer(HttpExchange exchange) throws IOException {
         int n = scrapes.getAndIncrement();
         // Counts begin far above 0, where Prometheus 2 and 3 extrapolate rates alike.
-        long high = 100_000 + 7L * n * n;
+        long high = 10_000_000 + 7L * n * n;
         var took =
                 family("took_seconds", HISTOGRAM)
                         .message(4, metric("steady", 7, integers(2, high, n)))
-                        .message(4, metric("reset", 7, integers(2, n < TURN ? high : n, n)));
+                        .message(4, metric("reset", 7, integers(2, hasTurned ? n : high, n)));
         var other =
                 family("other_seconds", HISTOGRAM)
-                        .message(4, metric("coarser", 7, integers(n < TURN ? 3 : -1, high, n)));
-        if (n < TURN) {
+                        .message(4, metric("coarser", 7, integers(hasTurned ? -1 : 3, high, n)));
+        if (!hasTurned) {
             other.message(4, metric("ended", 7, integers(0, n + 1, n)));
         }
-        var floats =
-                new Fields()
-                        .real(4, 3.25 + n % 3)
-                        .real(2, Math.sin(n))
-                        .signed(5, 1)
-                        .real(6, 0.25)
-                        .real(8, 0.5)
-                        .message(12, span(-1, 2))
-                        .real(14, 2.75)
-                        .real(14, n % 3);
-        var queue = family("queue_size", GAUGE_HISTOGRAM).message(4, metric("floats", 7, floats));
+        var queue = family("queue_size", GAUGE_HISTOGRAM).message(4, metric("gauge", 7, floats(n % 3)));
+        var weight = family("weight", HISTOGRAM).message(4, metric("floats", 7, floats(n / 3.0)));
         var counter = new Fields().real(1, n).message(2, exemplar(n, 1));
         var calls = family("calls_total", COUNTER).message(4, metric("steady", 3, counter));
         var body = new ByteWriter();
-        for (var family : new Fields[] {took, other, queue, calls}) {
+        for (var family : new Fields[] {took, other, queue, weight, calls}) {
             body.bytes(family.out.toBytes());
         }
         exchange.getResponseHeaders()
@@ -124,6 +118,18 @@ final class HistogramTarget implements AutoCloseable {
 
     private static Fields exemplar(int scrape, double value) {
         return new Fields().message(1, label("trace_id", "t" + scrape)).real(2, value);
+    }
+
+    private static Fields floats(double count) {
+        return new Fields()
+                .real(4, 3.25 + count)
+                .real(2, Math.sin(count))
+                .signed(5, 1)
+                .real(6, 0.001)
+                .real(8, 0.5)
+                .message(12, span(-1, 2))
+                .real(14, 2.75)
+                .real(14, count);
     }
 
     /// Has two negative buckets, and three positive ones with a gap.

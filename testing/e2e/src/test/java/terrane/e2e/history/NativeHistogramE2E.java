@@ -30,14 +30,17 @@ class NativeHistogramE2E {
     private static final String IMPORTED = "histograms_imported";
 
     /// Prometheus 2 interpolates within a bucket in another way, so no query here does that.
+    /// Version 2.42 confuses integer and float histograms of one selector, so none has both.
     private static final List<String> QUERIES =
             List.of(
-                    "{kind=~'.+'}[1h]",
-                    "{kind=~'.+'}",
+                    "took_seconds[1h]",
+"other_seconds[1h]",
+"weight[1h]",
+"{__name__=~'took.*|other.*|calls.*'}",
                     "sum(took_seconds)",
                     "rate(took_seconds[1h])",
                     "histogram_count(sum by (job) (increase(took_seconds[1h])))",
-                    "histogram_sum(queue_size)",
+                    "histogram_sum(weight)",
                     "histogram_fraction(0, 1, took_seconds)",
                     "count_over_time(other_seconds[1h])");
 
@@ -63,13 +66,9 @@ class NativeHistogramE2E {
                 var source = OtherDatabase.scrapingPrometheus(folder, settings(target, cluster))) {
             var theirs = new Api(source.url(), SENT);
             var sent = new Api("http://" + cluster.frontendHttp() + "/v1/prometheus", SENT);
-            var scrapes =
-                    await().atMost(TIMEOUT)
-                            .until(
-                                    () ->
-                                            theirs.get("query?query=calls_total%5B1h%5D")
-                                                    .at("/result/0/values"),
-                                    values -> values.size() >= 2 * HistogramTarget.TURN);
+            int before = theirs.awaitScrapes(5).size();
+            target.turn();
+            var scrapes = theirs.awaitScrapes(before + 8);
             // Not the last scrape, whose samples Prometheus may still be adding.
             double seconds = scrapes.get(scrapes.size() - 2).get(0).asDouble();
             var end = Instant.ofEpochMilli(Math.round(seconds * 1_000));
@@ -80,7 +79,8 @@ class NativeHistogramE2E {
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> {
                         assertClose(exemplars, sent.get(exemplars), theirs.get(exemplars));
-                        compare(sent, theirs, end);
+                        compare(sent, theirs, end, QUERIES);
+compare(sent, theirs, end, List.of("queue_size[1h]"));
                     });
 
             var outcome =
@@ -90,12 +90,14 @@ class NativeHistogramE2E {
                                     "prometheus",
                                     source.url(),
                                     "--db=" + IMPORTED,
-                                    "--from=now-1h",
+                                    // Version 2.42 fails to read a part of a chunk of gauges.
+"--match={job='target', kind!='gauge'}",
+"--from=now-1h",
                                     "--to=" + end.plusMillis(1),
                                     "--frontend=" + cluster.frontendHttp(),
                                     "--state=" + folder.resolve("state")));
             assertThat(outcome.output()).contains("took_seconds: 2 series", "The counts agree");
-            compare(new Api(sent.root(), IMPORTED), theirs, end);
+            compare(new Api(sent.root(), IMPORTED), theirs, end, QUERIES);
         }
     }
 
@@ -104,10 +106,17 @@ class NativeHistogramE2E {
             return OtherDatabase.get("%s/api/v1/%s&db=%s".formatted(root, path, database))
                     .path("data");
         }
+
+        /// Returns a time and a value for each scrape that has succeeded.
+        JsonNode awaitScrapes(int count) {
+            return await().atMost(TIMEOUT)
+                    .until(() -> get("query?query=calls_total%5B1h%5D").at("/result/0/values"),
+                            values -> values.size() >= count);
+        }
     }
 
-    private static void compare(Api ours, Api theirs, Instant time) throws Exception {
-        for (var query : QUERIES) {
+    private static void compare(Api ours, Api theirs, Instant time, List<String> queries) throws Exception {
+        for (var query : queries) {
             var path = "query?time=%s&query=%s".formatted(time, encoded(query));
             var expected = sorted(theirs.get(path).path("result"));
             var actual = sorted(ours.get(path).path("result"));
