@@ -15,6 +15,7 @@ import terrane.core.ErrorCode;
 import terrane.core.Incarnation;
 import terrane.core.MemoryLimiter;
 import terrane.core.PeerId;
+import terrane.core.Randomness;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.TerraneException.Rejected;
@@ -30,6 +31,7 @@ import terrane.core.rows.RowBatchBuilder;
 import terrane.core.table.Column;
 import terrane.core.table.Column.Semantic;
 import terrane.core.table.ColumnType;
+import terrane.core.table.ExemplarTable;
 import terrane.core.table.Literal;
 import terrane.core.table.MergeMode;
 import terrane.core.table.Table;
@@ -37,6 +39,7 @@ import terrane.core.table.TableSchema;
 import terrane.core.time.SystemClock;
 import terrane.frontend.FakeCluster;
 import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.catalog.MetasrvClient;
 import terrane.wire.message.RegionRequest.Write;
 import terrane.wire.message.RegionRequest.Written;
@@ -44,6 +47,7 @@ import terrane.wire.message.UnreadableRecordReport;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -373,6 +377,30 @@ class InserterTest {
         write("b");
         assertThat(cluster.attempts()).hasSize(2);
         assertThat(cluster.attempts().getLast().epoch()).isEqualTo(new Epoch(2));
+    }
+
+    @Test
+    void exemplarsDoNotWaitAgainForATableThatHasTimedOut() throws InterruptedException {
+        cluster.create(ExemplarTable.NAME, ExemplarTable.SCHEMA, PartitionRule.SINGLE);
+        cache.refresh(Duration.ofSeconds(10));
+        var ddl = new DdlClient(metasrv, cache, clock, Randomness.system(), Duration.ZERO);
+        var exemplars = new ExemplarWriter(cache, ddl, writer(Duration.ZERO), keys, clock);
+        byte[] none = {'{', '}'};
+        var all = List.of(new ExemplarWriter.Exemplar(0, none, 1, 1, none));
+        var ids = Map.of(0, "id");
+        for (int i = 0; i < 1_000; i++) {
+            cluster.next(_ -> {
+                throw FakeCluster.lost();
+            });
+        }
+        var brief = WriteDeadline.after(Duration.ZERO, clock);
+        assertThatThrownBy(() -> exemplars.write(all, ids, table, brief))
+                .isInstanceOf(TerraneException.class);
+        int attempts = cluster.attempts().size();
+        var ample = WriteDeadline.after(Duration.ofMinutes(1), clock);
+        assertThatThrownBy(() -> exemplars.write(all, ids, table, ample))
+                .hasMessageContaining("did not reply a moment ago");
+        assertThat(cluster.attempts()).hasSize(attempts);
     }
 
     @Test

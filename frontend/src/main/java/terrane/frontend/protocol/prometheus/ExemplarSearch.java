@@ -8,6 +8,8 @@ import org.apache.arrow.vector.types.pojo.Schema;
 import terrane.core.Quoting;
 import terrane.core.access.Access;
 import terrane.core.catalog.CatalogObject.LogicalTable;
+import terrane.core.scan.LabelTerms;
+import terrane.core.scan.Predicate.HasTerm;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.ExemplarTable;
 import terrane.core.table.MetricTables;
@@ -99,7 +101,7 @@ final class ExemplarSearch {
         });
     }
 
-    /// The datanode leaves out the series that lack the text of a wanted label.
+    /// The datanode reads no rows of the series that lack a wanted label.
     private static String sql(
             Map<String, String> names, List<LabelMatcher> matchers, TimeRange millis) {
         var conditions = new ArrayList<String>();
@@ -114,11 +116,12 @@ final class ExemplarSearch {
         }
         for (var matcher : matchers) {
             if (matcher.isEquality()
-                    && !matcher.value().isEmpty()
-                    && !matcher.name().equals(Labels.NAME)) {
-                var json = Labels.EMPTY.with(matcher.name(), matcher.value()).toJson();
-                var pair = Quoting.text(json.substring(1, json.length() - 1));
-                conditions.add("contains(%s, %s)".formatted(MetricTables.LABELS, pair));
+                    && !matcher.name().equals(Labels.NAME)
+                    && LabelTerms.predicate(matcher.name(), List.of(matcher.value())).orElse(null)
+                            instanceof HasTerm(int _, var terms)) {
+                conditions.add(
+                        "matches_term(%s, %s)"
+                                .formatted(MetricTables.LABELS, Quoting.text(terms.getFirst())));
             }
         }
         return "SELECT %s, %s, %s, %s, %s FROM %s WHERE %s"

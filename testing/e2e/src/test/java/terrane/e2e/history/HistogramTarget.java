@@ -81,7 +81,8 @@ final class HistogramTarget implements AutoCloseable {
         if (!hasTurned) {
             other.message(4, metric("ended", 7, integers(0, n + 1, n)));
         }
-        var queue = family("queue_size", GAUGE_HISTOGRAM).message(4, metric("gauge", 7, floats(n % 3)));
+        var queue =
+                family("queue_size", GAUGE_HISTOGRAM).message(4, metric("gauge", 7, floats(n % 3)));
         var weight = family("weight", HISTOGRAM).message(4, metric("floats", 7, floats(n / 3.0)));
         var counter = new Fields().real(1, n).message(2, exemplar(n, 1));
         var calls = family("calls_total", COUNTER).message(4, metric("steady", 3, counter));

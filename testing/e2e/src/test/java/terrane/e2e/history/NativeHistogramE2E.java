@@ -34,9 +34,9 @@ class NativeHistogramE2E {
     private static final List<String> QUERIES =
             List.of(
                     "took_seconds[1h]",
-"other_seconds[1h]",
-"weight[1h]",
-"{__name__=~'took.*|other.*|calls.*'}",
+                    "other_seconds[1h]",
+                    "weight[1h]",
+                    "{__name__=~'took.*|other.*|calls.*'}",
                     "sum(took_seconds)",
                     "rate(took_seconds[1h])",
                     "histogram_count(sum by (job) (increase(took_seconds[1h])))",
@@ -80,7 +80,7 @@ class NativeHistogramE2E {
                     .untilAsserted(() -> {
                         assertClose(exemplars, sent.get(exemplars), theirs.get(exemplars));
                         compare(sent, theirs, end, QUERIES);
-compare(sent, theirs, end, List.of("queue_size[1h]"));
+                        compare(sent, theirs, end, List.of("queue_size[1h]"));
                     });
 
             var outcome =
@@ -91,8 +91,8 @@ compare(sent, theirs, end, List.of("queue_size[1h]"));
                                     source.url(),
                                     "--db=" + IMPORTED,
                                     // Version 2.42 fails to read a part of a chunk of gauges.
-"--match={job='target', kind!='gauge'}",
-"--from=now-1h",
+                                    "--match={job='target', kind!='gauge'}",
+                                    "--from=now-1h",
                                     "--to=" + end.plusMillis(1),
                                     "--frontend=" + cluster.frontendHttp(),
                                     "--state=" + folder.resolve("state")));
@@ -110,12 +110,14 @@ compare(sent, theirs, end, List.of("queue_size[1h]"));
         /// Returns a time and a value for each scrape that has succeeded.
         JsonNode awaitScrapes(int count) {
             return await().atMost(TIMEOUT)
-                    .until(() -> get("query?query=calls_total%5B1h%5D").at("/result/0/values"),
+                    .until(
+                            () -> get("query?query=calls_total%5B1h%5D").at("/result/0/values"),
                             values -> values.size() >= count);
         }
     }
 
-    private static void compare(Api ours, Api theirs, Instant time, List<String> queries) throws Exception {
+    private static void compare(Api ours, Api theirs, Instant time, List<String> queries)
+            throws Exception {
         for (var query : queries) {
             var path = "query?time=%s&query=%s".formatted(time, encoded(query));
             var expected = sorted(theirs.get(path).path("result"));
