@@ -121,7 +121,7 @@ public final class FileIndexWriter {
                 }
             }
             for (int code = 0; code < tag.values().length; code++) {
-                writer.add(tag.values()[code], pages.toArray(code), 0, pages.count(code));
+                writer.add(tag.values()[code], pages.toArray(code));
             }
         }
         writer.finish(root);
@@ -140,7 +140,7 @@ public final class FileIndexWriter {
         }
         var writer = new TermPages.Writer(blocks, true);
         for (int key : sorted(keys.shared(), IntStream.range(0, keys.size()))) {
-            writer.add(keys.shared()[key], texts.toArray(key), 0, texts.count(key));
+            writer.add(keys.shared()[key], texts.toArray(key));
         }
         writer.finish(root);
     }

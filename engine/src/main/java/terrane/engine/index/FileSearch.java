@@ -123,13 +123,23 @@ final class FileSearch {
         }
         int firstRow = in.varint();
         columnPositions[values.length] = in.position();
-        var texts = labels == null ? null : labels.codes();
-        int[] codes = labels == null ? new int[0] : column(labelsTag);
+        if (labels != null) {
+            addAdmitted(labels, firstRow);
+            return;
+        }
         for (int series = 0; series < pageSeries; series++) {
-            if ((texts == null || texts.get(codes[series] - 1))
-                    && meetsConditions(series)
-                    && (labels == null
-                            || labels.admits(column(tableTag)[series], codes[series] - 1))) {
+            if (meetsConditions(series)) {
+                add(series, firstRow);
+            }
+        }
+    }
+
+    private void addAdmitted(LabelSearch labels, int firstRow) {
+        int[] tables = column(tableTag);
+        int[] texts = column(labelsTag);
+        for (int series = 0; series < pageSeries; series++) {
+            if (labels.admits(tables[series], texts[series] - 1) && meetsConditions(series)) {
+                labels.take(tables[series], texts[series] - 1);
                 add(series, firstRow);
             }
         }

@@ -13,7 +13,8 @@ import java.util.zip.CRC32;
 
 /// The unit in which an index is written and read: a CRC-32, and a frame of Zstandard.
 public final class IndexBlocks implements AutoCloseable {
-    private static final int ZSTD_LEVEL = 3;
+    /// Measured with labels: a sixth fewer bytes than level 3, in 28 instead of 17 ms for 100,000.
+    private static final int ZSTD_LEVEL = 6;
 
     private final ZstdCompressCtx zstd = new ZstdCompressCtx().setLevel(ZSTD_LEVEL);
     private final ByteWriter out = new ByteWriter(1 << 16);

@@ -89,22 +89,20 @@ final class LabelSearch {
         return codes;
     }
 
-    /// Whether a series that meets the conditions on tags may be needed. Call it once for each.
+    /// Whether a series may be needed, as far as its labels say.
     ///
     /// @param table the code of its tag `__table`
     /// @param code that of its tag `__labels`
     boolean admits(int table, int code) {
-        if (codes != null && !codes.get(code)) {
-            return false;
-        }
+        return (codes == null || codes.get(code))
+                && !(isListing && seen.get(listsMetrics ? table : code));
+    }
+
+    /// Notes a series that [#admits] has let in, and that meets the conditions on tags.
+    void take(int table, int code) {
         if (isListing) {
-            int key = listsMetrics ? table : code;
-            if (seen.get(key)) {
-                return false;
-            }
-            seen.set(key);
+            seen.set(listsMetrics ? table : code);
         }
-        return true;
     }
 
     /// Whether [#passes] must be asked for the series that [#admits] has let in.
@@ -121,7 +119,7 @@ final class LabelSearch {
         return true;
     }
 
-    /// Of the texts that [#admits] has let in, enough to show all that a listing asks for.
+    /// Of the texts that [#take] has got, enough to show all that a listing asks for.
     ///
     /// @return null if all are needed
     @Nullable BitSet examples() {

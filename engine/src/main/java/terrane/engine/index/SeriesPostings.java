@@ -175,6 +175,7 @@ public final class SeriesPostings {
             int code = texts.codes()[series] - 1;
             if (search.admits(tables.codes()[series], code)
                     && (!search.needsTexts() || search.passes(texts.values()[code]))) {
+                search.take(tables.codes()[series], code);
                 numbers[found++] = series;
             }
         }

@@ -9,12 +9,16 @@ import java.util.function.Consumer;
 
 /// Sorted keys in the index of a file: where their pages are, and the first key of each. Immutable.
 final class TermPages {
-    /// A search passes half of them, in about two microseconds.
-    private static final int PAGE_KEYS_MAX = 256;
+    /// A search passes half the keys of a page, in a microsecond or two.
+    private static final int SEARCHED_KEYS_MAX = 128;
 
-    /// A page ends with the key that makes it larger. Longer postings begin a page.
+    /// Keys without postings are long and alike, and compress better in larger pages.
+    private static final int PAGE_KEYS_MAX = 512;
+
+    /// A page ends with the key that makes it larger.
     private static final int PAGE_BYTES = 16 << 10;
 
+    /// Longer postings begin a page, so that a search for the keys before does not read them.
     private static final int POSTINGS_BYTES = 2 << 10;
 
     /// Without postings, keys are found only by their codes.
@@ -60,7 +64,8 @@ final class TermPages {
         }
 
         void add(byte[] key) {
-            if (keyCount == PAGE_KEYS_MAX || page.size() > PAGE_BYTES) {
+            if (keyCount == (hasPostings ? SEARCHED_KEYS_MAX : PAGE_KEYS_MAX)
+                    || page.size() > PAGE_BYTES) {
                 endPage();
             }
             int shared = keyCount == 0 ? 0 : Arrays.mismatch(lastKey, key);
@@ -69,14 +74,14 @@ final class TermPages {
             lastKey = key;
         }
 
-        void add(byte[] key, int[] postings, int from, int to) {
-            var list = new ByteWriter(16 + to - from);
-            DeltaRuns.write(postings, from, to, list);
+        void add(byte[] key, int[] postings) {
+            var list = new ByteWriter(16 + postings.length);
+            DeltaRuns.write(postings, 0, postings.length, list);
             if (list.size() > POSTINGS_BYTES) {
                 endPage();
             }
             add(key);
-            page.varint(to - from).bytes(list.toBytes());
+            page.varint(postings.length).bytes(list.toBytes());
         }
 
         private void endPage() {

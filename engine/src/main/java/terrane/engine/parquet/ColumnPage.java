@@ -2,6 +2,8 @@ package terrane.engine.parquet;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
+
 /// Decoded rows of one column, as [terrane.core.rows.ColumnValues] has them: by the column's type
 /// [#longs], [#doubles], or [#dictionary] with [#codes]. What stands at a null row is undefined,
 /// except that its code is 0.
@@ -81,6 +83,158 @@ public final class ColumnPage {
             int bit = PageValidity.bit(validity, row);
             from -= bit;
             codes[row] = bit == 0 ? 0 : codes[from];
+        }
+    }
+
+    /// A page of times or doubles that is decompressed, but not decoded. It takes about a quarter
+    /// of the memory, and any *stretch* of 128 rows is decoded in a fraction of a microsecond.
+    /// Immutable.
+    public static final class Unpacked {
+        public static final int STRETCH_ROWS = DeltaBinaryPacked.BLOCK;
+
+        private static final int STRETCH_WORDS = STRETCH_ROWS / Long.SIZE;
+
+        private final FileColumn column;
+        private final ColumnChunk.Encoding encoding;
+        private final byte[] bytes;
+        private final int firstRow;
+        private final int endRow;
+
+        /// Null if no row is null.
+        private final long @Nullable [] validity;
+
+        /// Where the values or their codes begin, and the bits of each.
+        private final int valuesAt;
+
+        private final int width;
+
+        /// Of differences: for each stretch its first number, and where the next ones stand.
+        private final long[] firsts;
+
+        private final int[] positions;
+
+        /// Some rows of the page.
+        ///
+        /// @param validity null if no row of the page is null
+        /// @param values integers, or the bits of doubles; may be longer than needed
+        public record Stretch(
+                int firstRow, int endRow, long @Nullable [] validity, long[] values) {}
+
+        /// @throws IndexOutOfBoundsException if the bytes are no such page
+        Unpacked(
+                FileColumn column,
+                ColumnChunk.Encoding encoding,
+                byte[] bytes,
+                int first,
+                int end) {
+            this.column = column;
+            this.encoding = encoding;
+            this.bytes = bytes;
+            this.firstRow = first;
+            this.endRow = end;
+            int rows = end - first;
+            int at = 0;
+            int present = rows;
+            long[] bits = null;
+            if (column.nullable()) {
+                at = Integer.BYTES + PageBuffer.getInt(bytes, 0);
+                bits = new long[(rows >>> 6) + STRETCH_WORDS];
+                present = PageValidity.decode(bytes, Integer.BYTES, rows, bits);
+            }
+            this.validity = present < rows ? bits : null;
+            this.width = hasDictionary() ? bytes[at] : Long.SIZE;
+            this.valuesAt = hasDictionary() ? behindHead(at + 1, present) : at;
+            boolean hasDeltas = encoding == ColumnChunk.Encoding.DELTA_BINARY_PACKED;
+            this.firsts = new long[hasDeltas ? Math.ceilDiv(rows, STRETCH_ROWS) : 0];
+            this.positions = new int[firsts.length];
+            if (hasDeltas) {
+                findStretches(rows);
+            }
+        }
+
+        /// The writer packs all codes of a page in one run.
+        private int behindHead(int at, int count) {
+            var in = new ThriftReader(bytes, at);
+            if (in.varint() != ((long) Math.ceilDiv(count, Byte.SIZE) << 1 | 1)) {
+                throw new IndexOutOfBoundsException("codes that are not packed");
+            }
+            return in.position();
+        }
+
+        private void findStretches(int rows) {
+            long[] values = new long[STRETCH_ROWS + 1];
+            int at = DeltaBinaryPacked.decodeFirst(bytes, valuesAt, values, rows);
+            for (int stretch = 0; stretch < firsts.length; stretch++) {
+                firsts[stretch] = values[0];
+                positions[stretch] = at;
+                if (stretch + 1 < firsts.length) {
+                    at = DeltaBinaryPacked.decodeBlock(bytes, at, values, 1, values.length);
+                    values[0] = values[STRETCH_ROWS];
+                }
+            }
+        }
+
+        public boolean has(int row) {
+            return row >= firstRow && row < endRow;
+        }
+
+        public boolean hasDictionary() {
+            return encoding == ColumnChunk.Encoding.RLE_DICTIONARY;
+        }
+
+        /// Decodes the stretch that has a row.
+        ///
+        /// @param dictionary of the row group, if the page [#hasDictionary]
+        public Stretch stretch(int row, long[] dictionary) {
+            int stretch = (row - firstRow) / STRETCH_ROWS;
+            int first = firstRow + stretch * STRETCH_ROWS;
+            int rows = Math.min(STRETCH_ROWS, endRow - first);
+            long[] values = new long[STRETCH_ROWS + 1];
+            if (firsts.length > 0) {
+                values[0] = firsts[stretch];
+                if (rows > 1) {
+                    DeltaBinaryPacked.decodeBlock(bytes, positions[stretch], values, 1, rows);
+                }
+                for (int i = 0; column.isConverted() && i < rows; i++) {
+                    values[i] = column.fromFile(values[i]);
+                }
+                return new Stretch(first, first + rows, null, values);
+            }
+            int word = stretch * STRETCH_WORDS;
+            long[] bits =
+                    validity == null
+                            ? null
+                            : Arrays.copyOfRange(validity, word, word + STRETCH_WORDS);
+            long bit = (long) Byte.SIZE * valuesAt + (long) width * valuesBefore(word);
+            long mask = -1L >>> -width;
+            for (int i = 0; i < rows; i++) {
+                if (bits == null || (bits[i >> 6] & (1L << i)) != 0) {
+                    long stored =
+                            (PageBuffer.getLong(bytes, (int) (bit >>> 3)) >>> (bit & 7)) & mask;
+                    values[i] = hasDictionary() ? dictionary[(int) stored] : stored;
+                    bit += width;
+                }
+            }
+            return new Stretch(first, first + rows, bits, values);
+        }
+
+        /// How many rows before a word of the validity have a value.
+        private int valuesBefore(int word) {
+            if (validity == null) {
+                return word * Long.SIZE;
+            }
+            int count = 0;
+            for (int i = 0; i < word; i++) {
+                count += Long.bitCount(validity[i]);
+            }
+            return count;
+        }
+
+        public long sizeBytes() {
+            return 100
+                    + bytes.length
+                    + 12L * firsts.length
+                    + (validity == null ? 0 : 8L * validity.length);
         }
     }
 }

@@ -100,30 +100,46 @@ final class DeltaBinaryPacked {
     /// @param count as the page says
     /// @throws IndexOutOfBoundsException if the bytes hold something else
     static void decode(byte[] bytes, int from, long[] values, int count) {
+        int at = decodeFirst(bytes, from, values, count);
+        for (int i = 1; i < count; i += BLOCK) {
+            at = decodeBlock(bytes, at, values, i, count);
+        }
+    }
+
+    /// Puts the first number into `values[0]`.
+    ///
+    /// @return where the first block begins
+    static int decodeFirst(byte[] bytes, int from, long[] values, int count) {
         var head = new ThriftReader(bytes, from);
         if (head.varint() != BLOCK || head.varint() != PARTS || head.varint() != count) {
             throw new IndexOutOfBoundsException("other blocks or another count");
         }
         values[0] = head.i64();
-        int at = head.position();
-        for (int i = 1; i < count; i += BLOCK) {
-            long least = 0;
-            byte next;
-            int shift = 0;
-            do {
-                next = bytes[at++];
-                least |= (long) (next & 0x7F) << shift;
-                shift += 7;
-            } while (next < 0);
-            least = (least >>> 1) ^ -(least & 1);
-            int widths = at;
-            at += PARTS;
-            for (int part = 0; part < PARTS && i + part * PART < count; part++) {
-                int width = bytes[widths + part];
-                unpack(bytes, at, width, least, values, i + part * PART);
-                at += PART / Byte.SIZE * width;
-            }
+        return head.position();
+    }
+
+    /// @param first the place of the block's first number; the number before stands before it
+    /// @param end the place behind the last number of the page
+    /// @return where the next block begins
+    static int decodeBlock(byte[] bytes, int from, long[] values, int first, int end) {
+        int at = from;
+        long least = 0;
+        byte next;
+        int shift = 0;
+        do {
+            next = bytes[at++];
+            least |= (long) (next & 0x7F) << shift;
+            shift += 7;
+        } while (next < 0);
+        least = (least >>> 1) ^ -(least & 1);
+        int widths = at;
+        at += PARTS;
+        for (int part = 0; part < PARTS && first + part * PART < end; part++) {
+            int width = bytes[widths + part];
+            unpack(bytes, at, width, least, values, first + part * PART);
+            at += PART / Byte.SIZE * width;
         }
+        return at;
     }
 
     /// Decodes a part, whose loops are of a fixed length and have no branches.

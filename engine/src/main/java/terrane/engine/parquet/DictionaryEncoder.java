@@ -21,6 +21,9 @@ abstract class DictionaryEncoder extends ColumnEncoder {
     /// The held values by their numbers in the dictionary.
     int[] codes = new int[PageLayout.PAGE_ROWS_MAX];
 
+    /// Whether to try codes of whole bytes too, in which Zstandard finds more repetitions.
+    boolean triesWholeBytes;
+
     DictionaryEncoder(
             FileColumn column, PageOutput output, PageLayout layout, ColumnChunk[] chunks) {
         super(column, output, layout, chunks);
@@ -44,17 +47,51 @@ abstract class DictionaryEncoder extends ColumnEncoder {
         chunk.encoding = ColumnChunk.Encoding.RLE_DICTIONARY;
         int width = RunLengthEncoding.width(distinct);
         for (var page : held) {
-            body.clear();
-            body.raw(page.levels, page.levels.length);
-            body.u8(width);
-            RunLengthEncoding.packed(codes, page.from, page.end - page.from, width, body);
+            boolean isWider =
+                    triesWholeBytes
+                            && width < wholeBytes(width)
+                            && size(page, wholeBytes(width)) < size(page, width);
+            encodeCodes(page, isWider ? wholeBytes(width) : width);
             output.dataPage(chunk, body, page.firstRow, page.rows);
         }
         held.clear();
     }
 
+    private static int wholeBytes(int width) {
+        return Math.ceilDiv(width, Byte.SIZE) * Byte.SIZE;
+    }
+
+    private void encodeCodes(HeldPage page, int width) {
+        body.clear();
+        body.raw(page.levels, page.levels.length);
+        body.u8(width);
+        RunLengthEncoding.packed(codes, page.from, page.end - page.from, width, body);
+    }
+
+    private int size(HeldPage page, int width) {
+        encodeCodes(page, width);
+        return output.compressedSize(body);
+    }
+
+    /// Judges by the first page whether the held ones take fewer bytes with their dictionary.
+    boolean isDictionarySmaller(int distinct) {
+        var page = held.getFirst();
+        body.clear();
+        encodePlain(page.from, page.end);
+        long without = output.compressedSize(body);
+        long saved = without - size(page, wholeBytes(RunLengthEncoding.width(distinct)));
+        body.clear();
+        encodeDictionary(distinct);
+        return saved * held.getLast().end / page.end > output.compressedSize(body);
+    }
+
     void writePlain() throws IOException {
-        chunk.encoding = ColumnChunk.Encoding.PLAIN;
+        writeWithout(ColumnChunk.Encoding.PLAIN);
+    }
+
+    /// @param encoding what [#encodePlain] writes
+    void writeWithout(ColumnChunk.Encoding encoding) throws IOException {
+        chunk.encoding = encoding;
         for (var page : held) {
             body.clear();
             body.raw(page.levels, page.levels.length);

@@ -7,7 +7,8 @@ import terrane.core.table.ColumnType;
 import java.io.IOException;
 import java.util.Arrays;
 
-/// Floating-point numbers of either width.
+/// Floating-point numbers of either width. Also the times of a file with many series: if each has
+/// few rows, their times repeat, and differences between them save little.
 final class FloatingEncoder extends DictionaryEncoder {
     /// More do not fit into a processor's second cache.
     private static final int DISTINCT_MAX = 1 << 15;
@@ -23,8 +24,24 @@ final class FloatingEncoder extends DictionaryEncoder {
 
     private final long[] distinct = new long[DISTINCT_MAX];
 
+    /// Null unless the values are times.
+    private final @Nullable DeltaBinaryPacked deltas;
+
     FloatingEncoder(FileColumn column, PageOutput output, PageLayout layout, ColumnChunk[] chunks) {
         super(column, output, layout, chunks);
+        this.deltas = column.type().isTimestamp() ? new DeltaBinaryPacked() : null;
+    }
+
+    /// Times, of which none is null.
+    @Override
+    void add(long[] source, long @Nullable [] present, int from, int length) {
+        if (count + length >= values.length) {
+            values = Arrays.copyOf(values, 2 * values.length);
+        }
+        validity.append(present, from, length);
+        for (int i = from; i < from + length; i++) {
+            values[count++] = column.toFile(source[i]);
+        }
     }
 
     @Override
@@ -62,7 +79,14 @@ final class FloatingEncoder extends DictionaryEncoder {
     @Override
     void endGroup() throws IOException {
         int found = number(Math.min(DISTINCT_MAX, count / REPETITIONS_MIN));
-        if (found > 0) {
+        if (deltas != null) {
+            bounds.addLongs(values, count);
+            if (found > 0 && isDictionarySmaller(found)) {
+                writeWithDictionary(found);
+            } else {
+                writeWithout(ColumnChunk.Encoding.DELTA_BINARY_PACKED);
+            }
+        } else if (found > 0) {
             bounds.addFloating(distinct, found);
             writeWithDictionary(found);
         } else {
@@ -130,7 +154,11 @@ final class FloatingEncoder extends DictionaryEncoder {
 
     @Override
     void encodePlain(int from, int end) {
-        encode(values, from, end);
+        if (deltas != null) {
+            deltas.encode(Arrays.copyOfRange(values, from, end), end - from, false, body);
+        } else {
+            encode(values, from, end);
+        }
     }
 
     private void encode(long[] source, int from, int end) {

@@ -12,11 +12,18 @@ public final class PageLayout {
     /// What DuckDB reads or skips at a time; its own default.
     public static final int GROUP_ROWS_MAX = 122_880;
 
+    /// Each row group has the values of its tags again. With few rows of each series they are most
+    /// of a file of metrics.
+    private static final int LARGE_GROUP_ROWS_MAX = 1 << 19;
+
+    private static final int FEW_ROWS = 8;
+
     private int[] pageEnds = new int[16];
     private int pageCount;
     private int[] groupEnds = new int[4];
     private int groupCount;
     private int seriesCount;
+    private int groupRowsMax = GROUP_ROWS_MAX;
 
     private PageLayout() {}
 
@@ -46,8 +53,23 @@ public final class PageLayout {
         return layout;
     }
 
+    /// The same pages, in larger row groups if the series have few rows.
+    PageLayout forMetrics() {
+        if (rowCount() > (long) FEW_ROWS * seriesCount) {
+            return this;
+        }
+        var layout = new PageLayout();
+        layout.seriesCount = seriesCount;
+        layout.groupRowsMax = LARGE_GROUP_ROWS_MAX;
+        for (int page = 0; page < pageCount; page++) {
+            layout.endPage(pageEnds[page]);
+        }
+        layout.endGroup();
+        return layout;
+    }
+
     private int endPage(int row) {
-        if (row - (groupCount == 0 ? 0 : groupEnds[groupCount - 1]) > GROUP_ROWS_MAX) {
+        if (row - (groupCount == 0 ? 0 : groupEnds[groupCount - 1]) > groupRowsMax) {
             endGroup();
         }
         if (pageCount == pageEnds.length) {

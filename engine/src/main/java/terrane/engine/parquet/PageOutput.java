@@ -64,6 +64,11 @@ final class PageOutput implements Closeable {
         chunk.addPage(start, sizeBytes, firstRow);
     }
 
+    /// How many bytes a page would take.
+    int compressedSize(PageBuffer values) {
+        return compressor.compress(values);
+    }
+
     /// If the first of some plain pages shrinks by less than an eighth, all stay uncompressed:
     /// numbers with all their digits shrink by 6 %, for 7 ns per value to write and 6 ns to read.
     private int page(

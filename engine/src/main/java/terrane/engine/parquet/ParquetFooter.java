@@ -341,7 +341,7 @@ public final class ParquetFooter {
         return groupEnds[group];
     }
 
-    int groupOf(int row) {
+    public int groupOf(int row) {
         int found = Arrays.binarySearch(groupEnds, row);
         return found < 0 ? -found - 1 : found + 1;
     }

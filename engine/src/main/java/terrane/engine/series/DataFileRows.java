@@ -14,10 +14,18 @@ import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /// The rows of a data file. Opens it only if the cache lacks a page.
+///
+/// A selection mostly needs a few rows of each page. Then the cache gets the pages undecoded, and
+/// each stretch of rows that is decoded from them stands for a page.
 public final class DataFileRows implements SortedSource {
+    /// From so many wanted rows in a page on, it is decoded whole.
+    private static final int DENSE_ROWS = 2_048;
+
     private final String name;
     private final Path path;
     private final DataFileIndex index;
@@ -30,6 +38,32 @@ public final class DataFileRows implements SortedSource {
     /// all threads share the lock of the cache.
     private @Nullable TimePage times;
 
+    private final boolean isSparse;
+
+    /// By column, the page from which a stretch was decoded last.
+    private final Map<Integer, OpenPage> unpacked = new HashMap<>();
+
+    private record OpenPage(ColumnPage.Unpacked page, long[] dictionary) {}
+
+    private record UnpackedPage(ColumnPage.Unpacked page) implements ScanCache.Entry {
+        @Override
+        public long sizeBytes() {
+            return page.sizeBytes();
+        }
+    }
+
+    private record Numbers(long[] values) implements ScanCache.Entry {
+        @Override
+        public long sizeBytes() {
+            return 8L * values.length;
+        }
+    }
+
+    /// The kinds of their keys in the cache.
+    private record PagesOf(int columnId) {}
+
+    private record DictionariesOf(int columnId) {}
+
     /// @param name of the data file
     public DataFileRows(String name, Path path, DataFileIndex index, int timeId, ScanCache cache) {
         this.name = name;
@@ -37,6 +71,20 @@ public final class DataFileRows implements SortedSource {
         this.index = index;
         this.timeId = timeId;
         this.cache = cache;
+        this.isSparse = index.series().isSelection() && isSparse(index);
+    }
+
+    private static boolean isSparse(DataFileIndex index) {
+        long rows = 0;
+        long pages = 0;
+        int lastPage = -1;
+        for (int series = 0; series < index.series().count(); series++) {
+            int first = index.index().firstRow(series);
+            rows += index.index().endRow(series) - first;
+            pages += first / PageLayout.PAGE_ROWS_MAX == lastPage ? 0 : 1;
+            lastPage = first / PageLayout.PAGE_ROWS_MAX;
+        }
+        return rows < pages * DENSE_ROWS;
     }
 
     /// Whether a file has a column as it is now. The column may have come later, with a value for
@@ -107,11 +155,15 @@ public final class DataFileRows implements SortedSource {
     }
 
     private TimePage findTimes(int row) throws IOException {
+        if (isSparse) {
+            var stretch = stretch(timeId, row);
+            return TimePage.of(stretch.firstRow(), stretch.endRow(), stretch.values());
+        }
         var key = key(timeId, row);
         if (cache.find(key) instanceof TimePage known) {
             return known;
         }
-        var page = read(timeId, row);
+        var page = reader().page(timeId, row);
         var decoded = TimePage.of(page.firstRow(), page.endRow(), page.longs());
         cache.put(key, decoded);
         return decoded;
@@ -119,11 +171,19 @@ public final class DataFileRows implements SortedSource {
 
     @Override
     public ValuePage values(int columnId, int row) throws IOException {
+        if (isSparse && type(columnId) == ColumnType.FLOAT64) {
+            var stretch = stretch(columnId, row);
+            double[] doubles = new double[stretch.endRow() - stretch.firstRow()];
+            for (int i = 0; i < doubles.length; i++) {
+                doubles[i] = Double.longBitsToDouble(stretch.values()[i]);
+            }
+            return ValuePage.of(stretch.firstRow(), stretch.endRow(), stretch.validity(), doubles);
+        }
         var key = key(columnId, row);
         if (cache.find(key) instanceof ValuePage known) {
             return known;
         }
-        var page = read(columnId, row);
+        var page = reader().page(columnId, row);
         int first = page.firstRow();
         int end = page.endRow();
         long[] shared = page.validity();
@@ -137,6 +197,40 @@ public final class DataFileRows implements SortedSource {
         return values;
     }
 
+    private ColumnPage.Unpacked.Stretch stretch(int columnId, int row) throws IOException {
+        var open = unpacked.get(columnId);
+        if (open == null || !open.page().has(row)) {
+            var page = unpacked(columnId, row);
+            open =
+                    new OpenPage(
+                            page, page.hasDictionary() ? dictionary(columnId, row) : new long[0]);
+            unpacked.put(columnId, open);
+        }
+        return open.page().stretch(row, open.dictionary());
+    }
+
+    private ColumnPage.Unpacked unpacked(int columnId, int row) throws IOException {
+        int first = index.footer().pageStart(columnId, row);
+        var key = new ScanCache.Key(name, new PagesOf(columnId), first);
+        if (cache.find(key) instanceof UnpackedPage known) {
+            return known.page();
+        }
+        var page = reader().unpacked(columnId, row);
+        cache.put(key, new UnpackedPage(page));
+        return page;
+    }
+
+    private long[] dictionary(int columnId, int row) throws IOException {
+        var key =
+                new ScanCache.Key(name, new DictionariesOf(columnId), index.footer().groupOf(row));
+        if (cache.find(key) instanceof Numbers known) {
+            return known.values();
+        }
+        long[] values = reader().dictionary(columnId, row);
+        cache.put(key, new Numbers(values));
+        return values;
+    }
+
     private ScanCache.Key key(int columnId, int row) {
         return new ScanCache.Key(name, columnId, index.footer().pageStart(columnId, row));
     }
@@ -145,7 +239,7 @@ public final class DataFileRows implements SortedSource {
         return index.footer().column(index.footer().index(columnId)).type();
     }
 
-    private ColumnPage read(int columnId, int row) throws IOException {
+    private ParquetReader reader() throws IOException {
         var known = reader;
         if (known == null) {
             var opened = RangeReader.open(path);
@@ -153,7 +247,7 @@ public final class DataFileRows implements SortedSource {
             known = new ParquetReader(opened, index.footer());
             reader = known;
         }
-        return known.page(columnId, row);
+        return known;
     }
 
     @Override

@@ -90,7 +90,10 @@ public final class SeriesSelector {
         if (recent(name) instanceof DataFileIndex known) {
             return known;
         }
-        var stored = stored(name, path);
+        // Files of an ordinary table share the series that are in memory, and so their selection.
+        boolean isLoaded =
+                !SeriesFilter.hasLabels(schema) && files.indexes().known(name).isPresent();
+        var stored = isLoaded ? Optional.<FileCaches.FileHead>empty() : stored(name, path);
         if (stored.isPresent()) {
             return remember(name, search(name, path, stored.get()));
         }

@@ -103,7 +103,7 @@ final class SharedPageSource implements SeriesSource {
     private ColumnValues copy(int number, int from, int to) throws IOException {
         var column = columns.get(number);
         if (number == SeriesRequest.TIME) {
-            long[] values = room(number);
+            long[] values = room(number, to - from);
             rows.times(from).read(from, to, values);
             return new ColumnValues.Longs(column.id(), column.type(), Optional.empty(), values);
         }
@@ -118,23 +118,27 @@ final class SharedPageSource implements SeriesSource {
         if (column.type().physical() == Physical.DOUBLE) {
             var last = copied[number];
             double[] values =
-                    last != null && last.values() instanceof ColumnValues.Doubles doubles
+                    last != null
+                                    && last.values() instanceof ColumnValues.Doubles doubles
+                                    && doubles.values().length >= to - from
                             ? doubles.values()
-                            : new double[ROWS_AT_ONCE];
+                            : new double[to - from];
             System.arraycopy(page.doubles(), from - page.firstRow(), values, 0, to - from);
             return new ColumnValues.Doubles(column.id(), column.type(), validity, values);
         }
-        long[] values = room(number);
+        long[] values = room(number, to - from);
         page.read(from, to, values);
         return new ColumnValues.Longs(column.id(), column.type(), validity, values);
     }
 
     /// The array of the column's last rows, if there is one: the processor's cache still has it.
-    private long[] room(int column) {
+    private long[] room(int column, int rows) {
         var last = copied[column];
-        return last != null && last.values() instanceof ColumnValues.Longs longs
+        return last != null
+                        && last.values() instanceof ColumnValues.Longs longs
+                        && longs.values().length >= rows
                 ? longs.values()
-                : new long[ROWS_AT_ONCE];
+                : new long[rows];
     }
 
     private ColumnValues texts(Column column, int from, int to) {

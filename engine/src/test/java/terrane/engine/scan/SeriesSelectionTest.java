@@ -56,7 +56,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -91,6 +90,7 @@ class SeriesSelectionTest {
     private long offset;
 
     /// @param tags as a sink gets them; null is `"null"` here
+    /// @param samples NaN stands for null
     /// @param labels by their names; for an ordinary table its tags that are not null
     private record Series(
             List<String> tags, Map<String, String> labels, NavigableMap<Long, Double> samples) {}
@@ -178,6 +178,36 @@ class SeriesSelectionTest {
         flush(true);
         merge();
         checkTags();
+    }
+
+    /// The file has 5,000 series with one sample each. Series `i` is of the metric `m<i % 3>`, has
+    /// the labels `host="h<i>"` and `zone="z<i % 7>"`, and the value `i % 100` at time 1,000.
+    @Test
+    void theFirstFormOfTheIndexStaysReadable() throws Exception {
+        var path = Path.of("src/test/resources/golden/series-index-1.parquet");
+        var at = new WalOffset(1);
+        add(new FlushedFile(path, Files.size(path), 5_000, 1_000, 1_000, at, at, 1, false), true);
+        assertThat(caches.head("golden", path).index()).isPresent();
+        var hosts = new SeriesChoice.Listed(List.of("h4", "h5", "h4321", "h4324"));
+        var conditions =
+                List.of(
+                        new SeriesChoice.Condition("host", hosts, false),
+                        new SeriesChoice.Condition(
+                                "zone", new SeriesChoice.Listed(List.of("z5")), true));
+
+        var found =
+                samples(
+                        List.of(isIn(FIRST_TAG, List.of("m1"))),
+                        new SeriesChoice(conditions, Optional.empty()),
+                        true);
+
+        assertThat(found)
+                .isEqualTo(
+                        Map.of(
+                                List.of("m1", "{\"host\":\"h4\",\"zone\":\"z4\"}"),
+                                Map.of(1_000L, 4.0),
+                                List.of("m1", "{\"host\":\"h4321\",\"zone\":\"z2\"}"),
+                                Map.of(1_000L, 21.0)));
     }
 
     @Test
@@ -272,13 +302,23 @@ class SeriesSelectionTest {
         for (int from = 0; from < all.size(); from += 500) {
             var some = all.subList(from, Math.min(all.size(), from + 500));
             long[] times = random.longs(some.size(), 0, 2).map(n -> 10 * time + n).toArray();
-            double[] values = random.doubles(some.size()).toArray();
+            double[] values =
+                    random.doubles(some.size())
+                            .map(n -> time % 2 == 0 ? n : Math.rint(300 * n))
+                            .toArray();
             var columns = new ArrayList<ColumnValues>();
             columns.add(
                     new ColumnValues.Longs(
                             TIME, schema.timeIndex().type(), Optional.empty(), times));
+            long[] validity = new long[Math.ceilDiv(values.length, Long.SIZE)];
+            for (int i = 0; i < values.length; i++) {
+                boolean isNull = time > 0 && random.nextInt(100) == 0;
+                values[i] = isNull ? Double.NaN : values[i];
+                validity[i >> 6] |= isNull ? 0 : 1L << i;
+            }
             columns.add(
-                    new ColumnValues.Doubles(VALUE, ColumnType.FLOAT64, Optional.empty(), values));
+                    new ColumnValues.Doubles(
+                            VALUE, ColumnType.FLOAT64, Optional.of(validity), values));
             for (int tag = 0; tag < schema.tags().size(); tag++) {
                 columns.add(column(some, tag));
             }
@@ -508,7 +548,7 @@ class SeriesSelectionTest {
         try (rows) {
             for (var part = rows.next(); part.isPresent(); part = rows.next()) {
                 for (var row : ScanRows.of(part.get(), allocator)) {
-                    values.add((Double) Objects.requireNonNull(row.getFirst()));
+                    values.add(row.getFirst() instanceof Double value ? value : Double.NaN);
                 }
             }
         }
@@ -545,7 +585,7 @@ class SeriesSelectionTest {
         public void add(int series, long[] times, double[] values, int from, int to) {
             for (int i = from; i < to; i++) {
                 // A sample that comes twice gets a value that no series has.
-                byNumber.get(series).merge(times[i], values[i], (_, _) -> Double.NaN);
+                byNumber.get(series).merge(times[i], values[i], (_, _) -> -1.0);
             }
         }
 

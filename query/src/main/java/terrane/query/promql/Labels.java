@@ -21,6 +21,9 @@ public final class Labels implements Comparable<Labels> {
     /// A name, its value, the next name, and so on.
     private final String[] pairs;
 
+    /// 0 until it is known. Each step of a query asks for it, and the texts lie all over the heap.
+    private int sizeBytes;
+
     private Labels(String[] pairs) {
         this.pairs = pairs;
     }
@@ -175,9 +178,13 @@ public final class Labels implements Comparable<Labels> {
 
     /// About what they take in memory.
     public long sizeBytes() {
-        long bytes = 32;
-        for (var text : pairs) {
-            bytes += 48 + text.length();
+        int bytes = sizeBytes;
+        if (bytes == 0) {
+            bytes = 32;
+            for (var text : pairs) {
+                bytes += 48 + text.length();
+            }
+            sizeBytes = bytes;
         }
         return bytes;
     }
