@@ -104,6 +104,11 @@ public enum SettingKey {
             "who raises the format level when all processes know a higher one: manual (terrane"
                     + " upgrade) or automatic, as in terrane up. After that there is no way back to"
                     + " the earlier release"),
+    METASRV_METRICS_SIZE(
+            "metasrv.metrics.size",
+            "160MiB",
+            "for the names of metrics and their labels, but at most a sixth of the metasrv's heap;"
+                    + " each frontend needs as much. A metric takes 88 bytes and its name"),
     DROP_KEEP(
             "drop.keep",
             "24h",

@@ -203,7 +203,7 @@ public final class MetasrvRole implements ServerRole {
                 settings.folder(SettingKey.METASRV_FOLDER),
                 settings.leases(),
                 settings.duration(SettingKey.DROP_KEEP),
-                HeapLimit.of(160L << 20, 6),
+                HeapLimit.of(settings.size(SettingKey.METASRV_METRICS_SIZE), 6),
                 FormatLevel.PROGRAM_VERSION);
     }
 
