@@ -65,6 +65,29 @@ ADMIN compact_table('ended');
 SELECT list(greptime_value::INT ORDER BY greptime_timestamp)::TEXT FROM ended;
 | [0, 1, 59, 59, 90] |
 
+-- Native histograms stay whole, and no float is carried across them.
+LOAD EVERY 1m
+  mixed 1x10 {{sum:0}}+{{sum:60 buckets:[60]}}x9 stale _ _ _ _ _ _ _ _ _ _ 2x20;
+
+ADMIN flush_table('mixed');
+
+ADMIN compact_table('mixed');
+
+SELECT count(greptime_histogram), count(greptime_value) FROM mixed;
+| 10 | 5 |
+
+PROMQL FROM 8m TO 48m STEP 10m histogram_sum(mixed);
+| {} | _ | 420 | _ | _ | _ |
+
+PROMQL FROM 8m TO 48m STEP 10m max_over_time(mixed[2m]);
+| {} | 1 | _ | _ | 2 | 2 |
+
+POST /v1/prometheus/api/v1/admin/tsdb/delete_series application/x-www-form-urlencoded
+  match[]=mixed;
+
+SELECT count(*) FROM mixed;
+| 0 |
+
 -- A clone has the options. Without them, queries still know which times were thinned.
 CREATE TABLE copied CLONE greptime_physical_table;
 

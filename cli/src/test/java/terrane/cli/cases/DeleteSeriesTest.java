@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+import terrane.core.time.SystemClock;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
-/// What `delete-series.sql` cannot see: the label APIs, and the audit log.
+/// What `delete-series.sql` cannot see: the label APIs, the audit log, and a move.
 @ExtendWith(CaseCluster.Shared.class)
 class DeleteSeriesTest {
     private static String ask(CaseSession session, String path, String form)
@@ -66,5 +69,43 @@ class DeleteSeriesTest {
                             "| DELETE SERIES IN deleted_listing: {job=\"gone\"} |",
                             "| CLEAN TOMBSTONES IN deleted_listing |");
         }
+    }
+
+    @Test
+    void deletesAndThinningSurviveAMove(CaseCluster cluster)
+            throws IOException, InterruptedException {
+        try (var session = cluster.open("deleted_and_moved")) {
+            var prometheus = new PromCommands(session);
+            prometheus.load("LOAD EVERY 1m up{job=\"api\"} 0+1x60");
+            prometheus.load("LOAD EVERY 1m up{job=\"gone\"} 0+1x60");
+            session.execute("ADMIN flush_table('up')");
+            session.execute("ALTER TABLE greptime_physical_table SET downsample = '1h after 1d'");
+            awaitRow(session, "SELECT count(*) FROM up", "| 6 |");
+            ask(session, "admin/tsdb/delete_series", "match[]={job=\"gone\"}");
+
+            var leader =
+                    "SELECT region_id, peer_id FROM information_schema.region_peers JOIN"
+                        + " information_schema.partitions p ON greptime_partition_id = region_id"
+                        + " WHERE p.table_schema = 'deleted_and_moved' AND is_leader = 'Yes'";
+            var cells = Answer.cells(session.run(leader).rows().getFirst());
+            var region = cells.get(1);
+            int from = Integer.parseInt(cells.get(2));
+            session.execute("ADMIN migrate_region(%s, %d, %d)".formatted(region, from, 3 - from));
+            awaitRow(session, leader, "| %s | %d |".formatted(region, 3 - from));
+
+            assertListed(session, "api");
+            assertThat(prometheus.query("PROMQL AT 30m increase(up[2m])").rows())
+                    .containsExactly("| {job=\"api\"} | 2 |");
+        }
+    }
+
+    private static void awaitRow(CaseSession session, String query, String row)
+            throws IOException, InterruptedException {
+        var clock = new SystemClock();
+        long deadline = clock.nanosAfter(Duration.ofMinutes(2));
+        while (!session.run(query).rows().contains(row) && !clock.passed(deadline)) {
+            clock.sleep(Duration.ofMillis(100));
+        }
+        assertThat(session.run(query).rows()).containsExactly(row);
     }
 }
