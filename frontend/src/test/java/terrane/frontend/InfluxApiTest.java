@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import terrane.core.rows.RegionBatch;
+import terrane.query.text.Packing;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -178,6 +180,8 @@ class InfluxApiTest {
                         frontend.post("/write", plain),
                         frontend.post("/write", text.getBytes(StandardCharsets.UTF_16LE)),
                         frontend.post("/write", Zstd.compress(plain)),
+                        frontend.post("/write", packed(plain, Packing.BZIP2)),
+                        frontend.post("/write", packed(plain, Packing.XZ)),
                         frontend.post("/write", Zstd.compress(plain), "Content-Encoding", "zstd"),
                         frontend.post(
                                 "/write",
@@ -187,6 +191,14 @@ class InfluxApiTest {
         assertThat(replies).allMatch(reply -> reply.statusCode() == 204);
         assertThat(frontend.rowCount("a")).isEqualTo(1 + 3 * replies.size());
         assertThat(frontend.sql("SHOW TABLES")).isEqualTo("[[\"a\"]]");
+    }
+
+    private static byte[] packed(byte[] plain, Packing packing) throws Exception {
+        var bytes = new ByteArrayOutputStream();
+        try (var out = packing.pack(bytes)) {
+            out.write(plain);
+        }
+        return bytes.toByteArray();
     }
 
     @Test

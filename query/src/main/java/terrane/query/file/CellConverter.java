@@ -270,6 +270,10 @@ public final class CellConverter {
         } else if (group == Group.TIME && value instanceof SqlValue.Text(String day)) {
             var time = IsoTimeParser.parseInstant(day).orElseThrow(() -> notA(day, "write a time"));
             readTime(time, true);
+        } else if (type == ColumnType.JSON
+                && value instanceof SqlValue.Bytes(byte[] document)
+                && GreptimeJson.isBinary(document)) {
+            readValue(new SqlValue.Text(GreptimeJson.text(document)));
         } else {
             if (group == Group.TEXT && value instanceof SqlValue.Bytes(byte[] text)) {
                 checkUtf8(text, 0, text.length);

@@ -89,6 +89,11 @@ public enum Packing {
         return extension;
     }
 
+    /// What [TextInput#unpackedRequest] may take of the heap, beyond small buffers.
+    public int requestHeapBytes() {
+        return this == BZIP2 || this == XZ ? TextInput.REQUEST_HEAP_BYTES_MAX : 0;
+    }
+
     public OutputStream pack(OutputStream out) throws IOException {
         return switch (this) {
             case NONE -> out;

@@ -30,7 +30,7 @@ public record TextInput(String name, Optional<Charset> charset, String advice) {
             Pattern.compile(";\\s*charset\\s*=\\s*\"?([^\\s;\"]+)", Pattern.CASE_INSENSITIVE);
 
     /// What unpacking a request may take: enough for bzip2, and for `xz -6`, the default.
-    public static final int REQUEST_HEAP_BYTES_MAX = 9 << 20;
+    static final int REQUEST_HEAP_BYTES_MAX = 9 << 20;
 
     /// Enough for `xz -9`.
     private static final int FILE_HEAP_BYTES_MAX = 65 << 20;

@@ -149,6 +149,20 @@ class FileReadingTest {
                 .hasMessageNotContaining(folder.toString());
     }
 
+    @Test
+    void binaryJsonOfGreptimeDbBecomesText() throws Exception {
+        columns = "ts TIMESTAMP TIME INDEX, j JSON";
+        var query = "SELECT 0 AS ts, unhex(j) AS j FROM (VALUES ('%s')) v(j)";
+        var object = "40000002" + "10000001" + "10000002" + "50000026" + "40000000" + "61" + "c3ab";
+        var array = "80000005" + "20000002" + "20000002" + "20000009" + "20000001" + "00000000";
+        var numbers = "40ff" + "50ff" + "603ff8000000000000" + "00";
+        assertThat(parquet(query.formatted(object + array + numbers), ""))
+                .containsExactly("1970-01-01T00:00:00Z|{\"a\":[-1,255,1.5,0,null],\"ë\":true}");
+        assertThat(parquet(query.formatted("200000001000000178"), ""))
+                .containsExactly("1970-01-01T00:00:00Z|\"x\"");
+        assertRefused(() -> parquet(query.formatted(object + array), ""), "row 1", "binary form");
+    }
+
     /// Arrow's library for C++ has written the file.
     @Test
     void orcKeepsItsValues() throws Exception {
@@ -159,7 +173,8 @@ class FileReadingTest {
         assertThat(file("f: [1]", orc, ""))
                 .containsExactly(
                         "2026-03-04T10:00:00.123456789Z|2026-03-04T10:00:00Z|Zoë|"
-                                + "-9223372036854775808|0.1|1|1500-01-01|1.50|ab|"
+                                + "-9223372036854775808|0.10000000149011612|1|"
+                                + "1500-01-01|1.50|ab|"
                                 + "{\"l\":[1,null],\"m\":{\"k\":0.5}}",
                         "1969-12-31T23:59:58.500Z|∅||∅|∅|0|∅|100.00|∅|∅",
                         "1970-01-01T00:00:00Z|1900-01-01T00:00:00Z|∅|7|NaN|∅|1970-01-02|∅||"

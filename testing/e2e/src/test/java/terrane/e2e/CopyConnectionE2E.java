@@ -92,8 +92,9 @@ class CopyConnectionE2E {
     }
 
     @Test
-    void onlyTheStatementGivesCredentials() {
-        assertThatThrownBy(() -> connect(URL, "").list(URL))
+    void onlyTheStatementGivesCredentials() throws Exception {
+        var file = Files.writeString(folder.resolve("denied"), "rows");
+        assertThatThrownBy(() -> connect(URL, "").upload(URL + "denied", file))
                 .isInstanceOf(TerraneException.Rejected.class)
                 .hasMessageContaining("does not use the server's credentials");
         assertThatThrownBy(() -> connect(URL, KEYS.replace("-secret", "-wrong")).list(URL))

@@ -221,9 +221,7 @@ public final class ApiCall {
         if (packing == Packing.NONE) {
             return bytes;
         }
-        // Only these two unpack with megabytes of the heap.
-        boolean isHeavy = packing == Packing.BZIP2 || packing == Packing.XZ;
-        long heapBytes = isHeavy ? TextInput.REQUEST_HEAP_BYTES_MAX : 0;
+        long heapBytes = packing.requestHeapBytes();
         try {
             release();
             long size = unpackedSize(bytes, heapBytes);

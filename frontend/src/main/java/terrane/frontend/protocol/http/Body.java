@@ -35,7 +35,7 @@ record Body(byte[] bytes, int length, MemoryLimiter.Reservation hold, BodyBuffer
 
     /// How long a request waits for memory before it is refused. Meanwhile its body waits in the
     /// network, which slows the client down. Clients wait ten seconds or more for a reply.
-    private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(5);
+    static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(5);
 
     /// @throws TerraneException.Rejected if it is too large or cannot be read or unpacked
     /// @throws TerraneException.Unavailable if the frontend has no memory for it in time

@@ -10,6 +10,7 @@ import terrane.core.TerraneException;
 import terrane.core.bytes.Utf8;
 import terrane.core.time.Clock;
 import terrane.query.text.ByteOrderMark;
+import terrane.query.text.Packing;
 import terrane.query.text.TextInput;
 
 import java.io.ByteArrayInputStream;
@@ -42,8 +43,9 @@ final class LineBody {
         var body =
                 Body.read(
                         request, response, isZstd ? "identity" : encoding, budget, clock, buffers);
-        if (isZstd || isPacked(body)) {
-            body = convert(body, TextInput::unpacked);
+        var packing = Packing.of(Arrays.copyOf(body.bytes(), Math.min(16, body.length())));
+        if (isZstd || packing != Packing.NONE) {
+            body = unpack(body, packing);
         }
         var type = request.headers().value(HeaderNames.CONTENT_TYPE).orElse("");
         return isOtherEncoding(body, type)
@@ -51,11 +53,21 @@ final class LineBody {
                 : body;
     }
 
-    /// The first two bytes of gzip and of zstd are no UTF-8.
-    private static boolean isPacked(Body body) {
-        byte[] bytes = body.bytes();
-        return (bytes[0] == 0x1f && bytes[1] == (byte) 0x8b)
-                || (bytes[0] == 0x28 && bytes[1] == (byte) 0xb5);
+    /// Closes the given body.
+    private Body unpack(Body packed, Packing packing) throws InterruptedException {
+        try (var _ = reserve(packed, packing.requestHeapBytes())) {
+            return convert(packed, TextInput::unpackedRequest);
+        }
+    }
+
+    /// Closes the given body if it fails.
+    private MemoryLimiter.Reservation reserve(Body body, long bytes) throws InterruptedException {
+        try {
+            return budget.reserve(bytes, clock, Body.MEMORY_TIMEOUT);
+        } catch (TerraneException | InterruptedException e) {
+            body.close();
+            throw e;
+        }
     }
 
     /// Some HTTP libraries name ISO-8859-1 whatever they send, so UTF-8 stays UTF-8.

@@ -98,6 +98,7 @@ public final class SessionVariables {
                     client_encoding UTF8
                     client_min_messages notice
                     DateStyle ISO, MDY
+                    default_table_access_method heap
                     default_transaction_isolation read uncommitted
                     default_transaction_read_only off
                     escape_string_warning on

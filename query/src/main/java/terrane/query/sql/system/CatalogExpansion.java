@@ -276,9 +276,17 @@ public final class CatalogExpansion {
         return changed(call, value(value.get()));
     }
 
-    /// Other settings, which are DuckDB's, stay for `QueryAnalyzer` to refuse.
+    /// Other settings, which are DuckDB's, stay for `QueryAnalyzer` to refuse. Drivers cast a
+    /// parameter, and it is NULL while they ask for the types of the result.
     private JsonNode setting(ObjectNode call) {
-        String name = argument(call).path("literal").path("text").asString("");
+        var given = argument(call);
+        while (given.path("class").asString("").equals("CAST")) {
+            given = given.path("child");
+        }
+        if (given.path("literal").path("kind").asString("").startsWith("NULL")) {
+            return changed(call, argument(call));
+        }
+        String name = given.path("literal").path("text").asString("");
         var value =
                 name.equalsIgnoreCase("search_path")
                         ? Optional.of(scope.schema())

@@ -74,6 +74,8 @@ class SystemCatalogTest {
             select polname from pg_policy where polroles = '{0}'|[]
             select string_agg(word, ',') from pg_catalog.pg_get_keywords() where word <> all \
             ('{clone,kill,snapshot}'::text[])|[[undrop]]
+            select current_setting('default_table_access_method'::varchar), \
+            current_setting(null::varchar) is null|[[heap, true]]
             select setting from pg_settings where name = 'DateStyle'|[[ISO, MDY]]
             select @@session.auto_increment_increment as a, @@version_comment|[[1, Terrane]]
             with pg_class as (select 7 as relname) select relname from pg_class|[[7]]
