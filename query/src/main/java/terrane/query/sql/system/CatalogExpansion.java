@@ -277,13 +277,14 @@ public final class CatalogExpansion {
     }
 
     /// Other settings, which are DuckDB's, stay for `QueryAnalyzer` to refuse. Drivers cast a
-    /// parameter, and it is NULL while they ask for the types of the result.
+    /// parameter, and it has no value while they ask for the types of the result.
     private JsonNode setting(ObjectNode call) {
         var given = argument(call);
         while (given.path("class").asString("").equals("CAST")) {
             given = given.path("child");
         }
-        if (given.path("literal").path("kind").asString("").startsWith("NULL")) {
+        if (given.path("class").asString("").equals("PARAMETER")
+                || given.path("literal").path("kind").asString("").startsWith("NULL")) {
             return changed(call, argument(call));
         }
         String name = given.path("literal").path("text").asString("");

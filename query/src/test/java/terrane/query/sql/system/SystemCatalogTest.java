@@ -15,6 +15,7 @@ import terrane.core.TerraneException;
 import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
 import terrane.duckdb.DuckDatabase;
+import terrane.query.execute.SelectDescription;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.result.CollectedRows;
 import terrane.query.result.QueryResult;
@@ -26,6 +27,7 @@ import terrane.query.sql.parse.Statement;
 import terrane.query.sql.parse.StatementParser;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.Optional;
 
@@ -147,6 +149,20 @@ class SystemCatalogTest {
     @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = ANSWERS)
     void questionsOfClientsAreAnswered(String sql, String rows) throws Exception {
         assertThat(run(sql).rows().toString()).isEqualTo(rows);
+    }
+
+    @Test
+    void settingThatAParameterNamesIsDescribedAsText() throws Exception {
+        var plan =
+                new SelectPlanner(database)
+                        .plan(
+                                "select current_setting($1::varchar) as s",
+                                TableName.SCHEMA,
+                                ZoneOffset.UTC,
+                                CLUSTER.tables(),
+                                new SessionVariables());
+        var described = SelectDescription.of(database, plan, Duration.ofMinutes(1));
+        assertThat(described.parameters()).containsExactly("VARCHAR");
     }
 
     @Test
