@@ -167,7 +167,12 @@ public final class Catalog {
     }
 
     public void encode(ByteWriter out) {
-        CatalogCodec.encode(this, out);
+        CatalogCodec.encode(this, access, out);
+    }
+
+    /// Encodes the catalog as if it had no users.
+    public void encodeWithoutUsers(ByteWriter out) {
+        CatalogCodec.encode(this, Access.OPEN, out);
     }
 
     /// @throws terrane.core.TerraneException.Corrupt if the bytes are not a catalog

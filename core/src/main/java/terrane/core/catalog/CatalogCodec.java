@@ -29,7 +29,7 @@ final class CatalogCodec {
 
     private CatalogCodec() {}
 
-    static void encode(Catalog catalog, ByteWriter out) {
+    static void encode(Catalog catalog, Access access, ByteWriter out) {
         if (catalog.formatLevel.equals(FormatLevel.RELEASE_2)) {
             out.u8(FORM_WITHOUT_LEVEL);
         } else {
@@ -60,7 +60,7 @@ final class CatalogCodec {
                 });
         out.list(catalog.drains.values(), OrderCodec::drain);
         out.list(catalog.maintenance.values(), OrderCodec::maintenance);
-        out.list(catalog.access.users(), AccessCodec::user).varint(catalog.accessVersion);
+        out.list(access.users(), AccessCodec::user).varint(catalog.accessVersion);
         catalog.balancePolicy.encode(out);
         objects(out, catalog);
     }

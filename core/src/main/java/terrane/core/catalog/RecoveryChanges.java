@@ -66,10 +66,6 @@ public final class RecoveryChanges {
                 .orElse(table.schema());
     }
 
-    public static void forgetUsers(Catalog catalog) {
-        catalog.access = Access.OPEN;
-    }
-
     /// Call this once.
     ///
     /// @param era above every era that the cluster has begun

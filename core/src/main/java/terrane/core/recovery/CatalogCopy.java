@@ -28,7 +28,7 @@ public record CatalogCopy(
         byte[] content =
                 switch (mode) {
                     case ALL -> encode(catalog);
-                    case WITHOUT_USERS -> withoutUsers(encode(catalog));
+                    case WITHOUT_USERS -> withoutUsers(catalog);
                     case OFF -> new byte[0];
                 };
         return new CatalogCopy(
@@ -46,10 +46,10 @@ public record CatalogCopy(
         return out.toBytes();
     }
 
-    private static byte[] withoutUsers(byte[] content) {
-        var catalog = Catalog.decode(new ByteReader(content));
-        RecoveryChanges.forgetUsers(catalog);
-        return encode(catalog);
+    private static byte[] withoutUsers(Catalog catalog) {
+        var out = new ByteWriter();
+        catalog.encodeWithoutUsers(out);
+        return out.toBytes();
     }
 
     public boolean hasCatalog() {
