@@ -9,7 +9,6 @@ import terrane.core.Randomness;
 import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.WalOffset;
-import terrane.core.access.Access;
 import terrane.core.partition.PartitionRule;
 import terrane.core.recovery.Era;
 import terrane.core.recovery.RegionEvidence;
