@@ -30,12 +30,18 @@ import java.util.concurrent.LinkedBlockingQueue;
 class TcpTransportTest {
     private static final Address ANY = new Address("127.0.0.1", 0);
     private static final Duration LONG = Duration.ofSeconds(30);
-    private static final Duration KEEPALIVE_TIMEOUT = Duration.ofMillis(300);
+    private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(1);
 
     private final SystemClock clock = new SystemClock();
-    private final TcpTransport transport = new TcpTransport(clock, KEEPALIVE_TIMEOUT);
+    private TcpTransport transport = new TcpTransport(clock);
     private final BlockingQueue<Transport.Channel> accepted = new LinkedBlockingQueue<>();
     private final CountDownLatch done = new CountDownLatch(1);
+
+    /// Only for tests of silence, because a busy machine is silent too.
+    private void useShortKeepalive() {
+        transport.close();
+        transport = new TcpTransport(clock, KEEPALIVE_TIMEOUT);
+    }
 
     private Transport.Listener listen() {
         return transport.listen(
@@ -84,6 +90,7 @@ class TcpTransportTest {
 
     @Test
     void receiverThatDoesNotReceiveStopsTheSenderAndStaysConnected() throws InterruptedException {
+        useShortKeepalive();
         var client = transport.dial(listen().address(), LONG);
         var server = accepted.take();
         var message = new byte[100_000];
@@ -102,6 +109,7 @@ class TcpTransportTest {
 
     @Test
     void idleChannelStaysOpen() throws InterruptedException {
+        useShortKeepalive();
         var client = transport.dial(listen().address(), LONG);
         var server = accepted.take();
         clock.sleep(
@@ -112,6 +120,7 @@ class TcpTransportTest {
 
     @Test
     void cutOffPeerIsNoticedBySilence() throws Exception {
+        useShortKeepalive();
         var listener = listen();
         try (var relay = new Relay(listener.address())) {
             var client = transport.dial(relay.address(), LONG);
