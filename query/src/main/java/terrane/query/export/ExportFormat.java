@@ -20,8 +20,8 @@ public record ExportFormat(FileFormat format, Packing packing, FileOptions optio
 
     /// @throws TerraneException.Rejected if an option does not fit the format or the others
     public static ExportFormat of(String path, FileOptions options) {
-        var format =
-                options.format().or(() -> FileFormat.ofFileName(path)).orElse(FileFormat.PARQUET);
+        var byName = FileFormat.ofFileName(path).filter(FORMATS::contains);
+        var format = options.format().or(() -> byName).orElse(FileFormat.PARQUET);
         options.checkFor(format);
         var packing =
                 Packing.named(
