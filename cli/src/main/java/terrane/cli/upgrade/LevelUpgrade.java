@@ -35,6 +35,8 @@ final class LevelUpgrade {
     private static final Duration MARK_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
+    private static final String OLD_LEADER = "the metasrv leader runs an older release";
+
     private final ClusterLocation location;
     private final ConnectionOptions connection;
     private final Screen screen;
@@ -82,7 +84,11 @@ final class LevelUpgrade {
         var metasrvs = settings.members().stream().map(Member::http).toList();
         try (var admin = new AdminClient(metasrvs, security(settings), clock)) {
             var report = awaitReport(admin);
-            new FormatLevel(report.path("program_level").asInt()).checkKnown("the metasrv leader");
+            var ofLeader = new FormatLevel(report.path("program_level").asInt());
+            ofLeader.checkKnown("the metasrv leader");
+            if (!ofLeader.isAtLeast(FormatLevel.CURRENT)) {
+                throw notYet(OLD_LEADER);
+            }
             if (!report.path("obstacles").isEmpty()) {
                 report.path("obstacles")
                         .forEach(obstacle -> screen.line("  " + obstacle.path("text").asString()));
@@ -97,9 +103,7 @@ final class LevelUpgrade {
     private JsonNode awaitReport(AdminClient admin) throws InterruptedException {
         long deadline = clock.nanosAfter(OBSTACLE_TIMEOUT);
         while (true) {
-            var report =
-                    admin.format()
-                            .orElseThrow(() -> notYet("the metasrv leader runs an older release"));
+            var report = admin.format().orElseThrow(() -> notYet(OLD_LEADER));
             var obstacles = report.path("obstacles");
             if (obstacles.isEmpty()
                     || clock.passed(deadline)
