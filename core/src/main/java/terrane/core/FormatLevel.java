@@ -19,8 +19,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Has native histograms, downsampling, and any number of metric names.
     public static final FormatLevel METRICS = new FormatLevel(4);
 
+    /// Has the forms that make many series and ordinary SQL cheap.
+    public static final FormatLevel SERIES = new FormatLevel(5);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = METRICS;
+    public static final FormatLevel CURRENT = SERIES;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.
