@@ -266,9 +266,13 @@ public final class ManifestStore {
     }
 
     /// Pruning frees numbers below the last claim. A writer that has been paused since before that
-    /// claim can create such a number. So a version counts only if there is none above it.
+    /// claim can create such a number. So a version counts only if there is none above it. Names
+    /// sort as their numbers do, so the listing can begin after this version. Reading only the next
+    /// number would not do: it may have been pruned too.
     private ManifestWriteResult resolveSuccess(Manifest next) throws InterruptedException {
-        boolean isLatest = versions().stream().allMatch(version -> version <= next.version());
+        boolean isLatest =
+                store.listAfter(paths.manifestFolder(), paths.manifest(next.version())).stream()
+                        .noneMatch(object -> paths.versionOf(object.name()).isPresent());
         return isLatest
                 ? new ManifestWriteResult.Created(next)
                 : resolveLoss(next, latest().orElse(next));

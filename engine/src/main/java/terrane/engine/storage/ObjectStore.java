@@ -81,6 +81,12 @@ public interface ObjectStore extends AutoCloseable {
     /// Lists all objects whose names start with `prefix`, in order of their names.
     List<ObjectInfo> list(String prefix) throws InterruptedException;
 
+    /// As [#list], but only the names that sort after `name`, which need not exist. A store that
+    /// can begin a listing there does not send the others.
+    default List<ObjectInfo> listAfter(String prefix, String name) throws InterruptedException {
+        return list(prefix).stream().filter(object -> object.name().compareTo(name) > 0).toList();
+    }
+
     /// Deletes an object; no error if there is none.
     void delete(String name) throws InterruptedException;
 

@@ -17,6 +17,7 @@ import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
@@ -35,6 +36,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 
 /// Stores objects in a bucket on S3, or on a store with the same API.
 ///
@@ -329,14 +331,27 @@ public final class S3ObjectStore implements ObjectStore {
     @Override
     public List<ObjectInfo> list(String namePrefix) throws InterruptedException {
         var keyPrefix = prefix + use.prefix(namePrefix);
-        return requests.run("list", namePrefix, () -> listKeys(keyPrefix));
+        return requests.run("list", namePrefix, () -> listKeys(r -> r.prefix(keyPrefix)));
     }
 
-    private List<ObjectInfo> listKeys(String keyPrefix) {
+    @Override
+    public List<ObjectInfo> listAfter(String namePrefix, String name) throws InterruptedException {
+        var keyPrefix = prefix + use.prefix(namePrefix);
+        var after = key(name);
+        var found =
+                requests.run(
+                        "list",
+                        namePrefix,
+                        () -> listKeys(r -> r.prefix(keyPrefix).startAfter(after)));
+        // A store may ignore start-after.
+        return found.stream().filter(object -> object.name().compareTo(name) > 0).toList();
+    }
+
+    private List<ObjectInfo> listKeys(Consumer<ListObjectsV2Request.Builder> keys) {
         var found = new ArrayList<ObjectInfo>();
         for (var object :
                 retryingClient
-                        .listObjectsV2Paginator(r -> r.bucket(bucket).prefix(keyPrefix))
+                        .listObjectsV2Paginator(r -> keys.accept(r.bucket(bucket)))
                         .contents()) {
             found.add(
                     new ObjectInfo(

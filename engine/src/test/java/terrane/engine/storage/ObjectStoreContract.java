@@ -130,6 +130,20 @@ public abstract class ObjectStoreContract {
     }
 
     @Test
+    void listingCanBeginAfterAName() throws InterruptedException {
+        for (String name : List.of("r/m/01", "r/m/02", "r/m/04", "r/m/10", "r/n/01")) {
+            store.create(name, bytes(name));
+        }
+        for (String after : List.of("r/m/02", "r/m/03")) {
+            assertThat(store.listAfter("r/m/", after))
+                    .extracting(ObjectStore.ObjectInfo::name)
+                    .containsExactly("r/m/04", "r/m/10");
+        }
+        assertThat(store.listAfter("r/m/", "r/m/00")).isEqualTo(store.list("r/m/"));
+        assertThat(store.listAfter("r/m/", "r/m/10")).isEmpty();
+    }
+
+    @Test
     void listingIsNotCutOff() throws InterruptedException {
         for (int i = 0; i < 1050; i++) { // S3 returns 1,000 at a time
             store.create("many/%04d".formatted(i), bytes("x"));
