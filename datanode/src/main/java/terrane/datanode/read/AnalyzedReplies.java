@@ -6,6 +6,7 @@ import terrane.engine.manifest.Manifest;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionData;
 import terrane.engine.region.SourceFile;
+import terrane.engine.storage.StoreTraffic;
 import terrane.wire.Reply;
 import terrane.wire.message.RegionRequest.ReadStatistics;
 import terrane.wire.message.RegionRequest.RegionStatistics;
@@ -23,6 +24,7 @@ public final class AnalyzedReplies implements ReplySink {
     private final Clock clock;
     private final long beganNanos;
     private final Map<RegionId, ReadRegion> regions = new LinkedHashMap<>();
+    private final StoreTraffic traffic = new StoreTraffic();
     private long readingNanos;
     private long sendingNanos;
 
@@ -57,6 +59,15 @@ public final class AnalyzedReplies implements ReplySink {
                     rowsRead,
                     Math.max(0, stored + inMemory - rowsRead));
         }
+    }
+
+    /// Counts what is fetched for the request.
+    public StoreTraffic traffic() {
+        return traffic;
+    }
+
+    ReplySink unmeasured() {
+        return replies;
     }
 
     /// Notes which files of a region are read.

@@ -8,13 +8,15 @@ import terrane.core.TerraneException;
 import terrane.core.scan.ScanRequest;
 import terrane.core.time.Clock;
 import terrane.datanode.read.AnalyzedReplies;
+import terrane.datanode.read.LimitSearch;
+import terrane.datanode.read.ReadFiles;
 import terrane.datanode.read.RegionRead;
 import terrane.datanode.replica.RegionMap;
 import terrane.datanode.replica.RegionReplica;
 import terrane.datanode.write.WriteBufferManager;
+import terrane.engine.fetch.FileFetcher;
+import terrane.engine.fetch.QueryFiles;
 import terrane.engine.manifest.FileThinning;
-import terrane.engine.manifest.Manifest;
-import terrane.engine.manifest.RegionPaths;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionData;
 import terrane.engine.region.RegionEngine;
@@ -38,7 +40,6 @@ import terrane.wire.rpc.RpcPeer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Handles the requests of frontends: writes, scans, and questions about a region's state.
@@ -61,6 +62,8 @@ public final class RegionRequestHandler implements RequestHandler {
     private final WriteBufferManager writeBuffers;
     private final RegionEngine engine;
     private final FileCache cache;
+    private final FileFetcher fetcher;
+    private final LimitSearch limits;
     private final Load load;
     private final MemoryLimiter promqlMemory = QueryMemory.newLimiter();
     private final Clock clock;
@@ -85,6 +88,8 @@ public final class RegionRequestHandler implements RequestHandler {
         this.writeBuffers = writeBuffers;
         this.engine = engine;
         this.cache = cache;
+        this.fetcher = new FileFetcher(cache);
+        this.limits = new LimitSearch(engine, cache, fetcher);
         this.load = load;
         this.clock = clock;
     }
@@ -156,10 +161,9 @@ public final class RegionRequestHandler implements RequestHandler {
             throws InterruptedException {
         var replica = regionMap.get(query.region());
         checkIncarnation(replica, query.leader());
-        var read = RegionRead.ofLeader(replica, query);
-        var open = new ArrayList<FileCache.Handle>();
-        try {
-            var region = sources(read, open);
+        var read = limits.narrow(RegionRead.ofLeader(replica, query), stepBytesMax(), parts);
+        try (var open = new ReadFiles(fetcher, parts)) {
+            var region = sources(read, open, false);
             switch (read.request()) {
                 case RegionRequest.Evaluate evaluate -> {
                     try (var memory = new QueryMemory(promqlMemory)) {
@@ -187,8 +191,6 @@ public final class RegionRequestHandler implements RequestHandler {
             }
             countScanned(parts, replica, read.view(), region);
             replica.recordQuery(query, read.view().schema());
-        } finally {
-            open.forEach(FileCache.Handle::close);
         }
     }
 
@@ -199,10 +201,11 @@ public final class RegionRequestHandler implements RequestHandler {
         if (read.isEmpty()) {
             return;
         }
-        var open = new ArrayList<FileCache.Handle>();
-        try {
-            var region = sources(read.get(), open);
-            switch (read.get().request()) {
+        ReplySink nobody = _ -> {};
+        var narrowed = limits.narrow(read.get(), stepBytesMax(), nobody);
+        try (var open = new ReadFiles(fetcher, nobody)) {
+            var region = sources(narrowed, open, true);
+            switch (narrowed.request()) {
                 case RegionRequest.Evaluate evaluate -> {
                     try (var memory = new QueryMemory(promqlMemory)) {
                         evaluate(evaluate, region, memory);
@@ -221,14 +224,12 @@ public final class RegionRequestHandler implements RequestHandler {
                     }
                 }
             }
-        } finally {
-            open.forEach(FileCache.Handle::close);
         }
     }
 
-    /// @param open gets the files that the caller must close
+    /// @param isWarming whether the files must come into the cache
     private RegionEngine.RegionSources sources(
-            RegionRead<RegionRequest.DirectQuery> read, List<FileCache.Handle> open)
+            RegionRead<RegionRequest.DirectQuery> read, ReadFiles open, boolean isWarming)
             throws InterruptedException {
         var view = read.view();
         var rows =
@@ -239,7 +240,13 @@ public final class RegionRequestHandler implements RequestHandler {
                     case RegionRequest.SelectRows select -> select.request().rows();
                     case RegionRequest.SelectText select -> select.request().rows();
                 };
-        var files = openAll(read.replica(), rows, view, open);
+        // Only SQL can be answered by a scan in steps instead.
+        boolean hasSteps = !(read.request() instanceof RegionRequest.Evaluate);
+        var need =
+                isWarming
+                        ? ReadFiles.ofLocal(rows, view.schema())
+                        : ReadFiles.ofJava(rows, view.schema(), hasSteps);
+        var files = openAll(read.replica(), rows, view, need, open);
         return new RegionEngine.RegionSources(view.schema(), files, view.memtables());
     }
 
@@ -300,8 +307,7 @@ public final class RegionRequestHandler implements RequestHandler {
     ///   that the query reads. The frontend scans the regions instead, which goes step by step
     void query(RegionRequest.Query query, ReplySink parts) throws InterruptedException {
         check(query);
-        var open = new ArrayList<FileCache.Handle>();
-        try {
+        try (var open = new ReadFiles(fetcher, parts)) {
             var relations = new ArrayList<RegionEngine.Relation>();
             for (var relation : query.relations()) {
                 var regions = new ArrayList<RegionEngine.RegionSources>();
@@ -312,7 +318,13 @@ public final class RegionRequestHandler implements RequestHandler {
                     var read = RegionRead.ofLeader(replica, led.epoch(), spec);
                     var view = read.view();
                     spec = read.request();
-                    var files = openAll(replica, spec, view, open);
+                    var files =
+                            openAll(
+                                    replica,
+                                    spec,
+                                    view,
+                                    ReadFiles.ofLocal(spec, view.schema()),
+                                    open);
                     replica.traffic().countScanned(rowCount(files, view));
                     if (parts instanceof AnalyzedReplies analyzed) {
                         analyzed.addFiles(led.region(), view, files);
@@ -326,8 +338,6 @@ public final class RegionRequestHandler implements RequestHandler {
             try (var result = engine.query(query.sql(), relations, query.isReadOnce())) {
                 var _ = send(result, parts);
             }
-        } finally {
-            open.forEach(FileCache.Handle::close);
         }
     }
 
@@ -350,11 +360,12 @@ public final class RegionRequestHandler implements RequestHandler {
             RegionReplica replica,
             ScanRequest spec,
             RegionData.View view,
-            List<FileCache.Handle> open)
+            QueryFiles.Need need,
+            ReadFiles open)
             throws InterruptedException {
         var whole = ScanStep.divide(spec.times(), view.files(), Long.MAX_VALUE).getFirst();
         try {
-            return open(replica, whole, ScanStep.columns(spec, view.schema()), open);
+            return open.open(replica.region(), whole, need);
         } catch (TerraneException.Unavailable e) {
             if (e.code() != ErrorCode.OVERLOADED) {
                 throw e;
@@ -384,15 +395,17 @@ public final class RegionRequestHandler implements RequestHandler {
         var read = RegionRead.ofLeader(replica, scan.epoch(), scan.spec());
         var view = read.view();
         var spec = read.request();
-        var columns = ScanStep.columns(spec, view.schema());
-        long stepBytesMax = cache.usage().bytesMax() / STEPS_IN_CACHE;
+        var need = ReadFiles.ofLocal(spec, view.schema());
+        var steps =
+                limits.canSaveFetches(read, spec)
+                        ? ScanStep.growing(spec.times(), view.files(), stepBytesMax(), false)
+                        : ScanStep.divide(spec.times(), view.files(), stepBytesMax());
         long limit = spec.limit();
-        for (var step : ScanStep.divide(spec.times(), view.files(), stepBytesMax)) {
+        for (var step : steps) {
             var stepSpec =
                     new ScanRequest(spec.columnIds(), step.times(), spec.predicates(), limit);
-            var open = new ArrayList<FileCache.Handle>();
-            try {
-                var files = open(replica, step, columns, open);
+            try (var open = new ReadFiles(fetcher, parts)) {
+                var files = open.open(replica.region(), step, need);
                 replica.traffic().countScanned(rowCount(files, view));
                 if (parts instanceof AnalyzedReplies analyzed) {
                     analyzed.addFiles(scan.region(), view, files);
@@ -401,8 +414,6 @@ public final class RegionRequestHandler implements RequestHandler {
                     long rows = send(result, parts);
                     limit = limit == ScanRequest.NO_LIMIT ? limit : limit - rows;
                 }
-            } finally {
-                open.forEach(FileCache.Handle::close);
             }
             if (limit <= 0) {
                 return;
@@ -410,23 +421,7 @@ public final class RegionRequestHandler implements RequestHandler {
         }
     }
 
-    /// Downloads files into the cache. If they would take much of it, downloads only the columns
-    /// that are needed of files that are not there yet.
-    private List<SourceFile> open(
-            RegionReplica replica, ScanStep step, Set<Integer> columns, List<FileCache.Handle> open)
-            throws InterruptedException {
-        long sizeBytes = step.files().stream().mapToLong(Manifest.DataFile::sizeBytes).sum();
-        boolean isLarge = sizeBytes > cache.usage().bytesMax() / 2;
-        var objects = new RegionPaths(replica.region());
-        var sources = new ArrayList<SourceFile>();
-        for (var file : step.files()) {
-            var object = objects.object(file);
-            open.add(
-                    isLarge
-                            ? cache.openColumns(object, file.sizeBytes(), columns)
-                            : cache.open(object, file.sizeBytes(), columns));
-            sources.add(new SourceFile(open.getLast().path(), file));
-        }
-        return sources;
+    private long stepBytesMax() {
+        return cache.bytesMax() / STEPS_IN_CACHE;
     }
 }

@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Reads ranges of bytes of one data file, from any thread.
 public interface RangeReader extends Closeable {
@@ -17,9 +18,13 @@ public interface RangeReader extends Closeable {
     /// @throws java.io.EOFException if the file is shorter
     void read(long position, byte[] target, int length) throws IOException;
 
-    /// Reads a local file. An interrupted thread does not close it for others, as it would a
-    /// [java.nio.channels.FileChannel].
+    /// Reads a local file, or one that is [Served]. An interrupted thread does not close it for
+    /// others, as it would a [java.nio.channels.FileChannel].
     static RangeReader open(Path path) throws IOException {
+        var served = Served.READERS.get(path);
+        if (served != null) {
+            return served;
+        }
         var file = new RandomAccessFile(path.toFile(), "r");
         return new RangeReader() {
             @Override
@@ -45,5 +50,25 @@ public interface RangeReader extends Closeable {
                 file.close();
             }
         };
+    }
+
+    /// Paths that name no local file, and for which [RangeReader#open] returns another reader.
+    /// Scans in Java so read a file in shared storage as they read a local one. DuckDB cannot open
+    /// them.
+    final class Served {
+        private static final ConcurrentHashMap<Path, RangeReader> READERS =
+                new ConcurrentHashMap<>();
+
+        private Served() {}
+
+        /// @param path one that no other caller uses
+        /// @param reader is shared by all who open the path, so closing it must do nothing
+        public static void add(Path path, RangeReader reader) {
+            READERS.put(path, reader);
+        }
+
+        public static void remove(Path path) {
+            READERS.remove(path);
+        }
     }
 }

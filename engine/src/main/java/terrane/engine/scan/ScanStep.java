@@ -52,6 +52,40 @@ public record ScanStep(TimeRange times, List<Manifest.DataFile> files) {
         return steps;
     }
 
+    /// Divides a scan that may end early. The first step has as few files as possible, and each
+    /// further one about four times as many, so that few rounds of fetches reach any file.
+    ///
+    /// @param bytesMax as for [#divide]
+    /// @return at least one step; together they have the whole range
+    public static List<ScanStep> growing(
+            TimeRange times, List<Manifest.DataFile> files, long bytesMax, boolean isNewestFirst) {
+        var smallest = divide(times, files, 0);
+        var steps = new ArrayList<ScanStep>();
+        var inStep = new ArrayList<ScanStep>();
+        long bytes = 0;
+        long partsMax = 1;
+        for (var part : isNewestFirst ? smallest.reversed() : smallest) {
+            long partBytes = part.files().stream().mapToLong(Manifest.DataFile::sizeBytes).sum();
+            if (!inStep.isEmpty() && (inStep.size() == partsMax || bytes + partBytes > bytesMax)) {
+                steps.add(join(isNewestFirst ? inStep.reversed() : inStep));
+                partsMax = 4L * inStep.size();
+                inStep.clear();
+                bytes = 0;
+            }
+            inStep.add(part);
+            bytes += partBytes;
+        }
+        steps.add(join(isNewestFirst ? inStep.reversed() : inStep));
+        return steps;
+    }
+
+    /// @param steps adjacent, the oldest first
+    private static ScanStep join(List<ScanStep> steps) {
+        return new ScanStep(
+                new TimeRange(steps.getFirst().times().from(), steps.getLast().times().to()),
+                steps.stream().flatMap(step -> step.files().stream()).toList());
+    }
+
     /// The columns that a scan may read: those that it names, and those by which rows are merged.
     public static Set<Integer> columns(ScanRequest spec, TableSchema schema) {
         var needed = new HashSet<>(spec.columnIds());

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,18 +20,33 @@ import java.util.Set;
 /// other, because it reads only the columns that a query needs.
 ///
 /// @param extents what to copy, in order and without overlaps
-record ColumnCopy(ObjectStore store, String object, long sizeBytes, List<Extent> extents) {
+record ColumnCopy(
+        ObjectStore store,
+        String object,
+        long sizeBytes,
+        List<Extent> extents,
+        StoreTraffic traffic) {
     /// Some 20 ms of a fast connection, which is what a request takes anyway.
     private static final int READ_BYTES = 4 << 20;
+
+    private static final int READS_AT_ONCE = 4;
+
+    /// A gap of this size costs less than another request.
+    private static final int GAP_BYTES_MAX = 256 << 10;
 
     /// Reads the footer.
     ///
     /// @param sizeBytes of the whole file, as the manifest says
     /// @throws TerraneException.Corrupt if the object does not exist or is damaged
-    static ColumnCopy plan(ObjectStore store, String object, long sizeBytes, Set<Integer> fieldIds)
+    static ColumnCopy plan(
+            ObjectStore store,
+            String object,
+            long sizeBytes,
+            Set<Integer> fieldIds,
+            StoreTraffic traffic)
             throws InterruptedException {
         var extents = new ArrayList<Extent>();
-        try (var file = new ObjectRangeReader(store, object, sizeBytes, _ -> {})) {
+        try (var file = new ObjectRangeReader(store, object, sizeBytes, traffic::addRequest)) {
             var footer = ParquetFooter.read(file);
             fieldIds.forEach(fieldId -> extents.addAll(footer.extents(fieldId)));
             extents.add(footer.tail(file));
@@ -43,16 +59,19 @@ record ColumnCopy(ObjectStore store, String object, long sizeBytes, List<Extent>
             throw new TerraneException.Corrupt(
                     ErrorCode.CORRUPT_FILE, "data file has a wrong footer: object=" + object, e);
         }
-        return new ColumnCopy(store, object, sizeBytes, merged(extents));
+        // Gaps take room in the cache, so those of small files are smaller.
+        long gapBytesMax = Math.min(GAP_BYTES_MAX, sizeBytes / 1_000);
+        return new ColumnCopy(store, object, sizeBytes, merged(extents, gapBytesMax), traffic);
     }
 
     /// The row groups of a column stand one behind the other, and so do many columns.
-    private static List<Extent> merged(List<Extent> extents) {
+    private static List<Extent> merged(List<Extent> extents, long gapBytesMax) {
         extents.sort(Comparator.comparingLong(Extent::start));
         var merged = new ArrayList<Extent>();
         for (var extent : extents) {
-            if (!merged.isEmpty() && merged.getLast().end() == extent.start()) {
-                merged.add(new Extent(merged.removeLast().start(), extent.end()));
+            if (!merged.isEmpty() && extent.start() - merged.getLast().end() <= gapBytesMax) {
+                var last = merged.removeLast();
+                merged.add(new Extent(last.start(), Math.max(last.end(), extent.end())));
             } else {
                 merged.add(extent);
             }
@@ -69,24 +88,33 @@ record ColumnCopy(ObjectStore store, String object, long sizeBytes, List<Extent>
     void write(Path target) throws IOException, InterruptedException {
         try (var file = new RandomAccessFile(target.toFile(), "rw")) {
             file.setLength(sizeBytes);
+
+            var reads = new ArrayList<Transfers.Transfer>();
             for (var extent : extents) {
-                file.seek(extent.start());
                 for (long at = extent.start(); at < extent.end(); at += READ_BYTES) {
-                    file.write(read(at, (int) Math.min(READ_BYTES, extent.end() - at)));
+                    long position = at;
+                    int length = (int) Math.min(READ_BYTES, extent.end() - at);
+                    reads.add(() -> copy(position, length, file));
                 }
             }
+            Transfers.runAll(reads, READS_AT_ONCE);
         }
     }
 
-    private byte[] read(long position, int length) throws InterruptedException {
-        return store.read(object, position, length)
-                .filter(bytes -> bytes.length == length)
-                .orElseThrow(() ->
-                        TerraneException.corrupt(
-                                ErrorCode.CORRUPT_FILE,
-                                "data file is not in the store, or shorter than the manifest says:"
-                                        + " object=%s sizeBytes=%d",
-                                object,
-                                sizeBytes));
+    private void copy(long position, int length, RandomAccessFile file)
+            throws InterruptedException {
+        byte[] bytes = new StoredFile(object, sizeBytes).read(store, position, length, traffic);
+        synchronized (file) {
+            try {
+                file.seek(position);
+                file.write(bytes);
+            } catch (IOException e) {
+                throw new TerraneException.Unavailable(
+                        ErrorCode.FOLDER_FAILED,
+                        "file cache cannot copy columns: object=%s error=%s".formatted(object, e),
+                        Duration.ofSeconds(1),
+                        e);
+            }
+        }
     }
 }

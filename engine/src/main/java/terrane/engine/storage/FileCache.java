@@ -137,6 +137,12 @@ public final class FileCache implements AutoCloseable {
     /// @throws TerraneException.Corrupt with code CORRUPT_FILE if the object does not exist or has
     ///   another size
     public Handle open(String objectName, long sizeBytes) throws InterruptedException {
+        return open(objectName, sizeBytes, new StoreTraffic());
+    }
+
+    /// As [#open(String, long)], and counts the download.
+    public Handle open(String objectName, long sizeBytes, StoreTraffic traffic)
+            throws InterruptedException {
         Entry entry;
         lock.lockInterruptibly();
         try {
@@ -152,7 +158,59 @@ public final class FileCache implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        return download(objectName, entry);
+        var handle = download(objectName, entry);
+        traffic.addRequest(sizeBytes);
+        return handle;
+    }
+
+    /// Opens the local copy if it is complete; neither downloads nor waits.
+    ///
+    /// @param isRead whether to list it in [#recentlyRead]
+    public Optional<Handle> openIfReady(String objectName, boolean isRead)
+            throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            var entry = entries.get(objectName);
+            if (entry == null || !entry.isReady) {
+                return Optional.empty();
+            }
+            entry.isRead |= isRead;
+            return openCached(objectName);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Whether there is a local copy, or one is being downloaded.
+    public boolean has(String objectName) {
+        lock.lock();
+        try {
+            return entries.containsKey(objectName);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// A path that no file has had or will have.
+    public Path unusedPath() {
+        lock.lock();
+        try {
+            return newEntry(0).path;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public ObjectStore store() {
+        return store;
+    }
+
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    public static boolean isLackOfRoom(TerraneException.Unavailable e) {
+        return e.code() == ErrorCode.OVERLOADED || e.code() == ErrorCode.FOLDER_FAILED;
     }
 
     /// Opens a file for a scan that needs some of its columns. Prefers a copy of the whole file, as
@@ -163,20 +221,32 @@ public final class FileCache implements AutoCloseable {
     /// @throws TerraneException.Unavailable as [#open] does
     public Handle open(String objectName, long sizeBytes, Set<Integer> fieldIds)
             throws InterruptedException {
+        return open(objectName, sizeBytes, fieldIds, new StoreTraffic());
+    }
+
+    public Handle open(
+            String objectName, long sizeBytes, Set<Integer> fieldIds, StoreTraffic traffic)
+            throws InterruptedException {
         try {
-            return open(objectName, sizeBytes);
+            return open(objectName, sizeBytes, traffic);
         } catch (TerraneException.Unavailable e) {
-            if (e.code() != ErrorCode.OVERLOADED && e.code() != ErrorCode.FOLDER_FAILED) {
+            if (!isLackOfRoom(e)) {
                 throw e;
             }
         }
-        return openColumns(objectName, sizeBytes, fieldIds);
+        return openColumns(objectName, sizeBytes, fieldIds, traffic);
     }
 
     /// Opens the copy of the whole file if there is one, and otherwise copies only some columns.
     ///
     /// @throws TerraneException.Unavailable as [#open] does
     public Handle openColumns(String objectName, long sizeBytes, Set<Integer> fieldIds)
+            throws InterruptedException {
+        return openColumns(objectName, sizeBytes, fieldIds, new StoreTraffic());
+    }
+
+    public Handle openColumns(
+            String objectName, long sizeBytes, Set<Integer> fieldIds, StoreTraffic traffic)
             throws InterruptedException {
         ObjectNames.check(objectName);
         lock.lockInterruptibly();
@@ -188,7 +258,7 @@ public final class FileCache implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        var copy = ColumnCopy.plan(store, objectName, sizeBytes, fieldIds);
+        var copy = ColumnCopy.plan(store, objectName, sizeBytes, fieldIds, traffic);
         Entry entry;
         // The name of no object, so that no other caller gets the copy.
         String key;

@@ -17,9 +17,9 @@ import java.util.concurrent.BlockingQueue;
 /// Runs the requests of a store that is reached by HTTP, a limited number at a time, and turns
 /// whatever its client library throws into the outcomes that [ObjectStore] promises.
 final class RemoteRequests {
-    /// One node runs at most this many requests at a time: downloads for 16 scans, flushes of 8
-    /// regions, and as many again for manifests.
-    static final int REQUESTS_MAX = 48;
+    /// One node runs at most this many requests at a time: 64 for the fetches of queries, and 32
+    /// for flushes, compactions and manifests.
+    static final int REQUESTS_MAX = 96;
 
     /// Hundreds of regions repeat a denied request several times a second.
     private static final Duration DENIAL_LOG_INTERVAL = Duration.ofSeconds(30);
