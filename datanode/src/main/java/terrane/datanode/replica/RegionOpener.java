@@ -22,6 +22,7 @@ import terrane.engine.manifest.ManifestStore;
 import terrane.engine.manifest.ManifestWriteResult;
 import terrane.engine.manifest.RegionCopy;
 import terrane.engine.manifest.RegionPaths;
+import terrane.engine.recovery.RecoveryStore;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.wal.Wal;
 import terrane.wire.message.Instruction;
@@ -234,6 +235,24 @@ public final class RegionOpener {
         }
     }
 
+    /// Whether a successor is another topic than the one that `terrane recover wal` created.
+    private boolean isRecreated(WalPartition successor, String topicId)
+            throws InterruptedException {
+        return new RecoveryStore(store)
+                .replacement(successor)
+                .filter(made -> !made.topicId().equals(topicId))
+                .isPresent();
+    }
+
+    /// The next recovery takes such a successor for lost, and the log of this region with it. It
+    /// would give up what the region has written there.
+    private static void checkSuccessor(
+            Manifest latest, WalPartition partition, boolean isRecreated) {
+        if (isRecreated && partition.succeeds(latest.wal())) {
+            throw lost(latest);
+        }
+    }
+
     /// The content of a claimed version.
     ///
     /// @param end of the instruction's partition before the fence, if that replaces a lost one
@@ -284,12 +303,16 @@ public final class RegionOpener {
         var partition = instruction.wal();
         var topicId = topicId(manifests, partition);
         var end = partition.generation() > 0 ? wal.end(partition) : WalOffset.ZERO;
+        boolean isRecreated = partition.generation() > 0 && isRecreated(partition, topicId);
         var result =
                 manifests.claim(
                         instruction.epoch(),
                         node.incarnation(),
                         () -> initialManifest(instruction, topicId),
-                        latest -> claimed(latest, instruction, topicId, end));
+                        latest -> {
+                            checkSuccessor(latest, partition, isRecreated);
+                            return claimed(latest, instruction, topicId, end);
+                        });
         return switch (result) {
             case ManifestWriteResult.Created created -> created.manifest();
             case ManifestWriteResult.Superseded superseded ->

@@ -3,6 +3,7 @@ package terrane.engine.recovery;
 import terrane.core.ClusterId;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.WalPartition;
 import terrane.core.recovery.NumberedCopy;
 import terrane.core.recovery.RecoveryCodec;
 import terrane.core.recovery.RecoveryRecords;
@@ -93,6 +94,12 @@ public final class RecoveryStore implements RecoveryRecords {
         }
         all.sort(Comparator.comparingInt(each -> -each.successor().generation()));
         return all;
+    }
+
+    /// The replacement that has created this topic.
+    public Optional<WalReplacement> replacement(WalPartition successor)
+            throws InterruptedException {
+        return read(REPLACEMENTS + successor.topic(), RecoveryCodec::decodeReplacement);
     }
 
     /// Does nothing if there is a replacement with this successor.

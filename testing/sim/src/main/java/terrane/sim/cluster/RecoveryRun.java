@@ -366,6 +366,8 @@ public final class RecoveryRun {
         private List<String> readAll() {
             long before = cluster.invariantChecker().acknowledged();
             world.run(Duration.ofSeconds(2));
+            // All clients may still wait for requests that began during the faults.
+            world.run(() -> cluster.invariantChecker().acknowledged() > before, SETTLE_TIMEOUT);
             work.stop();
             expect(world.run(work::hasEnded, SETTLE_TIMEOUT), "the clients do not stop");
             expect(cluster.invariantChecker().acknowledged() > before, "no write is acknowledged");

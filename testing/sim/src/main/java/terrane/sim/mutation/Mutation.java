@@ -263,6 +263,13 @@ record Mutation(String name, List<MethodPatch> cuts) {
                                     "RegionOpener.checkTopic",
                                     new Nothing())),
                     of(
+                            "successor-id-is-checked",
+                            cut(
+                                    DATANODE + "replica.RegionOpener",
+                                    "claim",
+                                    "RegionOpener.isRecreated",
+                                    new False())),
+                    of(
                             "schema-moves-along",
                             cut(
                                             DATANODE + "replica.RegionOpener",
