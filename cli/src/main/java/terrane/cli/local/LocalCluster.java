@@ -22,10 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -148,28 +145,16 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private void startAll() throws InterruptedException {
-        try (var tasks = Executors.newVirtualThreadPerTaskExecutor()) {
-            var started = new ArrayList<Future<?>>();
-            started.add(tasks.submit(this::startBroker));
-            for (int i = 0; i < shape.metasrvs(); i++) {
-                started.add(tasks.submit(metasrv(i)));
-            }
-            for (int i = 0; i < shape.datanodes(); i++) {
-                started.add(tasks.submit(datanode(i)));
-            }
-            started.add(tasks.submit(frontend()));
-            try {
-                for (var each : started) {
-                    each.get();
-                }
-            } catch (ExecutionException e) {
-                killAll(tasks);
-                throw unwrap(e);
-            } catch (InterruptedException e) {
-                killAll(tasks);
-                throw e;
-            }
+        var starts = new ArrayList<Callable<Void>>();
+        starts.add(this::startBroker);
+        for (int i = 0; i < shape.metasrvs(); i++) {
+            starts.add(metasrv(i));
         }
+        for (int i = 0; i < shape.datanodes(); i++) {
+            starts.add(datanode(i));
+        }
+        starts.add(frontend());
+        ParallelStart.run(starts, this::killAll);
     }
 
     /// After a restart each region gets a leader by a procedure, which replays its log. Requests
@@ -200,17 +185,10 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private void killAll(ExecutorService tasks) {
-        tasks.shutdownNow();
+    private void killAll() {
         synchronized (nodes) {
             nodes.forEach(running -> running.node().kill());
         }
-    }
-
-    private static RuntimeException unwrap(ExecutionException e) {
-        return e.getCause() instanceof RuntimeException cause
-                ? cause
-                : new IllegalStateException("cannot start the cluster", e.getCause());
     }
 
     private Void startBroker() throws InterruptedException {
