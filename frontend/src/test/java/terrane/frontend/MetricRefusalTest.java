@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.xerial.snappy.Snappy;
 
@@ -31,13 +33,19 @@ import java.util.stream.IntStream;
 
 /// A metric that cannot be written does not keep the others of its request from being written.
 class MetricRefusalTest {
+    private static final String OLD_LEVEL = "old-level";
+
     @TempDir Path folder;
 
     private final FakeCluster cluster = new FakeCluster();
     private FakeFrontend frontend;
 
     @BeforeEach
-    void start() throws Exception {
+    void start(TestInfo test) throws Exception {
+        // Before the frontend starts: it may ask at any time, and a level never falls.
+        if (test.getTags().contains(OLD_LEVEL)) {
+            cluster.level = new FormatLevel(3);
+        }
         cluster.createPhysical();
         frontend = new FakeFrontend(cluster, folder);
         assertThat(write(List.of(series("known", "job"))).statusCode()).isEqualTo(204);
@@ -134,8 +142,8 @@ class MetricRefusalTest {
     }
 
     @Test
+    @Tag(OLD_LEVEL)
     void everyFrontendShowsDroppedExemplarsAndHistogramsBelowTheirLevel() throws Exception {
-        cluster.level = new FormatLevel(3);
         frontend.sql("CREATE TABLE __exemplars (ts TIMESTAMP TIME INDEX)");
         assertThat(write(List.of(withEmptyField(3))).statusCode()).isEqualTo(204);
         var reply = write(List.of(withEmptyField(4)));
