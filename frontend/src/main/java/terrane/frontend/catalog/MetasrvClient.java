@@ -61,6 +61,7 @@ public final class MetasrvClient {
         long deadline = clock.nanosAfter(atMost);
         FrontendRequest<R> current = request;
         boolean unknown = false;
+        boolean hasFailed = false;
         TerraneException last = noLeader(null);
         while (!clock.passed(deadline)) {
             var target = next;
@@ -72,7 +73,7 @@ public final class MetasrvClient {
                 if (e.metasrv().isPresent() && !e.metasrv().get().equals(target)) {
                     next = e.metasrv().get();
                     // Two members may each take the other for the leader for a moment.
-                    clock.sleep(Duration.ofMillis(1));
+                    InterruptedOutage.sleep(clock, Duration.ofMillis(1), last);
                     continue;
                 }
             } catch (Unavailable e) {
@@ -85,9 +86,13 @@ public final class MetasrvClient {
                 last = e;
                 current = again;
                 unknown = true;
+            } catch (InterruptedException e) {
+                throw hasFailed ? InterruptedOutage.of(e, noReply(last)) : e;
             }
+            hasFailed = true;
             rotate(target);
-            clock.sleep(shorter(RETRY_DELAY, clock.until(deadline)));
+            InterruptedOutage.sleep(
+                    clock, shorter(RETRY_DELAY, clock.until(deadline)), noReply(last));
         }
         throw unknown ? uncertain(last) : last;
     }
@@ -151,6 +156,14 @@ public final class MetasrvClient {
                 "no metasrv leads at the moment",
                 Duration.ofSeconds(1),
                 cause);
+    }
+
+    private static Unavailable noReply(TerraneException last) {
+        return new Unavailable(
+                ErrorCode.NO_METASRV_LEADER,
+                "no metasrv leader replies: " + last.text(),
+                Duration.ofSeconds(1),
+                last);
     }
 
     private static Uncertain uncertain(TerraneException last) {

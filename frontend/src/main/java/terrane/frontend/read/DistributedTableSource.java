@@ -17,10 +17,23 @@ import java.util.Arrays;
 public final class DistributedTableSource implements TableSource {
     private final RemoteRegionScan.World world;
     private final Duration atMost;
+    private final Duration leaderWait;
 
     /// @param atMost how long one scan may wait for leaders
     public DistributedTableSource(
             CatalogCache cache, RpcClient rpcClient, Clock clock, Duration atMost) {
+        this(cache, rpcClient, clock, atMost, atMost);
+    }
+
+    /// @param atMost how long one scan may wait for rows
+    /// @param leaderWait how much of that it may look for the leader of a region
+    DistributedTableSource(
+            CatalogCache cache,
+            RpcClient rpcClient,
+            Clock clock,
+            Duration atMost,
+            Duration leaderWait) {
+        this.leaderWait = leaderWait;
         this.world = new RemoteRegionScan.World(cache, rpcClient, clock);
         this.atMost = atMost;
     }
@@ -31,7 +44,8 @@ public final class DistributedTableSource implements TableSource {
         var scans =
                 Arrays.stream(new RegionPruner(table).mayHold(spec.predicates()))
                         .mapToObj(number -> table.id().region(number))
-                        .map(region -> new RemoteRegionScan(world, region, spec, deadline))
+                        .map(region ->
+                                new RemoteRegionScan(world, region, spec, deadline, leaderWait))
                         .toList();
         return new MergeScan(scans);
     }

@@ -42,14 +42,14 @@ public final class RegionMetricStore implements MetricStore {
 
     private final SelectRunner runner;
     private final SelectRunner.Sources sources;
-    private final Session session;
+    private final long deadlineNanos;
     private final MetricCatalog catalog;
     private boolean isRefreshed;
 
     RegionMetricStore(SelectRunner runner, SelectRunner.Sources sources, Session session) {
         this.runner = runner;
         this.sources = sources;
-        this.session = session;
+        this.deadlineNanos = runner.deadline(session);
         this.catalog =
                 new MetricCatalog(
                         ReadableTables.of(sources.cache(), session.client()), session.schema());
@@ -190,7 +190,7 @@ public final class RegionMetricStore implements MetricStore {
     List<RawSeries> read(RegionRead read, QueryMemory memory) throws InterruptedException {
         return runner.askLeader(
                 read.region(),
-                session,
+                deadlineNanos,
                 (leader, atMost) -> {
                     var request =
                             new RegionRequest.Evaluate(

@@ -39,10 +39,21 @@ final class RemoteRegionScan implements AutoCloseable {
     private final RegionId region;
     private final ScanRequest spec;
     private final long deadlineNanos;
+    private final Duration leaderWait;
+
+    /// When the search for a leader ends. Counted from the first call of [#next].
+    private long giveUpNanos;
+
     private @Nullable ReplyStream<ScanChunk> stream;
     private boolean started;
 
-    RemoteRegionScan(World world, RegionId region, ScanRequest spec, long deadlineNanos) {
+    RemoteRegionScan(
+            World world,
+            RegionId region,
+            ScanRequest spec,
+            long deadlineNanos,
+            Duration leaderWait) {
+        this.leaderWait = leaderWait;
         this.world = world;
         this.region = region;
         this.spec = spec;
@@ -53,6 +64,9 @@ final class RemoteRegionScan implements AutoCloseable {
     /// @throws Unavailable if there is no leader in time, or the leader was lost in the middle;
     ///   then the whole query can run again
     Optional<ScanChunk> next() throws InterruptedException {
+        if (!started) {
+            giveUpNanos = world.clock().nanosAfter(remaining(leaderWait));
+        }
         while (true) {
             var asked = Epoch.NONE;
             try {
@@ -102,7 +116,7 @@ final class RemoteRegionScan implements AutoCloseable {
             if (lost.isPresent()) {
                 throw lost.get();
             }
-            if (world.clock().passed(deadlineNanos)) {
+            if (world.clock().passed(giveUpNanos)) {
                 var why =
                         world.cache().unreadableRecord(region).map(UnreadableRecordReport::refusal);
                 throw TerraneException.unavailable(
@@ -111,7 +125,7 @@ final class RemoteRegionScan implements AutoCloseable {
                         why.orElse("region %s has no leader".formatted(region)));
             }
             var below = new Epoch(Math.max(0, known.get().epoch().value() - 1));
-            world.cache().awaitLeaderAbove(region, below, remaining(Duration.ofSeconds(1)));
+            world.cache().awaitLeaderAbove(region, below, patience(Duration.ofSeconds(1)));
         }
     }
 
@@ -122,7 +136,7 @@ final class RemoteRegionScan implements AutoCloseable {
         if (e.code() == ErrorCode.WAL_LOST) {
             throw e;
         }
-        if (started || world.clock().passed(deadlineNanos)) {
+        if (started || world.clock().passed(giveUpNanos)) {
             throw new Unavailable(
                     e.code(),
                     "region %s could not be read to its end: %s".formatted(region, e.text()),
@@ -130,7 +144,12 @@ final class RemoteRegionScan implements AutoCloseable {
                     e);
         }
         var pause = atLeast.compareTo(PAUSE) > 0 ? atLeast : PAUSE;
-        world.cache().awaitLeaderAbove(region, asked, remaining(pause));
+        world.cache().awaitLeaderAbove(region, asked, patience(pause));
+    }
+
+    private Duration patience(Duration atMost) {
+        var left = world.clock().until(giveUpNanos);
+        return left.compareTo(atMost) < 0 ? left : atMost;
     }
 
     private Duration remaining(Duration atMost) {

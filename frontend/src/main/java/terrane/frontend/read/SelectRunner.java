@@ -14,6 +14,7 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.InterruptedOutage;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.read.QueryPlan.Method;
 import terrane.frontend.session.ReadableTables;
@@ -47,6 +48,10 @@ final class SelectRunner {
 
     /// How long a query about an unknown table waits for a metasrv's reply.
     private static final Duration REFRESH_MAX = Duration.ofSeconds(3);
+
+    /// No attempt begins with less time left than this, or than a quarter of all the time: it would
+    /// be stopped as a slow query, and the client would not learn what is unavailable.
+    private static final Duration ATTEMPT_TIME_MIN = Duration.ofSeconds(1);
 
     /// The sources of a query's rows.
     record Sources(CatalogCache cache, RpcClient rpcClient, InformationSchemaSource virtual) {}
@@ -214,8 +219,19 @@ final class SelectRunner {
     /// Repeats a request until a leader of the region has replied, or the session's time is over.
     <T> T askLeader(RegionId region, Session session, LeaderRequest<T> request)
             throws InterruptedException {
+        return askLeader(region, deadline(session), request);
+    }
+
+    /// When the time of a query is over that begins now.
+    long deadline(Session session) {
+        return clock.nanosAfter(session.timeout());
+    }
+
+    /// For one of several requests that share the time of a query.
+    <T> T askLeader(RegionId region, long deadline, LeaderRequest<T> request)
+            throws InterruptedException {
         return repeat(
-                session,
+                deadline,
                 atMost -> {
                     while (true) {
                         var leader = leader(region);
@@ -279,21 +295,29 @@ final class SelectRunner {
         }
     }
 
+    /// A scan that waited for a leader all the time would be stopped as a slow query.
     private DistributedTableSource regions(Duration atMost) {
-        return new DistributedTableSource(sources.cache(), sources.rpcClient(), clock, atMost);
+        return new DistributedTableSource(
+                sources.cache(), sources.rpcClient(), clock, atMost, atMost.dividedBy(3));
     }
 
     /// @param isFinal whether a failed attempt cannot be repeated
     private <T> T repeat(Session session, Attempt<T> attempt, BooleanSupplier isFinal)
             throws InterruptedException {
-        long deadline = clock.nanosAfter(session.timeout());
+        return repeat(deadline(session), attempt, isFinal);
+    }
+
+    private <T> T repeat(long deadline, Attempt<T> attempt, BooleanSupplier isFinal)
+            throws InterruptedException {
+        var room = Collections.min(List.of(ATTEMPT_TIME_MIN, clock.until(deadline).dividedBy(4)));
+        long lastBegin = deadline - room.toNanos();
         boolean refreshed = false;
         int withoutMemory = 0;
         while (true) {
             try {
                 return attempt.run(clock.until(deadline));
             } catch (NotLeader | Uncertain e) {
-                pause(e, PAUSE, deadline, isFinal);
+                pause(e, PAUSE, lastBegin, isFinal);
             } catch (Unavailable e) {
                 if (e.code() == ErrorCode.WAL_LOST) {
                     throw e; // only an operator can help
@@ -301,7 +325,7 @@ final class SelectRunner {
                 if (e.code() == ErrorCode.OUT_OF_MEMORY && ++withoutMemory == MEMORY_ATTEMPTS_MAX) {
                     throw e;
                 }
-                pause(e, e.retryAfter(), deadline, isFinal);
+                pause(e, e.retryAfter(), lastBegin, isFinal);
             } catch (Rejected e) {
                 // Another frontend may have created the table or the column a moment ago.
                 boolean unknown =
@@ -332,6 +356,6 @@ final class SelectRunner {
         if (isFinal.getAsBoolean() || clock.until(deadline).compareTo(wait) <= 0) {
             throw e;
         }
-        clock.sleep(wait);
+        InterruptedOutage.sleep(clock, wait, e);
     }
 }

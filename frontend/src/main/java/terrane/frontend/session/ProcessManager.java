@@ -13,6 +13,7 @@ import terrane.core.access.Privilege;
 import terrane.core.time.Clock;
 import terrane.core.time.Durations;
 import terrane.core.time.Threads;
+import terrane.frontend.catalog.InterruptedOutage;
 import terrane.query.sql.system.VirtualRow;
 
 import java.time.Duration;
@@ -138,6 +139,11 @@ public final class ProcessManager implements AutoCloseable {
                             || thrown instanceof TerraneException.Uncertain;
             if (why == null && isLate && isTimeOver()) {
                 why = tooSlow();
+            }
+            if (why != null
+                    && why.code() == ErrorCode.TIMED_OUT
+                    && thrown instanceof InterruptedOutage waiting) {
+                throw waiting.outage();
             }
             if (why != null) {
                 why.addSuppressed(thrown);
