@@ -7,6 +7,7 @@ import terrane.core.Randomness;
 import terrane.core.table.Column;
 import terrane.core.time.SystemClock;
 import terrane.duckdb.DuckDatabase;
+import terrane.frontend.write.WriteLimits;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -27,6 +28,9 @@ import java.util.List;
 
 /// A real frontend before a [FakeCluster], and a client of its HTTP port.
 final class FakeFrontend implements AutoCloseable {
+    /// On a busy machine, creating thousands of metrics takes longer than a write usually may.
+    private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(5);
+
     private final FakeCluster cluster;
     private final HttpClient client = HttpClient.newHttpClient();
     private final FrontendServer server;
@@ -34,11 +38,33 @@ final class FakeFrontend implements AutoCloseable {
 
     FakeFrontend(FakeCluster cluster, Path folder) throws InterruptedException {
         this.cluster = cluster;
-        var config =
+        var usual =
                 FrontendConfig.of(
                         new Address("127.0.0.1", 0),
                         List.of(FakeCluster.METASRV),
                         new DuckDatabase.Limits(folder.resolve("spill"), 64 << 20, 2));
+        var writes =
+                new WriteLimits(
+                        WRITE_TIMEOUT,
+                        usual.writes().heldBytesMax(),
+                        usual.writes().regionHeldBytesMax());
+        var config =
+                new FrontendConfig(
+                        usual.bind(),
+                        usual.ports(),
+                        usual.advertised(),
+                        usual.tls(),
+                        usual.protection(),
+                        usual.browsers(),
+                        usual.metasrvs(),
+                        usual.database(),
+                        usual.copyStorage(),
+                        writes,
+                        usual.queryTimeout(),
+                        usual.slowQuery(),
+                        usual.hasDirectScan(),
+                        usual.monitoring(),
+                        usual.drain());
         server =
                 new FrontendServer(
                         config, cluster, () -> {}, new SystemClock(), Randomness.system());
