@@ -9,6 +9,7 @@ import terrane.core.TerraneException.NotLeader;
 import terrane.core.TerraneException.Unavailable;
 import terrane.core.TerraneException.Uncertain;
 import terrane.core.time.Clock;
+import terrane.core.time.InterruptedOutage;
 import terrane.wire.Reply;
 import terrane.wire.message.FrontendRequest;
 

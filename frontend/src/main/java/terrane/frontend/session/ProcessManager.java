@@ -12,8 +12,8 @@ import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
 import terrane.core.time.Clock;
 import terrane.core.time.Durations;
+import terrane.core.time.InterruptedOutage;
 import terrane.core.time.Threads;
-import terrane.frontend.catalog.InterruptedOutage;
 import terrane.query.sql.system.VirtualRow;
 
 import java.time.Duration;

@@ -1,7 +1,6 @@
-package terrane.frontend.catalog;
+package terrane.core.time;
 
 import terrane.core.TerraneException;
-import terrane.core.time.Clock;
 
 import java.time.Duration;
 
@@ -29,7 +28,7 @@ public final class InterruptedOutage extends InterruptedException {
         }
     }
 
-    static InterruptedOutage of(InterruptedException interrupt, TerraneException outage) {
+    public static InterruptedOutage of(InterruptedException interrupt, TerraneException outage) {
         var told = new InterruptedOutage(outage);
         told.initCause(interrupt);
         return told;
