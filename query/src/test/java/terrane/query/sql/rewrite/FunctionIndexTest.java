@@ -68,7 +68,9 @@ class FunctionIndexTest {
             }
         }
         return byName.entrySet().stream()
-                .map(row -> "| `%s` | %s |\n".formatted(row.getKey(), String.join(", ", row.getValue())))
+                .map(row ->
+                        "| `%s` | %s |\n"
+                                .formatted(row.getKey(), String.join(", ", row.getValue())))
                 .collect(Collectors.joining());
     }
 
@@ -76,7 +78,9 @@ class FunctionIndexTest {
         int colon = rule.lastIndexOf(':');
         var count = rule.substring(colon + 1);
         var arguments =
-                count.equals("*") ? List.of("…") : Collections.nCopies(Integer.parseInt(count), "_");
+                count.equals("*")
+                        ? List.of("…")
+                        : Collections.nCopies(Integer.parseInt(count), "_");
         return new Call(rule.substring(0, colon), count, String.join(", ", arguments));
     }
 
