@@ -19,8 +19,8 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Has native histograms, downsampling, and any number of metric names.
     public static final FormatLevel METRICS = new FormatLevel(4);
 
-    /// Has the forms that make many series and ordinary SQL cheap.
-    public static final FormatLevel SERIES = new FormatLevel(5);
+    /// Has the forms that make many series and ordinary SQL cheap. Level 5 has no forms of its own.
+    public static final FormatLevel SERIES = new FormatLevel(6);
 
     /// The highest level that this program knows.
     public static final FormatLevel CURRENT = SERIES;
