@@ -17,6 +17,7 @@ import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.duckdb.DuckDatabase;
 import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.ClusterLevel;
 import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.catalog.MetasrvClient;
 import terrane.frontend.catalog.PooledRpcClient;
@@ -145,16 +146,9 @@ public final class FrontendServer implements AutoCloseable {
         processes = new ProcessManager(() -> address(), config.slowQuery(), registry, clock);
         var refused = new RefusedRows(registry, clock);
         var shared = new RefusedRowsExchange(refused, metasrv, () -> address(), clock);
+
         var virtual = new ClusterInformationSchema(cache, metasrv, processes, audit, shared::all);
-        var queries =
-                new QueryService(
-                        database,
-                        cache,
-                        rpcClient,
-                        virtual,
-                        config.hasDirectScan(),
-                        processes,
-                        clock);
+        var queries = queryService(rpcClient, virtual, metasrv.level());
         var keys = new IdempotencyKeyFactory(self);
         var writes = new WriteService(cache, ddl, inserter, keys, audit, refused, clock);
         var catalog = new StatementExecutor.Catalog(cache, ddl, metasrv);
@@ -180,6 +174,19 @@ public final class FrontendServer implements AutoCloseable {
         schedulers.add(Threads.virtual("refused-rows", shared::run));
         schedulers.addAll(monitoring.start(config, randomness));
         LOG.log(Level.INFO, () -> "frontend listens: http=" + address());
+    }
+
+    private QueryService queryService(
+            RpcClient rpcClient, ClusterInformationSchema virtual, ClusterLevel level) {
+        return new QueryService(
+                database,
+                cache,
+                rpcClient,
+                virtual,
+                level,
+                config.hasDirectScan(),
+                processes,
+                clock);
     }
 
     /// What protocols and jobs are made of.

@@ -24,6 +24,12 @@ public interface SampleSink {
         return SeriesChoice.ALL;
     }
 
+    /// Whether [#open] returns the same number when it gets a series again. Then the scan need not
+    /// keep the tags of all series.
+    default boolean remembersSeries() {
+        return false;
+    }
+
     /// Is called once for each series that is wanted, and maybe again for others. The series may
     /// have no samples of the times in question.
     ///

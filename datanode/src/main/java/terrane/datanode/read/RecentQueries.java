@@ -1,6 +1,8 @@
 package terrane.datanode.read;
 
 import terrane.core.scan.RowRequest;
+import terrane.query.promql.Fragment;
+import terrane.query.promql.FragmentCodec;
 import terrane.wire.message.MessageCodec;
 import terrane.wire.message.RegionRequest;
 
@@ -28,7 +30,7 @@ public final class RecentQueries {
         var out = MessageCodec.writerFor(query);
         MessageCodec.encode(out, query);
         byte[] bytes = out.toBytes();
-        if (bytes.length > QUERY_BYTES_MAX) {
+        if (bytes.length > QUERY_BYTES_MAX || countsSeries(query)) {
             return;
         }
         synchronized (queries) {
@@ -37,6 +39,12 @@ public final class RecentQueries {
                 queries.pollFirstEntry();
             }
         }
+    }
+
+    /// Such a query reads everything of two hours, and no dashboard waits for it.
+    private static boolean countsSeries(RegionRequest.DirectQuery query) {
+        return query instanceof RegionRequest.Evaluate evaluate
+                && FragmentCodec.decode(evaluate.fragment()).task() instanceof Fragment.Count;
     }
 
     /// Queries are of one kind if only their times and conditions differ.

@@ -24,10 +24,12 @@ import terrane.engine.region.SourceFile;
 import terrane.engine.scan.ScanStep;
 import terrane.engine.storage.FileCache;
 import terrane.engine.wal.Wal;
+import terrane.query.promql.Fragment;
 import terrane.query.promql.FragmentCodec;
 import terrane.query.promql.FragmentRun;
 import terrane.query.promql.QueryMemory;
 import terrane.query.promql.RawSeries;
+import terrane.query.promql.cardinality.SeriesCounter;
 import terrane.query.result.RowText;
 import terrane.query.sql.analyze.QueryCheck;
 import terrane.wire.Reply;
@@ -254,6 +256,11 @@ public final class RegionRequestHandler implements RequestHandler {
             RegionRequest.Evaluate request, RegionEngine.RegionSources region, QueryMemory memory)
             throws InterruptedException {
         var fragment = FragmentCodec.decode(request.fragment());
+        if (fragment.task() instanceof Fragment.Count task) {
+            var counter = new SeriesCounter(fragment, task, memory);
+            engine.samples(request.rows(), region, () -> counter);
+            return counter.result();
+        }
         var thinned =
                 FileThinning.timesOf(
                         region.files().stream().map(SourceFile::file).toList(),

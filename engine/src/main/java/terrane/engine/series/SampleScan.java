@@ -208,6 +208,9 @@ public final class SampleScan {
             boolean isRead = !mayBeDeleted.isEmpty() && mayBeDeleted.get(hash(tags, series));
             return isRead ? 0 : sink.open(texts(tags, series));
         }
+        if (sink.remembersSeries()) {
+            return sink.open(texts(tags, series));
+        }
         var key = new ByteWriter(128);
         for (var tag : tags) {
             key.optional(value(tag, series), ByteWriter::bytes);

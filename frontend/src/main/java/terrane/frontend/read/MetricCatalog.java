@@ -166,11 +166,17 @@ public record MetricCatalog(TableLookup tables, String schema) {
         if (ordinary.isPresent()) {
             return targets(ordinary.get(), matchers);
         }
+        return targets(logical(matchers), matchers, cache);
+    }
+
+    static List<Target> targets(
+            List<CatalogObject.LogicalTable> logical,
+            List<LabelMatcher> matchers,
+            CatalogCache cache) {
         var metrics = new LinkedHashMap<TableId, SortedMap<String, String>>();
-        logical(matchers)
-                .forEach(each ->
-                        metrics.computeIfAbsent(each.physical(), _ -> new TreeMap<>())
-                                .put(each.dataId(), each.name().table()));
+        logical.forEach(each ->
+                metrics.computeIfAbsent(each.physical(), _ -> new TreeMap<>())
+                        .put(each.dataId(), each.name().table()));
         var targets = new ArrayList<Target>();
         metrics.forEach((id, names) ->
                 cache.table(id)

@@ -9,6 +9,7 @@ import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.duckdb.DuckDatabase;
 import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.ClusterLevel;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.session.ClientTask;
 import terrane.frontend.session.ProcessManager;
@@ -66,6 +67,7 @@ public final class QueryService {
             CatalogCache cache,
             RpcClient rpcClient,
             InformationSchemaSource virtual,
+            ClusterLevel level,
             boolean hasDirectScan,
             ProcessManager processes,
             Clock clock) {
@@ -76,7 +78,7 @@ public final class QueryService {
                 new SelectRunner(
                         planner,
                         new SelectExecutor(database),
-                        new SelectRunner.Sources(cache, rpcClient, virtual),
+                        new SelectRunner.Sources(cache, rpcClient, virtual, level),
                         clock);
         this.explains = selects.explainExecutor();
         this.processes = processes;

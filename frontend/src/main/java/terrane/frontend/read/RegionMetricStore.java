@@ -1,5 +1,6 @@
 package terrane.frontend.read;
 
+import terrane.core.FormatLevel;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.partition.PartitionExpr;
@@ -20,6 +21,7 @@ import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.MetricStore;
 import terrane.query.promql.QueryMemory;
 import terrane.query.promql.RawSeries;
+import terrane.query.promql.cardinality.Cardinality;
 import terrane.wire.message.RegionRequest;
 
 import java.time.Duration;
@@ -39,6 +41,9 @@ public final class RegionMetricStore implements MetricStore {
 
     /// Of one selector at a time. A datanode refuses too many.
     private static final int REQUESTS_MAX = 8;
+
+    /// Of one request. So many fit into a message even with the longest names.
+    private static final int COUNTED_METRICS_MAX = 3_000;
 
     private final SelectRunner runner;
     private final SelectRunner.Sources sources;
@@ -68,13 +73,16 @@ public final class RegionMetricStore implements MetricStore {
             isRefreshed = true;
             refresh();
         }
+        return plan(catalog.targets(matchers, sources.cache()), matchers, task);
+    }
+
+    private List<RegionRead> plan(
+            List<MetricCatalog.Target> targets, List<LabelMatcher> matchers, Fragment.Task task) {
         var reads = new ArrayList<RegionRead>();
-        for (var target : catalog.targets(matchers, sources.cache())) {
+        for (var target : targets) {
             var table = target.table();
             var columns =
-                    Stream.concat(
-                                    table.schema().tags().stream(),
-                                    task.needsSamples() ? fields(target, matchers) : Stream.empty())
+                    Stream.concat(table.schema().tags().stream(), fields(target, matchers, task))
                             .map(Column::id)
                             .toList();
             var times = times(task.times(), table);
@@ -90,9 +98,14 @@ public final class RegionMetricStore implements MetricStore {
 
     /// A scan of floats alone is faster, so only selectors of metrics with native histograms read
     /// their column.
-    private Stream<Column> fields(MetricCatalog.Target target, List<LabelMatcher> matchers) {
+    private Stream<Column> fields(
+            MetricCatalog.Target target, List<LabelMatcher> matchers, Fragment.Task task) {
+        if (!task.needsSamples()) {
+            return Stream.empty();
+        }
         boolean hasHistograms =
-                MetricTables.hasHistograms(target.table())
+                !(task instanceof Fragment.Count)
+                        && MetricTables.hasHistograms(target.table())
                         && catalog.logical(matchers).stream()
                                 .anyMatch(each -> each.labels().contains(MetricTables.HISTOGRAM));
         return hasHistograms
@@ -137,6 +150,28 @@ public final class RegionMetricStore implements MetricStore {
             return FragmentRun.over(samples, task, memory);
         }
         return read(reads, memory);
+    }
+
+    /// Counts the series of the logical tables that a selector matches, however many these are.
+    ///
+    /// @param period in milliseconds
+    /// @param earlierMillis the length of the period before it, to which it is compared
+    public Cardinality count(
+            List<LabelMatcher> matchers, TimeRange period, long earlierMillis, QueryMemory memory)
+            throws InterruptedException {
+        sources.level().require(FormatLevel.SERIES, "counting series");
+        refresh();
+        var task =
+                new Fragment.Count(
+                        new TimeRange(period.from() - earlierMillis, period.to()), period.from());
+        var all = catalog.candidates(matchers).toList();
+        var cardinality = new Cardinality();
+        for (int from = 0; from < all.size(); from += COUNTED_METRICS_MAX) {
+            var some = all.subList(from, Math.min(all.size(), from + COUNTED_METRICS_MAX));
+            var targets = MetricCatalog.targets(some, matchers, sources.cache());
+            read(plan(targets, matchers, task), memory).forEach(cardinality::add);
+        }
+        return cardinality;
     }
 
     /// Whether a null tag and an empty one, which are the same label, can lie in two regions. Null

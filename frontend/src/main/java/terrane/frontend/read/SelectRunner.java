@@ -15,6 +15,7 @@ import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.core.time.InterruptedOutage;
 import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.ClusterLevel;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.read.QueryPlan.Method;
 import terrane.frontend.session.ReadableTables;
@@ -54,7 +55,11 @@ final class SelectRunner {
     private static final Duration ATTEMPT_TIME_MIN = Duration.ofSeconds(1);
 
     /// The sources of a query's rows.
-    record Sources(CatalogCache cache, RpcClient rpcClient, InformationSchemaSource virtual) {}
+    record Sources(
+            CatalogCache cache,
+            RpcClient rpcClient,
+            InformationSchemaSource virtual,
+            ClusterLevel level) {}
 
     private final QueryPlanner planner;
     private final SelectExecutor executor;
@@ -77,7 +82,7 @@ final class SelectRunner {
 
     /// Runs queries as this does, but sends their requests through another client.
     SelectRunner with(RpcClient rpcClient) {
-        var others = new Sources(sources.cache(), rpcClient, sources.virtual());
+        var others = new Sources(sources.cache(), rpcClient, sources.virtual(), sources.level());
         return new SelectRunner(planner, executor, others, clock);
     }
 
@@ -167,7 +172,7 @@ final class SelectRunner {
                                 table,
                                 ReadableTables.of(sources.cache(), session.client()),
                                 regions(atMost),
-                                new VisibleInformationSchema(sources.virtual(), session.client()),
+                                informationSchema(session),
                                 atMost),
                 () -> false);
     }
@@ -271,6 +276,11 @@ final class SelectRunner {
         return new LeaderHint(region, known.epoch(), leader.node(), leader.address());
     }
 
+    private InformationSchemaSource informationSchema(Session session) {
+        var series = new CardinalityTables(this, sources, session, clock);
+        return new VisibleInformationSchema(sources.virtual(), series, session.client());
+    }
+
     RegionMetricStore metrics(Session session) {
         return new RegionMetricStore(this, sources, session);
     }
@@ -289,7 +299,7 @@ final class SelectRunner {
                     query,
                     ReadableTables.of(sources.cache(), session.client()),
                     source,
-                    new VisibleInformationSchema(sources.virtual(), session.client()),
+                    informationSchema(session),
                     atMost,
                     sink);
         }

@@ -12,9 +12,12 @@ import java.util.List;
 /// own queries. Whoever may operate the cluster sees the rest, too.
 final class VisibleInformationSchema implements InformationSchemaSource {
     private final InformationSchemaSource all;
+    private final CardinalityTables series;
     private final Session.Client client;
 
-    VisibleInformationSchema(InformationSchemaSource all, Session.Client client) {
+    VisibleInformationSchema(
+            InformationSchemaSource all, CardinalityTables series, Session.Client client) {
+        this.series = series;
         this.all = all;
         this.client = client;
     }
@@ -91,5 +94,15 @@ final class VisibleInformationSchema implements InformationSchemaSource {
     @Override
     public List<VirtualRow.SlowQuery> slowQueries() {
         return isOperator() ? all.slowQueries() : List.of();
+    }
+
+    @Override
+    public List<VirtualRow> metricStatistics() throws InterruptedException {
+        return series.metrics();
+    }
+
+    @Override
+    public List<VirtualRow> labelStatistics() throws InterruptedException {
+        return series.labels();
     }
 }

@@ -39,6 +39,7 @@ public record Fragment(Source source, List<LabelMatcher> matchers, Task task) {
             return switch (this) {
                 case Listing _ -> "labels";
                 case Samples _ -> "samples";
+                case Count _ -> "counts of series";
                 case Values(var rollup) ->
                         rollup.function().label()
                                 + (rollup.range() == 0
@@ -68,6 +69,13 @@ public record Fragment(Source source, List<LabelMatcher> matchers, Task task) {
 
     /// The samples as they are, with stale markers.
     public record Samples(TimeRange times) implements Task {}
+
+    /// Counts the series of a physical table and the values of their labels, in a period and in the
+    /// one before it. From format level 6 on.
+    ///
+    /// @param times both periods
+    /// @param since where the second begins
+    public record Count(TimeRange times, long since) implements Task {}
 
     /// One value for each step, without times.
     public record Values(Rollup rollup) implements Task {

@@ -51,6 +51,8 @@ public final class FragmentCodec {
                             .bool(hasValues)
                             .varint(limit);
             case Fragment.Samples(var times) -> out.u8(2).signed(times.from()).signed(times.to());
+            case Fragment.Count(var times, long since) ->
+                    out.u8(5).signed(times.from()).signed(times.to()).signed(since);
             case Fragment.Values(var rollup) -> rollup(out.u8(3), rollup);
             case Fragment.Groups(var rollup, var accumulator, var grouping) ->
                     rollup(out.u8(4), rollup)
@@ -87,6 +89,9 @@ public final class FragmentCodec {
                                     rollup(in),
                                     named(in, Accumulator.values()),
                                     new Grouping(in.bool(), in.list(ByteReader::string)));
+                    case 5 ->
+                            new Fragment.Count(
+                                    new TimeRange(in.signed(), in.signed()), in.signed());
                     default -> throw in.corrupt("unknown task");
                 };
         in.end("fragment");

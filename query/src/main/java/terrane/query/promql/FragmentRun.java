@@ -84,7 +84,7 @@ public final class FragmentRun implements SampleSink {
                 switch (fragment.task()) {
                     case Fragment.Values values -> values.rollup();
                     case Fragment.Groups grouped -> grouped.rollup();
-                    case Fragment.Listing _, Fragment.Samples _ -> null;
+                    case Fragment.Listing _, Fragment.Samples _, Fragment.Count _ -> null;
                 };
         this.window =
                 rollup == null ? null : new SampleWindow(rollup, memory, annotations, thinned);
@@ -171,6 +171,8 @@ public final class FragmentRun implements SampleSink {
             case Fragment.Values(var rollup) ->
                     begin(labels, result(labels, rollup.ends().count()));
             case Fragment.Groups grouped -> begin(labels, group(labels, grouped));
+            case Fragment.Count _ ->
+                    throw new IllegalArgumentException("a SeriesCounter counts series");
         };
     }
 

@@ -59,6 +59,7 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
                 endpoint("/labels", this::labels),
                 endpoint("/label/{name}/values", this::values),
                 endpoint("/metadata", this::metadata),
+                endpoint("/status/tsdb", new TsdbStatusApi(queries)::answer),
                 endpoint("/query_exemplars", new ExemplarApi(queries, cache)::answer),
                 endpoint(
                         "/status/buildinfo",
@@ -146,7 +147,7 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
                         : List.of();
     }
 
-    private static Session session(ApiCall call) {
+    static Session session(ApiCall call) {
         var session = call.session();
         return call.parameter("timeout")
                 .map(text ->

@@ -69,6 +69,8 @@ public final class InformationSchemaRows {
             case PROCESS_LIST -> virtual.processes().stream();
             case EVENTS -> virtual.events().stream();
             case REFUSED_ROWS -> virtual.refusedRows().stream();
+            case METRIC_STATISTICS -> virtual.metricStatistics().stream();
+            case LABEL_STATISTICS -> virtual.labelStatistics().stream();
             case SLOW_QUERIES -> virtual.slowQueries().stream();
         };
     }

@@ -30,4 +30,14 @@ public interface InformationSchemaSource {
     default List<VirtualRow.RefusedRow> refusedRows() throws InterruptedException {
         return List.of();
     }
+
+    /// Empty for a source that reads no regions.
+    default List<VirtualRow> metricStatistics() throws InterruptedException {
+        return List.of();
+    }
+
+    /// Empty for a source that reads no regions.
+    default List<VirtualRow> labelStatistics() throws InterruptedException {
+        return List.of();
+    }
 }

@@ -211,6 +211,21 @@ public enum InformationSchemaTable {
             column("client", STRING),
             column("frontend", STRING)),
 
+    METRIC_STATISTICS(
+            "metric_statistics",
+            column("table_schema", STRING),
+            column("table_name", STRING),
+            column("series", INT64),
+            column("new_series", INT64),
+            column("ended_series", INT64)),
+    LABEL_STATISTICS(
+            "label_statistics",
+            column("table_schema", STRING),
+            column("table_name", STRING),
+            column("label_name", STRING),
+            column("series", INT64),
+            column("label_values", INT64),
+            column("new_values", INT64)),
     /// The only table of [#PRIVATE_SCHEMA].
     SLOW_QUERIES(
             "slow_queries",

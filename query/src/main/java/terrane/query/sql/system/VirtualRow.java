@@ -329,6 +329,9 @@ public sealed interface VirtualRow {
     /// A row of a table that follows from the catalog alone.
     record OfCatalog(List<@Nullable Object> cells) implements VirtualRow {}
 
+    /// A row with counts of series.
+    record OfCounts(List<@Nullable Object> cells) implements VirtualRow {}
+
     /// Cells in order; nulls are allowed.
     static List<@Nullable Object> row(@Nullable Object... cells) {
         return Collections.unmodifiableList(Arrays.asList(cells));

@@ -1,0 +1,94 @@
+package terrane.frontend.read;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.scan.TimeRange;
+import terrane.core.table.Table;
+import terrane.core.time.Clock;
+import terrane.frontend.session.Session;
+import terrane.query.promql.LabelMatcher;
+import terrane.query.promql.PromValues;
+import terrane.query.promql.cardinality.Cardinality;
+import terrane.query.sql.system.VirtualRow;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The rows of `metric_statistics` and `label_statistics` for one query: the last hour of the
+/// metrics that the client may read, in all databases.
+final class CardinalityTables {
+    private final SelectRunner runner;
+    private final SelectRunner.Sources sources;
+    private final Session session;
+    private final Clock clock;
+
+    /// By database. A query that reads both tables counts once.
+    private @Nullable Map<String, Cardinality> counted;
+
+    CardinalityTables(
+            SelectRunner runner, SelectRunner.Sources sources, Session session, Clock clock) {
+        this.runner = runner;
+        this.sources = sources;
+        this.session = session;
+        this.clock = clock;
+    }
+
+    List<VirtualRow> metrics() throws InterruptedException {
+        var rows = new ArrayList<VirtualRow>();
+        count().forEach((database, found) ->
+                found.metrics()
+                        .forEach(each ->
+                                rows.add(
+                                        new VirtualRow.OfCounts(
+                                                List.of(
+                                                        database,
+                                                        each.name(),
+                                                        each.series(),
+                                                        each.newSeries(),
+                                                        each.endedSeries())))));
+        return rows;
+    }
+
+    List<VirtualRow> labels() throws InterruptedException {
+        var rows = new ArrayList<VirtualRow>();
+        count().forEach((database, found) ->
+                found.labels()
+                        .forEach(each ->
+                                rows.add(
+                                        new VirtualRow.OfCounts(
+                                                List.of(
+                                                        database,
+                                                        each.metric(),
+                                                        each.label(),
+                                                        each.series(),
+                                                        each.values(),
+                                                        each.newValues())))));
+        return rows;
+    }
+
+    private Map<String, Cardinality> count() throws InterruptedException {
+        if (counted != null) {
+            return counted;
+        }
+        long length = Cardinality.PERIOD.toMillis();
+        var period = new TimeRange(clock.now().toEpochMilli() - length, PromValues.MILLIS_MAX);
+        var databases =
+                sources.cache().all().stream()
+                        .filter(Table::isPhysical)
+                        .map(table -> table.name().schema())
+                        .distinct()
+                        .toList();
+        var store = runner.metrics(session);
+        var all = new TreeMap<String, Cardinality>();
+        try (var memory = runner.newPromqlMemory()) {
+            for (var database : databases) {
+                var selector = List.of(LabelMatcher.equal("__database__", database));
+                all.put(database, store.count(selector, period, length, memory));
+            }
+        }
+        counted = all;
+        return all;
+    }
+}

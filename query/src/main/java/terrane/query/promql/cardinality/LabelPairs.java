@@ -1,0 +1,91 @@
+package terrane.query.promql.cardinality;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.query.promql.LabelMatcher;
+import terrane.query.promql.Labels;
+import terrane.query.promql.QueryMemory;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// Numbers the sets of labels of a region, their names, and their *pairs* of a name and a value.
+/// Metrics share the sets, so each is parsed once. Not thread-safe.
+final class LabelPairs {
+    private final QueryMemory memory;
+    private final KeyNumbers sets = new KeyNumbers();
+
+    /// Null for a set that the selector does not match.
+    private final List<int @Nullable []> pairsOfSet = new ArrayList<>();
+
+    private final KeyNumbers pairs = new KeyNumbers();
+    private final List<Pair> pairList = new ArrayList<>();
+    private final Map<String, Integer> nameNumbers = new HashMap<>();
+    private final List<String> names = new ArrayList<>();
+    private final java.util.function.Predicate<Labels> isWanted;
+
+    /// @param name the number of the name
+    record Pair(int name, String value) {}
+
+    LabelPairs(List<LabelMatcher> matchers, QueryMemory memory) {
+        this.memory = memory;
+        this.isWanted =
+                LabelMatcher.compile(
+                        matchers.stream()
+                                .filter(each -> !each.name().equals(Labels.NAME))
+                                .toList());
+    }
+
+    /// @return the number of a set; -1 if it is not wanted
+    int add(String json, long hash) {
+        int set = sets.number(hash);
+        if (set == pairsOfSet.size()) {
+            var labels = Labels.ofJson(json);
+            memory.add(56 + 4L * labels.size());
+            pairsOfSet.add(isWanted.test(labels) ? number(labels) : null);
+        }
+        return pairsOfSet.get(set) == null ? -1 : set;
+    }
+
+    private int[] number(Labels labels) {
+        int[] numbers = new int[labels.size()];
+        for (int i = 0; i < numbers.length; i++) {
+            var name = labels.name(i);
+            var value = labels.value(i);
+            numbers[i] =
+                    pairs.number(
+                            KeyNumbers.mix(KeyNumbers.hash(name) + 1) ^ KeyNumbers.hash(value));
+            if (numbers[i] == pairList.size()) {
+                memory.add(128L + value.length());
+                if (nameNumbers.putIfAbsent(name, names.size()) == null) {
+                    names.add(name);
+                }
+                pairList.add(new Pair(Objects.requireNonNull(nameNumbers.get(name)), value));
+            }
+        }
+        return numbers;
+    }
+
+    int[] pairsOf(int set) {
+        return Objects.requireNonNull(pairsOfSet.get(set));
+    }
+
+    int pairCount() {
+        return pairList.size();
+    }
+
+    Pair pair(int number) {
+        return pairList.get(number);
+    }
+
+    long hash(int pair) {
+        return pairs.key(pair);
+    }
+
+    String name(int number) {
+        return names.get(number);
+    }
+}

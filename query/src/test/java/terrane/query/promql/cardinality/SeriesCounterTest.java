@@ -1,0 +1,121 @@
+package terrane.query.promql.cardinality;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import org.junit.jupiter.api.Test;
+
+import terrane.core.scan.SampleSink;
+import terrane.core.scan.TimeRange;
+import terrane.query.promql.Fragment;
+import terrane.query.promql.FragmentCodec;
+import terrane.query.promql.Labels;
+import terrane.query.promql.QueryMemory;
+import terrane.query.promql.RawSeries;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+class SeriesCounterTest {
+    private static final long SINCE = 100;
+
+    private record Row(String metric, Labels labels, long time) {}
+
+    /// Each metric is a region, whose reply goes through the codec.
+    private static Cardinality count(List<Row> rows) throws InterruptedException {
+        var all = new Cardinality();
+        var task = new Fragment.Count(new TimeRange(0, 200), SINCE);
+        for (var metric : rows.stream().map(Row::metric).distinct().toList()) {
+            var source = new Fragment.Source.Physical(new TreeMap<>(Map.of("0:" + metric, metric)));
+            var fragment =
+                    FragmentCodec.decode(
+                            FragmentCodec.encode(new Fragment(source, List.of(), task)));
+            assertThat(fragment.task()).isEqualTo(task);
+            try (var memory = new QueryMemory(QueryMemory.newLimiter())) {
+                var counter = new SeriesCounter(fragment, task, memory);
+                for (var row : rows) {
+                    int number = counter.open(List.of("0:" + row.metric(), row.labels().toJson()));
+                    if (number != SampleSink.UNWANTED) {
+                        counter.add(number, new long[] {row.time()}, new double[1], 0, 1);
+                    }
+                }
+                var reply = new ArrayList<RawSeries>();
+                FragmentCodec.send(
+                        counter.result(), part -> FragmentCodec.receive(part, reply, memory));
+                reply.forEach(all::add);
+            }
+        }
+        return all;
+    }
+
+    private static <T> Set<T> distinct(List<Row> rows, boolean isCurrent, Function<Row, T> key) {
+        return rows.stream()
+                .filter(row -> row.time() >= SINCE == isCurrent)
+                .map(key)
+                .collect(Collectors.toSet());
+    }
+
+    private static long without(Set<?> some, Set<?> others) {
+        return some.stream().filter(each -> !others.contains(each)).count();
+    }
+
+    @Test
+    void countsAreThoseOfSetsOfTheRows() throws InterruptedException {
+        var random = new Random(1);
+        var rows = new ArrayList<Row>();
+        for (int i = 0; i < 2_000; i++) {
+            var labels =
+                    Map.of(
+                            "pod",
+                            "p\"" + random.nextInt(300),
+                            "code",
+                            "é".repeat(random.nextInt(3)));
+            rows.add(new Row("m" + random.nextInt(3), Labels.of(labels), random.nextInt(200)));
+        }
+        var found = count(rows);
+        assertThat(found.metrics()).hasSize(3);
+        for (var metric : found.metrics()) {
+            var own = rows.stream().filter(row -> row.metric().equals(metric.name())).toList();
+            var now = distinct(own, true, Row::labels);
+            var before = distinct(own, false, Row::labels);
+            assertThat(metric)
+                    .isEqualTo(
+                            new Cardinality.Metric(
+                                    metric.name(),
+                                    now.size(),
+                                    without(now, before),
+                                    without(before, now)));
+            var pods = distinct(own, true, row -> row.labels().value("pod"));
+            long newPods = without(pods, distinct(own, false, row -> row.labels().value("pod")));
+            assertThat(found.labels())
+                    .contains(
+                            new Cardinality.LabelOfMetric(
+                                    metric.name(), "pod", now.size(), pods.size(), newPods));
+        }
+        long pods = distinct(rows, true, row -> row.labels().value("pod")).size();
+        assertThat(found.valueCounts()).isEqualTo(Map.of("__name__", 3L, "code", 2L, "pod", pods));
+        var series = distinct(rows, true, row -> row.labels().with(Labels.NAME, row.metric()));
+        long once = series.stream().filter(each -> each.value("code").equals("é")).count();
+        long twice = series.stream().filter(each -> each.value("code").equals("éé")).count();
+        assertThat(found.pairs()).containsEntry("code=é", once);
+        assertThat(found.labelBytes()).containsEntry("code", 6 * once + 8 * twice);
+        assertThat(found.times()).contains(new TimeRange(SINCE, 199));
+    }
+
+    @Test
+    void manyValuesAreEstimatedOverRegions() {
+        var first =
+                ValueSketch.of(LongStream.range(0, 200_000).map(i -> KeyNumbers.hash("id" + i)));
+        var second =
+                ValueSketch.of(
+                        LongStream.range(100_000, 300_000).map(i -> KeyNumbers.hash("id" + i)));
+        assertThat(first.plus(second).count()).isCloseTo(300_000, withinPercentage(1.5));
+    }
+}
