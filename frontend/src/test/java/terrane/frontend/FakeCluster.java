@@ -15,6 +15,7 @@ import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
+import terrane.core.cardinality.SeriesCount;
 import terrane.core.catalog.Catalog;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.Change;
@@ -278,6 +279,7 @@ public final class FakeCluster implements RpcClient {
             case FrontendRequest<?> question when to.equals(METASRV) -> (R) metasrv(question);
             case RegionRequest.Write write -> (R) write(to, write);
             case RegionRequest.Describe describe -> (R) describe(describe);
+            case RegionRequest.AdmitSeries admit -> (R) admit(admit);
             default -> throw new IllegalArgumentException(to + " " + request);
         };
     }
@@ -516,5 +518,11 @@ public final class FakeCluster implements RpcClient {
         scans.add(scan);
         var stream = streams.remove();
         return (ReplyStream<R>) stream.apply(scan);
+    }
+
+    /// Its leaders count nothing, and let all series pass.
+    private static RegionRequest.AdmittedSeries admit(RegionRequest.AdmitSeries request) {
+        int count = request.metrics().stream().mapToInt(each -> each.hashes().length).sum();
+        return new RegionRequest.AdmittedSeries(new byte[count], SeriesCount.NONE);
     }
 }

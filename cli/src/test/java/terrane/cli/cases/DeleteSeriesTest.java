@@ -99,7 +99,7 @@ class DeleteSeriesTest {
         }
     }
 
-    private static void awaitRow(CaseSession session, String query, String row)
+    static void awaitRow(CaseSession session, String query, String row)
             throws IOException, InterruptedException {
         var clock = new SystemClock();
         long deadline = clock.nanosAfter(Duration.ofMinutes(2));

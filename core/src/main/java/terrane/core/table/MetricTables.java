@@ -33,6 +33,9 @@ public final class MetricTables {
     /// the table has some.
     public static final String HISTOGRAM = "greptime_histogram";
 
+    /// The metric whose labels say what the others are.
+    public static final String METADATA = "__metadata";
+
     public static final int TIME_COLUMN = 1;
     public static final int VALUE_COLUMN = 2;
     public static final int DATA_ID_COLUMN = 3;

@@ -7,6 +7,7 @@ import terrane.core.Node;
 import terrane.core.TerraneException;
 import terrane.core.scan.ScanRequest;
 import terrane.core.time.Clock;
+import terrane.datanode.cardinality.SeriesLimiter;
 import terrane.datanode.read.AnalyzedReplies;
 import terrane.datanode.read.LimitSearch;
 import terrane.datanode.read.ReadFiles;
@@ -66,6 +67,7 @@ public final class RegionRequestHandler implements RequestHandler {
     private final FileCache cache;
     private final FileFetcher fetcher;
     private final LimitSearch limits;
+    private final SeriesLimiter series;
     private final Load load;
     private final MemoryLimiter promqlMemory = QueryMemory.newLimiter();
     private final Clock clock;
@@ -92,6 +94,7 @@ public final class RegionRequestHandler implements RequestHandler {
         this.cache = cache;
         this.fetcher = new FileFetcher(cache);
         this.limits = new LimitSearch(engine, cache, fetcher);
+        this.series = new SeriesLimiter(engine, fetcher, clock);
         this.load = load;
         this.clock = clock;
     }
@@ -104,6 +107,8 @@ public final class RegionRequestHandler implements RequestHandler {
                 var view = regionMap.get(region).read(epoch);
                 yield new RegionRequest.ChangedTimes(view.timesSince(since), view.applied());
             }
+            case RegionRequest.AdmitSeries admit ->
+                    series.admit(regionMap.get(admit.region()), admit);
             case RegionRequest.Describe describe -> regionMap.get(describe.region()).describe();
             default -> throw RequestHandler.unsupported(request);
         };

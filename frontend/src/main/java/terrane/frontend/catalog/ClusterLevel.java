@@ -4,9 +4,11 @@ import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
+import terrane.core.time.Threads;
 import terrane.wire.message.FrontendRequest.GetCluster;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The format level of the cluster, as a frontend knows it. A level never falls, so the metasrv is
 /// asked only while the known one is too low.
@@ -21,6 +23,7 @@ public final class ClusterLevel {
 
     private volatile FormatLevel known = FormatLevel.RELEASE_2;
     private volatile long askAgainNanos;
+    private final AtomicBoolean isAsking = new AtomicBoolean();
 
     interface Source {
         FormatLevel level() throws InterruptedException;
@@ -47,6 +50,29 @@ public final class ClusterLevel {
     public boolean has(FormatLevel wanted) throws InterruptedException {
         return known.isAtLeast(wanted)
                 || (clock.passed(askAgainNanos) && refresh().isAtLeast(wanted));
+    }
+
+    /// As [#has], but it never waits: it asks in the background, and is false meanwhile.
+    public boolean isKnownToHave(FormatLevel wanted) {
+        if (known.isAtLeast(wanted)) {
+            return true;
+        }
+        if (clock.passed(askAgainNanos) && isAsking.compareAndSet(false, true)) {
+            Threads.virtual("format-level", this::refreshQuietly);
+        }
+        return false;
+    }
+
+    private void refreshQuietly() {
+        try {
+            var _ = refresh();
+        } catch (TerraneException e) {
+            askAgainNanos = clock.nanosAfter(ANSWER_AGE_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            isAsking.set(false);
+        }
     }
 
     /// @param feature for people: `downsampling`

@@ -1,9 +1,11 @@
 package terrane.frontend.statement;
 
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
+import terrane.core.cardinality.SeriesLimit;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.CatalogObject.Database;
 import terrane.core.catalog.ObjectKey;
@@ -27,6 +29,7 @@ import terrane.wire.message.FrontendRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -130,6 +133,7 @@ public final class ObjectExecutor {
     private void create(Statement.CreateDatabase create) throws InterruptedException {
         var name = create.key().shortName();
         DatabaseName.check(name);
+        checkLevel(create.options());
         if (!isKept(create.key(), InformationSchemaTable.isSystem(name), create.ifExists())) {
             put(new Database(name, create.options()), create.ifExists());
         }
@@ -168,7 +172,14 @@ public final class ObjectExecutor {
                         ReadableTables.of(cache, session.client())));
     }
 
+    private void checkLevel(Map<String, String> options) throws InterruptedException {
+        if (SeriesLimit.isAnyIn(options.keySet())) {
+            ddl.level().require(FormatLevel.SERIES, "a limit on series");
+        }
+    }
+
     private void alter(Statement.AlterDatabase alter) throws InterruptedException {
+        checkLevel(alter.set());
         ddl.change(
                 alter.key(),
                 known -> {

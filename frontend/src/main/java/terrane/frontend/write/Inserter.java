@@ -182,6 +182,10 @@ public final class Inserter {
         PartialWriteReport.checkTruncate(name, sendAll(regions, keys, deadline().nanos()));
     }
 
+    RpcClient rpcClient() {
+        return dependencies.rpcClient();
+    }
+
     /// False for a region of a table with `ttl = 'instant'`.
     public boolean keepsRows(RegionId region) {
         var table = dependencies.cache().table(region.table());

@@ -6,6 +6,7 @@ import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
 import terrane.core.bytes.Utf8;
+import terrane.core.cardinality.SeriesHash;
 import terrane.core.histogram.HistogramCodec;
 import terrane.core.histogram.NativeHistogram;
 import terrane.core.rows.ColumnValues;
@@ -21,6 +22,8 @@ import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.frontend.session.Session;
+import terrane.frontend.write.cardinality.RequestSeries;
+import terrane.frontend.write.cardinality.SeriesAdmission;
 import terrane.query.promql.Labels;
 import terrane.query.result.JsonBuffer;
 
@@ -30,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -38,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -45,7 +50,7 @@ import java.util.stream.IntStream;
 /// the others from being written.
 public final class MetricSamples {
     /// The metric whose labels say what the others are.
-    public static final String METADATA = "__metadata";
+    public static final String METADATA = MetricTables.METADATA;
 
     /// Senders repeat metadata in every request; a frontend writes it so often.
     public static final Duration METADATA_INTERVAL = Duration.ofHours(1);
@@ -119,6 +124,10 @@ public final class MetricSamples {
     private byte[] @Nullable [] histograms = new byte[0][];
 
     private long writtenHistograms;
+
+    /// The rows that a limit on series refuses.
+    private final BitSet limited = new BitSet();
+
     private int count;
     private long refusedCount;
     private String reason = "";
@@ -473,6 +482,75 @@ public final class MetricSamples {
         }
     }
 
+    /// Leaves out the samples and exemplars of the series that a limit refuses.
+    ///
+    /// @param dataIds by the numbers of the shapes that belong to the physical table
+    void limit(
+            SeriesAdmission admission,
+            Table physical,
+            Map<Integer, String> dataIds,
+            long deadlineNanos)
+            throws InterruptedException {
+        int[] rows = IntStream.range(0, count).filter(isOfShapes(dataIds)).toArray();
+        var own = exemplars.stream().filter(each -> dataIds.containsKey(each.shape())).toList();
+        var dropped =
+                Collections.newSetFromMap(new IdentityHashMap<ExemplarWriter.Exemplar, Boolean>());
+        admission
+                .check(physical, series(dataIds, rows, own), deadlineNanos)
+                .forEach((place, why) -> {
+                    if (place < rows.length) {
+                        int row = rows[place];
+                        limited.set(row);
+                        refuse(1, why);
+                        note(
+                                shapes.get(shapeOf[row]).metric(),
+                                why,
+                                () -> text(shapeOf[row], labelsOf[row]),
+                                1);
+                    } else {
+                        dropped.add(own.get(place - rows.length));
+                        dropExemplar(own.get(place - rows.length), why);
+                    }
+                });
+        exemplars.removeIf(dropped::contains);
+    }
+
+    private IntPredicate isOfShapes(Map<Integer, String> dataIds) {
+        var numbers = new BitSet();
+        dataIds.keySet().forEach(numbers::set);
+        return row -> numbers.get(shapeOf[row]);
+    }
+
+    private RequestSeries series(
+            Map<Integer, String> dataIds, int[] rows, List<ExemplarWriter.Exemplar> own) {
+        var metrics =
+                IntStream.range(0, shapes.size())
+                        .mapToObj(i ->
+                                new RequestSeries.Metric(
+                                        shapes.get(i).metric(), dataIds.getOrDefault(i, "")))
+                        .toList();
+        long[] ofTexts = new long[labelTexts.size()];
+        Arrays.setAll(ofTexts, text -> SeriesHash.of(labelTexts.shared()[text]));
+        int[] metricOf = new int[rows.length + own.size()];
+        long[] hashes = new long[metricOf.length];
+        for (int i = 0; i < rows.length; i++) {
+            metricOf[i] = shapeOf[rows[i]];
+            hashes[i] = ofTexts[labelsOf[rows[i]]];
+        }
+        for (int i = 0; i < own.size(); i++) {
+            metricOf[rows.length + i] = own.get(i).shape();
+            hashes[rows.length + i] = SeriesHash.of(own.get(i).series());
+        }
+        return new RequestSeries(metrics, metricOf, hashes);
+    }
+
+    /// The code for [#reason].
+    public ErrorCode code() {
+        return refusedCount == limited.cardinality()
+                ? ErrorCode.TOO_MANY_SERIES
+                : ErrorCode.INVALID_ARGUMENT;
+    }
+
     private String text(int ofShape, int labels) {
         return shapes.get(ofShape).metric()
                 + new String(labelTexts.shared()[labels], StandardCharsets.UTF_8);
@@ -561,7 +639,10 @@ public final class MetricSamples {
             byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
             idOf[number] = ids.code(bytes, 0, bytes.length);
         });
-        int[] rows = IntStream.range(0, count).filter(row -> idOf[shapeOf[row]] >= 0).toArray();
+        int[] rows =
+                IntStream.range(0, count)
+                        .filter(row -> idOf[shapeOf[row]] >= 0 && !limited.get(row))
+                        .toArray();
         var batches = new ArrayList<RowBatch>();
         for (int from = 0; from < rows.length; from += RowBatch.ROWS_MAX) {
             batches.add(

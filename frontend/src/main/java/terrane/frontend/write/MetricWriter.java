@@ -18,6 +18,7 @@ import terrane.frontend.catalog.DatabaseName;
 import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.session.AuditLog;
 import terrane.frontend.session.Session;
+import terrane.frontend.write.cardinality.SeriesAdmission;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
 import terrane.query.sql.system.InformationSchemaTable;
@@ -55,6 +56,7 @@ final class MetricWriter {
     private final RefusedRows refused;
     private final Clock clock;
     private final ExemplarWriter exemplars;
+    private final SeriesAdmission admission;
 
     /// One change at a time: all shards of a sender bring the same new metrics.
     private final ReentrantLock changing = new ReentrantLock();
@@ -81,6 +83,7 @@ final class MetricWriter {
         this.audit = audit;
         this.refused = refused;
         this.clock = clock;
+        this.admission = new SeriesAdmission(cache, inserter.rpcClient(), ddl.level(), clock);
         this.exemplars = new ExemplarWriter(cache, ddl, inserter, keys, clock);
     }
 
@@ -179,16 +182,27 @@ final class MetricWriter {
             samples.report(refused, session);
             throw ofRequest;
         }
-        var rows = new ArrayList<TableRows>();
-        dataIds.forEach((id, ofShapes) ->
-                rows.add(
-                        samples.rows(
-                                cache.table(id).orElseThrow(MetricWriter::dropped), ofShapes)));
+        var rows = admittedRows(samples, dataIds, deadline);
         long written =
                 inserter.writeBatches(inserter.splitStored(rows), keys.fresh(), deadline).rows();
         writeExemplars(samples, dataIds, reasons, deadline);
         samples.report(refused, session);
         return written;
+    }
+
+    /// @param dataIds by physical table and the number of a shape
+    private List<TableRows> admittedRows(
+            MetricSamples samples,
+            Map<TableId, Map<Integer, String>> dataIds,
+            WriteDeadline deadline)
+            throws InterruptedException {
+        var rows = new ArrayList<TableRows>();
+        for (var ofTable : dataIds.entrySet()) {
+            var physical = cache.table(ofTable.getKey()).orElseThrow(MetricWriter::dropped);
+            samples.limit(admission, physical, ofTable.getValue(), deadline.nanos());
+            rows.add(samples.rows(physical, ofTable.getValue()));
+        }
+        return rows;
     }
 
     /// @param reasons gets the shapes of native histograms, if the cluster may store none yet

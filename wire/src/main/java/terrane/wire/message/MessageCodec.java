@@ -30,7 +30,8 @@ public final class MessageCodec {
                             DatanodeRequestCodec.all(),
                             FrontendRequestCodec.all(),
                             CatalogPageCodec.all(),
-                            RefusedRowsCodec.all())
+                            RefusedRowsCodec.all(),
+                            SeriesLimitCodec.all())
                     .<MessageType<?>>flatMap(types -> types)
                     .toList();
     private static final MessageType<?>[] BY_TAG = new MessageType<?>[256];

@@ -5,6 +5,7 @@ import terrane.core.Incarnation;
 import terrane.core.LeaderHint;
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
+import terrane.core.cardinality.SeriesCount;
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.ScanRequest;
@@ -39,6 +40,26 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
             int schemaVersion,
             byte[] batch)
             implements RegionRequest<Written> {}
+
+    /// Asks the leader which of some series the limits let in, before their samples are written.
+    /// From format level 6 on. Repeating it is harmless.
+    ///
+    /// @param regionMax what the other regions leave of the database's limits
+    /// @param isStrict whether a new leader waits until it has read its stored series
+    record AdmitSeries(
+            RegionId region,
+            Epoch epoch,
+            SeriesCount regionMax,
+            boolean isStrict,
+            List<MetricSeries> metrics)
+            implements RegionRequest<AdmittedSeries> {}
+
+    /// @param hashes of the labels, by [terrane.core.cardinality.SeriesHash]
+    record MetricSeries(String dataId, SeriesCount max, long[] hashes) {}
+
+    /// @param refusals for each series of the request 0, or the tag of the limit that refuses it
+    /// @param count of the whole region
+    record AdmittedSeries(byte[] refusals, SeriesCount count) implements Reply {}
 
     /// Asks for rows, or for what is computed from them.
     sealed interface ReadRequest extends RegionRequest<ScanChunk> {}

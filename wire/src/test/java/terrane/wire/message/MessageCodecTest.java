@@ -32,6 +32,7 @@ class MessageCodecTest {
             List.of(
                     "messages-1.golden",
                     "messages-3.golden",
+                    "messages-series-limits.golden",
                     "messages-catalog-pages.golden",
                     "messages-refused-rows.golden");
 

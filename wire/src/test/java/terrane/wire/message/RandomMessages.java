@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /// Makes a message of any type from a seed, by its record components; so a component that is added
@@ -152,6 +153,7 @@ final class RandomMessages {
             case "boolean", "Boolean" -> below(2) == 0;
             case "String" -> text();
             case "byte[]" -> text().repeat(below(20)).getBytes(UTF_8);
+            case "long[]" -> LongStream.generate(this::next).limit(below(4)).toArray();
             case "ByteBuffer" -> ByteBuffer.wrap(text().repeat(below(20)).getBytes(UTF_8));
             case "Duration" -> Duration.ofNanos(number());
             case "Instant" -> Instant.ofEpochMilli(number());

@@ -2,6 +2,7 @@ package terrane.frontend.protocol.prometheus;
 
 import org.xerial.snappy.Snappy;
 
+import terrane.core.TerraneException;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.MetricTables;
@@ -75,9 +76,12 @@ public record RemoteStorageApi(QueryService reads, WriteService writes, ShapeCac
         call.setHeader(WRITTEN.formatted("Histograms"), Long.toString(histograms));
         call.setHeader(WRITTEN.formatted("Exemplars"), Long.toString(samples.writtenExemplars()));
         if (samples.refusedCount() > 0) {
-            throw PromValues.invalid(
-                    "%d samples were written and %d refused: %s"
-                            .formatted(written, samples.refusedCount(), samples.reason()));
+            throw TerraneException.rejected(
+                    samples.code(),
+                    "%d samples were written and %d refused: %s",
+                    written,
+                    samples.refusedCount(),
+                    samples.reason());
         }
         call.send(204);
     }

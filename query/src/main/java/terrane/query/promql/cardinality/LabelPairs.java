@@ -2,6 +2,8 @@ package terrane.query.promql.cardinality;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.cardinality.KeyNumbers;
+import terrane.core.cardinality.SeriesHash;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.Labels;
 import terrane.query.promql.QueryMemory;
@@ -55,9 +57,7 @@ final class LabelPairs {
         for (int i = 0; i < numbers.length; i++) {
             var name = labels.name(i);
             var value = labels.value(i);
-            numbers[i] =
-                    pairs.number(
-                            KeyNumbers.mix(KeyNumbers.hash(name) + 1) ^ KeyNumbers.hash(value));
+            numbers[i] = pairs.number(SeriesHash.of(SeriesHash.of(name), SeriesHash.of(value)));
             if (numbers[i] == pairList.size()) {
                 memory.add(128L + value.length());
                 if (nameNumbers.putIfAbsent(name, names.size()) == null) {

@@ -1,5 +1,7 @@
 package terrane.query.promql.cardinality;
 
+import terrane.core.cardinality.KeyNumbers;
+import terrane.core.cardinality.SeriesHash;
 import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.SeriesChoice;
@@ -74,7 +76,7 @@ public final class SeriesCounter implements SampleSink {
         var metric = metricNumbers.get(tags.getFirst());
         return metric == null
                 ? UNWANTED
-                : open(metric, tags.getLast(), KeyNumbers.hash(tags.getLast()));
+                : open(metric, tags.getLast(), SeriesHash.of(tags.getLast()));
     }
 
     private synchronized int open(int metric, String json, long hash) {

@@ -2,6 +2,8 @@ package terrane.query.sql.parse;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.cardinality.LimitValue;
+import terrane.core.cardinality.SeriesLimit;
 import terrane.core.table.Column;
 import terrane.core.table.Downsampling;
 import terrane.core.table.KeptOption;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -40,7 +43,7 @@ public final class TableOptions {
     /// Parses the options of a database, or of tables that writes create.
     static SortedMap<String, String> parse(Cursor cursor) {
         var where = cursor.token();
-        return withoutOwnOfTables(cursor, where, parseOfTable(cursor));
+        return withoutOwnOfTables(cursor, where, parseBracketed(cursor));
     }
 
     private static SortedMap<String, String> withoutOwnOfTables(
@@ -62,6 +65,23 @@ public final class TableOptions {
     }
 
     static SortedMap<String, String> parseOfTable(Cursor cursor) {
+        var where = cursor.token();
+        var options = parseBracketed(cursor);
+        checkNoLimits(cursor, where, options.keySet());
+        return options;
+    }
+
+    private static void checkNoLimits(Cursor cursor, Token where, Set<String> names) {
+        if (SeriesLimit.isAnyIn(names)) {
+            throw cursor.rejected(
+                    where,
+                    ErrorCode.INVALID_ARGUMENT,
+                    "limits on series are options of a database; set them as in ALTER DATABASE"
+                        + " public SET max_series_per_metric = '100000, up = 500'");
+        }
+    }
+
+    private static SortedMap<String, String> parseBracketed(Cursor cursor) {
         var options = new TreeMap<String, String>();
         cursor.expectSymbol("(");
         while (!cursor.acceptSymbol(")")) {
@@ -92,6 +112,7 @@ public final class TableOptions {
             var where = cursor.token();
             String name = name(cursor);
             var value = value(cursor);
+            checkNoLimits(cursor, where, Set.of(name));
             boolean isRemoved =
                     KeptOption.named(name).isPresent()
                             && (value.is("NULL") || value.text().isEmpty());
@@ -151,6 +172,7 @@ public final class TableOptions {
             String name = name(cursor);
             if (!name.matches("append_mode|merge_mode|ttl|followers")
                     && !ThinningOptions.isOne(name)
+                    && SeriesLimit.named(name).isEmpty()
                     && !(Dialect.isOption(name) && cursor.acceptsDialect())
                     && KeptOption.named(name).isEmpty()) {
                 throw cursor.rejected(
@@ -190,7 +212,12 @@ public final class TableOptions {
         if (name.equals(TableSchema.TTL) && value.text().equalsIgnoreCase("instant")) {
             return TableSchema.INSTANT;
         }
-        check(cursor, where, name, value);
+        var limit = SeriesLimit.named(name);
+        if (limit.isPresent()) {
+            var _ = LimitValue.parse(limit.get(), value.text());
+        } else {
+            check(cursor, where, name, value);
+        }
         return value.text();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import org.junit.jupiter.api.Test;
 
+import terrane.core.cardinality.SeriesHash;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.TimeRange;
 import terrane.query.promql.Fragment;
@@ -111,11 +112,10 @@ class SeriesCounterTest {
 
     @Test
     void manyValuesAreEstimatedOverRegions() {
-        var first =
-                ValueSketch.of(LongStream.range(0, 200_000).map(i -> KeyNumbers.hash("id" + i)));
+        var first = ValueSketch.of(LongStream.range(0, 200_000).map(i -> SeriesHash.of("id" + i)));
         var second =
                 ValueSketch.of(
-                        LongStream.range(100_000, 300_000).map(i -> KeyNumbers.hash("id" + i)));
+                        LongStream.range(100_000, 300_000).map(i -> SeriesHash.of("id" + i)));
         assertThat(first.plus(second).count()).isCloseTo(300_000, withinPercentage(1.5));
     }
 }
