@@ -1065,6 +1065,29 @@
         <errorprone.off>-XepDisableAllChecks</errorprone.off>
       </properties>
     </profile>
+    <!-- For bin/terrane: no tests and no checks, and one compiler for all modules, in Maven's own JVM. -->
+    <profile>
+      <id>run</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <fork>false</fork>
+                <showWarnings>false</showWarnings>
+                <compilerArgs combine.self="override" />
+                <annotationProcessorPaths combine.self="override" />
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <profile>
       <id>linux-arm64</id>
       <activation>

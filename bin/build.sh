@@ -13,6 +13,17 @@ stale() {
     [ -n "$(find "$root"/pom.xml "$root"/*/pom.xml "$root"/*/src/main -newer "$stamp" -print -quit)" ]
 }
 
+# Turns Maven's line at the start of each module into one for the user.
+show_progress() {
+    local line pattern='^\[INFO\] Building terrane-([a-z]+) .*\[([0-9]+/[0-9]+)\]$'
+    SECONDS=0
+    while IFS= read -r line; do
+        if [[ $line =~ $pattern ]]; then
+            printf '  %5s  %-9s after %d s\n' "${BASH_REMATCH[2]}" "${BASH_REMATCH[1]}" "$SECONDS" >&2
+        fi
+    done
+}
+
 build() {
     if ! command -v mvn >/dev/null 2>&1; then
         echo "terrane needs Maven to build itself: install maven, and try again" >&2
@@ -24,11 +35,12 @@ build() {
         # One build at a time. A second caller waits, and then finds the build up to date.
         if command -v flock >/dev/null 2>&1; then flock 9; fi
         stale || exit 0
-        echo "building terrane, which takes a minute or two the first time ..." >&2
+        echo "building terrane; the first build also downloads its libraries ..." >&2
         touch "$stamp.started"
         rm -rf "$cli/lib"
+        mkdir -p "$root/target" && touch "$root/target/unchecked" # for bin/verify
         export_jdk
-        if ! (cd "$root" && mvn -B -ntp -pl cli -am package -DskipTests) >"$log" 2>&1; then
+        if ! (cd "$root" && JAVA_HOME="$JDK" mvn -B -ntp -Prun -pl cli -am package) 2>&1 | tee "$log" | show_progress; then
             grep -m 20 '^\[ERROR\]' "$log" >&2 || tail -n 20 "$log" >&2
             echo "the build failed; see its output in $log" >&2
             exit 1
@@ -38,22 +50,22 @@ build() {
     ) 9>"$cli/build.lock"
 }
 
-# After each build, short benchmarks record their classes and profiles in an AOT cache. With that cache
+# Short benchmarks record their classes and profiles in an AOT cache, once for each build. With that cache
 # a cluster starts in half the time, and its first writes, queries and migrations take half as long.
-# Terrane works without it, so a failure here is not an error. TERRANE_LEARN=no skips it (decision 0021).
+# Terrane works without it, so a failure here is not an error (decision 0021).
 learn() {
     (
         trap 'exit 130' INT
         if command -v flock >/dev/null 2>&1; then flock 9; fi
         [ ! -e "$learned.tried" ] || [ "$stamp" -nt "$learned.tried" ] || exit 0
-        echo "preparing faster starts, which takes a minute after each build ..." >&2
+        echo "training the AOT cache, which takes a minute; TERRANE_LEARN=no skips it ..." >&2
         rm -f "$learned"
         TERRANE_JAVA_OPTS="-XX:AOTCacheOutput=$learned.new"
         if (java bench all --port-offset=17000) \
             >"$cli/learn.log" 2>&1 && [ -e "$learned.new" ]; then
             mv "$learned.new" "$learned"
         else
-            echo "cannot prepare faster starts, continuing without; see $cli/learn.log" >&2
+            echo "cannot train the AOT cache, continuing without; see $cli/learn.log" >&2
         fi
         sync # as above
         touch "$learned.tried"
