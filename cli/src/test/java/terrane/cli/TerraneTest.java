@@ -42,7 +42,9 @@ class TerraneTest {
         assertThat(all)
                 .allSatisfy(line -> {
                     assertThat(line.isUsageHelpRequested()).isFalse();
-                    assertThat(line.getUsageMessage()).contains("Exit codes:");
+                    assertThat(line.getUsageMessage())
+                            .contains("Exit codes:")
+                            .doesNotContain("%n", "%%");
                 });
     }
 

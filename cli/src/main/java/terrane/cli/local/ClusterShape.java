@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,6 +26,9 @@ public record ClusterShape(int metasrvs, int datanodes, int portOffset) {
 
     /// The highest port is 9193.
     private static final int PORT_OFFSET_MAX = 65_535 - 9_193;
+
+    /// Clusters whose offsets are multiples of this share no port, however many nodes they have.
+    private static final int OFFSET_STEP = 2_000;
 
     public ClusterShape {
         if (metasrvs != 1 && metasrvs != 3) {
@@ -134,18 +138,42 @@ public record ClusterShape(int metasrvs, int datanodes, int portOffset) {
     ///
     /// @throws TerraneException.Rejected if another program listens on a port; it names the port
     void checkPortsAreFree() {
-        for (var port : ports()) {
-            try (var socket = new ServerSocket()) {
-                socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port.port()));
-            } catch (IOException e) {
-                throw new TerraneException.Rejected(
-                        ErrorCode.INVALID_ARGUMENT,
-                        ("port %d, which the %s needs, is in use by another program; stop that"
-                                        + " program, or choose other ports, for example with"
-                                        + " --port-offset %d")
-                                .formatted(port.port(), port.owner(), portOffset + 100),
-                        e);
-            }
+        var taken = takenPort();
+        if (taken.isPresent()) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "port %d, which the %s needs, is in use by another program; stop that program,"
+                        + " or start a new cluster with %s",
+                    taken.get().port(),
+                    taken.get().owner(),
+                    freeOffset()
+                            .map("--port-offset %d, whose ports are free"::formatted)
+                            .orElse("another --port-offset"));
+        }
+    }
+
+    private Optional<Port> takenPort() {
+        return ports().stream().filter(port -> !isFree(port.port())).findFirst();
+    }
+
+    /// Returns the lowest round offset at which nothing listens on the ports of this shape.
+    private Optional<Integer> freeOffset() {
+        return IntStream.iterate(
+                        OFFSET_STEP,
+                        offset -> offset <= PORT_OFFSET_MAX,
+                        offset -> offset + OFFSET_STEP)
+                .filter(offset ->
+                        new ClusterShape(metasrvs, datanodes, offset).takenPort().isEmpty())
+                .boxed()
+                .findFirst();
+    }
+
+    private static boolean isFree(int port) {
+        try (var socket = new ServerSocket()) {
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 }

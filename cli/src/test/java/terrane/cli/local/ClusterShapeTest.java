@@ -2,6 +2,7 @@ package terrane.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 class ClusterShapeTest {
@@ -63,6 +65,24 @@ class ClusterShapeTest {
                     .hasMessageContaining("frontend")
                     .hasMessageContaining("--port-offset");
         }
+    }
+
+    @Test
+    void suggestedOffsetLeavesOutOneThatIsTakenToo() throws IOException {
+        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            var shape = new ClusterShape(1, 1, taken.getLocalPort() - 4_000);
+            int first = suggestedOffset(shape);
+
+            try (var _ = new ServerSocket(4_000 + first, 1, InetAddress.getLoopbackAddress())) {
+                assertThat(suggestedOffset(shape)).isNotEqualTo(first);
+            }
+        }
+    }
+
+    private static int suggestedOffset(ClusterShape shape) {
+        var refusal = Objects.requireNonNull(catchThrowable(shape::checkPortsAreFree));
+        return Integer.parseInt(
+                refusal.toString().replaceAll(".*--port-offset (\\d+), whose.*", "$1"));
     }
 
     @Test
