@@ -138,6 +138,13 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
         }
     }
 
+    /// Waits until [#version] is another than `seen`.
+    ///
+    /// @return whether that came in time
+    public boolean awaitVersionAfter(long seen, Duration atMost) throws InterruptedException {
+        return awaitChange(() -> view.version() != seen, atMost);
+    }
+
     /// Waits until a region has a leader under an epoch above `seen`.
     ///
     /// @return whether it came in time

@@ -21,6 +21,8 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -46,6 +48,10 @@ public final class ProcessManager implements AutoCloseable {
     private final AtomicLong nextId = new AtomicLong();
     private final ConcurrentSkipListMap<Long, TrackedQuery> running = new ConcurrentSkipListMap<>();
     private final Deque<VirtualRow.SlowQuery> slow = new ArrayDeque<>();
+
+    /// Wakes the watchdog, which sleeps while no query runs.
+    private final BlockingQueue<Boolean> starts = new ArrayBlockingQueue<>(1);
+
     private final Thread watchdog;
 
     /// @param self where clients reach this frontend
@@ -65,6 +71,9 @@ public final class ProcessManager implements AutoCloseable {
     private void watch() {
         try {
             while (true) {
+                if (running.isEmpty()) {
+                    starts.take();
+                }
                 clock.sleep(CHECK_INTERVAL);
                 running.values().stream()
                         .filter(TrackedQuery::isTimeOver)
@@ -80,6 +89,7 @@ public final class ProcessManager implements AutoCloseable {
     public TrackedQuery start(Session session, String sql) {
         var process = new TrackedQuery(nextId.incrementAndGet(), session, sql);
         running.put(process.id, process);
+        starts.offer(true);
         return process;
     }
 

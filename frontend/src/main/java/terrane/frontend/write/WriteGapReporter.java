@@ -28,7 +28,10 @@ public final class WriteGapReporter implements AutoCloseable {
     /// Outlasts an election of the metasrvs, which may be what made the gap long.
     private static final Duration REPORT_TIMEOUT = Duration.ofMinutes(1);
 
+    /// Changes of the catalog within this time share one pass over all regions.
     private static final Duration WATCH_INTERVAL = Duration.ofMillis(100);
+
+    private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(1);
 
     private final ArrayBlockingQueue<WriteGapMeter.Gap> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
     private final MetasrvClient metasrv;
@@ -59,10 +62,9 @@ public final class WriteGapReporter implements AutoCloseable {
         long seen = since;
         try {
             while (true) {
-                clock.sleep(WATCH_INTERVAL);
-                long version = cache.version();
-                if (version != seen) {
-                    seen = version;
+                if (cache.awaitVersionAfter(seen, CHANGE_TIMEOUT)) {
+                    clock.sleep(WATCH_INTERVAL);
+                    seen = cache.version();
                     regions.forEach(region -> reportInterim(region.gaps, cache, clock));
                 }
             }

@@ -110,6 +110,15 @@ final class ClusterMetrics implements AutoCloseable {
         return history.document(since);
     }
 
+    /// Whether the next reading would add nothing to the history: no client writes, no point is
+    /// due, and the nodes need not take turns.
+    boolean canRest(int nodeCount) {
+        return !nodes.isEmpty()
+                && nodeCount <= NODES_AT_ONCE_MAX
+                && !clock.passed(nextPointNanos)
+                && regionRates.values().stream().allMatch(rate -> rate == 0);
+    }
+
     /// Reads the metrics of these nodes once, or of those whose turn it is. A node that does not
     /// reply in time is left out.
     void read(List<NodeReport> reports) throws InterruptedException {

@@ -74,10 +74,7 @@ public final class LiveFeed implements AutoCloseable {
             while (true) {
                 clock.sleep(ClusterMetrics.READ_INTERVAL);
                 try {
-                    var nodes = cluster.nodes();
-                    // A new leader first has to renew the leases of all datanodes.
-                    metrics.read(hasLed ? nodes : List.of());
-                    hasLed = !nodes.isEmpty();
+                    hasLed = readOnce(hasLed);
                 } catch (RuntimeException e) {
                     LOG.log(Level.WARNING, "cannot read the metrics of the nodes; tries again", e);
                 }
@@ -86,6 +83,17 @@ public final class LiveFeed implements AutoCloseable {
             // Only [#close] interrupts this thread, which ends here.
             LOG.log(Level.DEBUG, "reading of metrics ends");
         }
+    }
+
+    /// @param hasLed whether this metasrv led at the last call
+    /// @return whether it leads
+    private boolean readOnce(boolean hasLed) throws InterruptedException {
+        var nodes = cluster.nodes();
+        if (viewers.get() > 0 || !metrics.canRest(nodes.size())) {
+            // A new leader first has to renew the leases of all datanodes.
+            metrics.read(hasLed ? nodes : List.of());
+        }
+        return !nodes.isEmpty();
     }
 
     /// The metrics after `since`, up to an hour.

@@ -106,6 +106,8 @@ public final class EmbeddedBroker implements AutoCloseable {
         // A killed broker can return only when its old session has expired: after 14 s by default.
         kafka.put("broker.session.timeout.ms", "1500");
         kafka.put("broker.heartbeat.interval.ms", "500");
+        // Otherwise an idle controller writes a record twice a second, for followers that it lacks.
+        kafka.put("metadata.max.idle.interval.ms", "0");
     }
 
     private static void retention(Properties kafka) {
@@ -132,6 +134,8 @@ public final class EmbeddedBroker implements AutoCloseable {
         kafka.put("num.network.threads", "2");
         kafka.put("num.io.threads", "4");
         kafka.put("background.threads", "2");
+        // Terrane has no consumer groups, and each thread wakes several times a second.
+        kafka.put("group.coordinator.threads", "1");
         kafka.put("num.recovery.threads.per.data.dir", "2");
     }
 
