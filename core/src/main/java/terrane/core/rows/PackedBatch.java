@@ -247,6 +247,16 @@ public final class PackedBatch {
         return (flags & DELETES) != 0;
     }
 
+    /// As [#isDelete()] or [#isTruncate], without reading the columns.
+    public static boolean isDelete(byte[] bytes) {
+        var in = new ByteReader(bytes);
+        in.u8(); // the form
+        for (int i = 0; i < 3; i++) {
+            in.varint32(); // the schema's version, the rows and the series
+        }
+        return (in.u8() & (DELETES | TRUNCATES)) != 0;
+    }
+
     /// Whether this deletes every row of the region that was written before. It has no rows then.
     public boolean isTruncate() {
         return (flags & TRUNCATES) != 0;

@@ -59,6 +59,17 @@ public final class RowBatchCodec {
         }
         sort(tags);
         sort(fields);
+        return encode(batch, tags, times(batch, time), fields, delete);
+    }
+
+    /// @param tags in the order of their ids, as are the fields
+    static byte[] encode(
+            RowBatch batch,
+            List<ColumnValues> tags,
+            Longs times,
+            List<ColumnValues> fields,
+            boolean delete) {
+
         var series = Series.of(tags, batch.rowCount());
         var out = new PackedBatchWriter();
         out.begin(batch.schemaVersion(), delete, batch.rowCount(), series.ofRow(), series.count());
@@ -66,7 +77,7 @@ public final class RowBatchCodec {
         for (var tag : tags) {
             tag(out, tag, series);
         }
-        var times = times(batch, time);
+
         out.time(times.columnId(), times.type(), times.values());
         out.fields(fields.size());
         fields.forEach(field -> field(out, field));

@@ -24,12 +24,18 @@ public final class IdempotencyKeyFactory {
     ///   for as long as the region remembers keys, because the log's offset at their first use is
     ///   not known
     public record RequestKeys(Incarnation writer, long sequence, boolean ofClient) {
+        /// Whether no other request can have these keys, so that the log need not record them.
+        boolean isFresh() {
+            return !ofClient && !writer.equals(IdempotencyKey.CONTENT);
+        }
+
         IdempotencyKey part(int number) {
             return new IdempotencyKey(writer, sequence, number);
         }
     }
 
-    /// New keys that no other request has.
+    /// New keys that no other request has. Use them for one write: it may go under the key of
+    /// another ([WriteCoalescer]), so a second write with them would not be recognized.
     public RequestKeys fresh() {
         return new RequestKeys(self, sequence.incrementAndGet(), false);
     }

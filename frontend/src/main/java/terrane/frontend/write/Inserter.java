@@ -96,20 +96,28 @@ public final class Inserter {
             IdempotencyKeyFactory.RequestKeys keys,
             WriteDeadline deadline)
             throws InterruptedException {
-        long bytes =
-                regions.stream()
-                        .flatMap(List::stream)
-                        .mapToLong(batch -> batch.bytes().length)
-                        .sum();
+        // Loops, because streams would take a tenth of the time of a write of one row.
+        long bytes = 0;
+        var stored = new ArrayList<List<RegionBatch>>(regions.size());
+        for (var batches : regions) {
+            for (var batch : batches) {
+                bytes += batch.bytes().length;
+            }
+            if (keepsRows(batches.getFirst().region())) {
+                stored.add(batches);
+            }
+        }
         // The text of these rows took more memory, and was let in.
         try (var _ = budget.take(bytes)) {
-            var stored =
-                    regions.stream().filter(each -> keepsRows(each.getFirst().region())).toList();
             var reports = sendAll(stored, keys, deadline.nanos());
             PartialWriteReport.check(reports);
-            return new WriteResult(
-                    reports.stream().mapToLong(RegionReport::writtenRows).sum(),
-                    reports.stream().map(RegionReport::acknowledged).toList());
+            long rows = 0;
+            var acknowledged = new ArrayList<WriteResult.Acknowledged>(reports.size());
+            for (var report : reports) {
+                rows += report.writtenRows();
+                acknowledged.add(report.acknowledged());
+            }
+            return new WriteResult(rows, acknowledged);
         }
     }
 
@@ -158,7 +166,11 @@ public final class Inserter {
     }
 
     private static long sizeBytes(List<KeyedBatch> batches) {
-        return batches.stream().mapToLong(each -> each.batch().bytes().length).sum();
+        long bytes = 0;
+        for (var keyed : batches) {
+            bytes += keyed.batch().bytes().length;
+        }
+        return bytes;
     }
 
     /// Deletes all rows that the table has when each region's record reaches its log. Blocks until
@@ -245,7 +257,10 @@ public final class Inserter {
     /// in the client's order.
     private RegionReport send(List<KeyedBatch> batches, long deadline) throws InterruptedException {
         var first = batches.getFirst().batch();
-        long total = batches.stream().mapToLong(each -> each.batch().rowCount()).sum();
+        long total = 0;
+        for (var keyed : batches) {
+            total += keyed.batch().rowCount();
+        }
         long bytes = sizeBytes(batches);
         var report = new RegionReport(first.region(), first.table(), total);
         var ofRegion = trafficOf(first.region());
@@ -272,6 +287,8 @@ public final class Inserter {
         }
         return traffic.computeIfAbsent(
                 region,
-                id -> new RegionBatchSender.RegionTraffic(id, limits.regionHeldBytesMax(), gaps));
+                id ->
+                        new RegionBatchSender.RegionTraffic(
+                                id, limits.regionHeldBytesMax(), gaps, dependencies.clock()));
     }
 }

@@ -64,9 +64,12 @@ final class RegionBatchSender {
         final WriteGapMeter gaps;
         final MemoryLimiter budget;
         final MemoryLimiter sent;
+        private final WriteCoalescer<Outcome> groups;
         private Optional<WalOffset> end = Optional.empty();
 
-        RegionTraffic(RegionId region, long heldBytesMax, Consumer<WriteGapMeter.Gap> told) {
+        RegionTraffic(
+                RegionId region, long heldBytesMax, Consumer<WriteGapMeter.Gap> told, Clock clock) {
+            groups = new WriteCoalescer<>(clock);
             gaps = new WriteGapMeter(region, told);
             budget = new MemoryLimiter("writes to region " + region, heldBytesMax);
             sent = new MemoryLimiter("earlier writes to region " + region, SENT_BYTES_MAX);
@@ -92,7 +95,7 @@ final class RegionBatchSender {
     private final Dependencies dependencies;
     private final RegionBatch batch;
     private final IdempotencyKey key;
-    private final boolean ofClient;
+    private final IdempotencyKeyFactory.RequestKeys keys;
     private final RegionTraffic traffic;
     private final long deadlineNanos;
     private final Duration room;
@@ -122,7 +125,7 @@ final class RegionBatchSender {
         this.dependencies = dependencies;
         this.batch = batch;
         this.key = keys.part(batch.number());
-        this.ofClient = keys.ofClient();
+        this.keys = keys;
         this.traffic = traffic;
         this.deadlineNanos = deadlineNanos;
         var share = dependencies.clock().until(deadlineNanos).dividedBy(16);
@@ -140,7 +143,10 @@ final class RegionBatchSender {
         boolean done = false;
         try {
             long began = dependencies.clock().nanos();
-            var under = repeatUntilWritten();
+            var under =
+                    keys.isFresh() && WriteCoalescer.isSmall(batch)
+                            ? writeInGroup()
+                            : repeatUntilWritten();
             long now = dependencies.clock().nanos();
             if (isBeingReplaced(under)) {
                 traffic.gaps.held(sent, now);
@@ -157,6 +163,45 @@ final class RegionBatchSender {
                 traffic.gaps.failed(sent);
                 dependencies.meters().failed();
             }
+        }
+    }
+
+    /// What became of a batch that another sender has sent.
+    ///
+    /// @param under the epoch under which it was acknowledged, if it has not failed
+    private record Outcome(
+            Epoch under,
+            @Nullable TerraneException failure,
+            @Nullable Epoch firstEpoch,
+            boolean isOver) {}
+
+    /// Writes the rows with those of other requests, under the key of the first of them.
+    private Epoch writeInGroup() throws InterruptedException {
+        var appended =
+                traffic.groups.write(
+                        batch,
+                        deadlineNanos,
+                        (rows, deadline) ->
+                                new RegionBatchSender(dependencies, rows, keys, traffic, deadline)
+                                        .outcome());
+        var outcome = appended.outcome();
+        if (appended.isShared() && outcome.failure() instanceof Rejected) {
+            return repeatUntilWritten(); // nothing was written, perhaps because of another's rows
+        }
+        firstEpoch = outcome.firstEpoch();
+        isOver = outcome.isOver();
+        if (outcome.failure() != null) {
+            throw outcome.failure();
+        }
+        return outcome.under();
+    }
+
+    private Outcome outcome() throws InterruptedException {
+        try {
+            var under = repeatUntilWritten();
+            return new Outcome(under, null, firstEpoch, isOver);
+        } catch (TerraneException e) {
+            return new Outcome(Epoch.NONE, e, firstEpoch, isOver);
         }
     }
 
@@ -233,7 +278,7 @@ final class RegionBatchSender {
 
     private void write(Epoch epoch, TableRoute.Leader leader) throws InterruptedException {
         checkDeadline();
-        if (!ofClient && since.isEmpty()) {
+        if (!keys.ofClient() && since.isEmpty()) {
             since = Optional.of(offsetNow(leader));
         }
         var left = remaining(ATTEMPT_TIMEOUT);
@@ -331,7 +376,7 @@ final class RegionBatchSender {
     /// because the key's first offset is too old. If no earlier attempt can have been written, a
     /// new offset is as good.
     private void keyForgotten(Rejected e) {
-        if (unknown || ofClient || ++redirects > REDIRECTS_MAX) {
+        if (unknown || keys.ofClient() || ++redirects > REDIRECTS_MAX) {
             throw refusal(e);
         }
         last = e;

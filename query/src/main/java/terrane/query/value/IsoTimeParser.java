@@ -29,6 +29,9 @@ public final class IsoTimeParser {
     /// `10/03/25` means another day in each country.
     private static final Pattern SHORT_YEAR = Pattern.compile("\\s*[+-]?\\d{1,3}\\D");
 
+    private static final String USUAL = "0000-00-00T00:00:00";
+    private static final Pattern USUAL_OFFSET = Pattern.compile("[+-]\\d\\d(?::\\d\\d)?");
+
     private IsoTimeParser() {}
 
     /// As [#parseInstant(String, ZoneId)] in UTC.
@@ -40,7 +43,67 @@ public final class IsoTimeParser {
     /// @return empty if the text has another form, its year has fewer than four digits, or the time
     ///   does not exist
     public static Optional<Instant> parseInstant(String text, ZoneId zone) {
-        return hasShortYear(text) ? Optional.empty() : parseInstantOfAnyYear(text, zone);
+        var usual = parseUsual(text, zone);
+        return usual.isPresent() || hasShortYear(text) ? usual : parseInstantOfAnyYear(text, zone);
+    }
+
+    /// Reads `2025-03-10 10:00:00.5+01`, as drivers write times, in a tenth of the time of [#FORM].
+    ///
+    /// @return empty if [#FORM] must decide
+    private static Optional<Instant> parseUsual(String text, ZoneId zone) {
+        if (!beginsAsUsual(text)) {
+            return Optional.empty();
+        }
+        int at = USUAL.length();
+        int nanos = 0;
+        if (text.startsWith(".", at)) {
+            at++;
+            for (int unit = 100_000_000;
+                    at < text.length() && isDigit(text.charAt(at));
+                    unit /= 10) {
+                nanos += unit * (text.charAt(at++) - '0');
+            }
+        }
+        var rest = text.substring(at);
+        if (!rest.isEmpty() && !rest.equals("Z") && !USUAL_OFFSET.matcher(rest).matches()) {
+            return Optional.empty();
+        }
+        try {
+            var local =
+                    LocalDateTime.of(
+                            Integer.parseInt(text, 0, 4, 10),
+                            twoDigits(text, 5),
+                            twoDigits(text, 8),
+                            twoDigits(text, 11),
+                            twoDigits(text, 14),
+                            twoDigits(text, 17),
+                            nanos);
+            return Optional.of(
+                    local.atZone(rest.isEmpty() ? zone : ZoneOffset.of(rest)).toInstant());
+        } catch (DateTimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean beginsAsUsual(String text) {
+        boolean fits = text.length() >= USUAL.length();
+        for (int i = 0; fits && i < USUAL.length(); i++) {
+            char wanted = USUAL.charAt(i);
+            char found = text.charAt(i);
+            fits =
+                    wanted == '0'
+                            ? isDigit(found)
+                            : found == wanted || (wanted == 'T' && found == ' ');
+        }
+        return fits;
+    }
+
+    private static boolean isDigit(char c) {
+        return c >= '0' && c <= '9';
+    }
+
+    private static int twoDigits(String text, int at) {
+        return 10 * (text.charAt(at) - '0') + text.charAt(at + 1) - '0';
     }
 
     /// As [#parseInstant(String, ZoneId)], but `25-3-10` is in the year 25, as for DuckDB.

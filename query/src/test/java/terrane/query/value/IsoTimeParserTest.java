@@ -9,7 +9,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
 
 class IsoTimeParserTest {
     private static final ZoneOffset EAST = ZoneOffset.ofHours(8);
@@ -63,5 +67,44 @@ class IsoTimeParserTest {
     void dateHasNoTime() {
         assertThat(IsoTimeParser.parseDate("2025/3/1")).contains(LocalDate.of(2025, 3, 1));
         assertThat(IsoTimeParser.parseDate("2025-03-01 00:00:00")).isEmpty();
+    }
+
+    @Test
+    void usualFormsMeanTheSameAsByTheGeneralRule() {
+        var random = new Random(1);
+        var ends =
+                List.of(
+                        "",
+                        "",
+                        "Z",
+                        "z",
+                        ".",
+                        ".5",
+                        ".1234567891",
+                        ".25+01",
+                        "-05:45",
+                        "+19",
+                        "+0130",
+                        ".5 UTC",
+                        " ",
+                        "x");
+        var berlin = ZoneId.of("Europe/Berlin");
+        for (int i = 0; i < 5_000; i++) {
+            var text =
+                    String.format(
+                            Locale.ROOT,
+                            "%04d-%02d-%02d%s%02d:%02d:%02d%s",
+                            random.nextInt(2_100),
+                            random.nextInt(14),
+                            random.nextInt(33),
+                            random.nextBoolean() ? "T" : " ",
+                            random.nextInt(26),
+                            random.nextInt(3) * 30,
+                            random.nextInt(3) * 30,
+                            ends.get(random.nextInt(ends.size())));
+            assertThat(IsoTimeParser.parseInstant(text, berlin))
+                    .as(text)
+                    .isEqualTo(IsoTimeParser.parseInstantOfAnyYear(text, berlin));
+        }
     }
 }

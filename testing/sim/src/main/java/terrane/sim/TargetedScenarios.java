@@ -4,6 +4,7 @@ import static terrane.sim.cluster.FaultKind.*;
 
 import terrane.sim.cluster.FaultKind;
 import terrane.sim.cluster.SimCluster.Shape;
+import terrane.sim.cluster.SimulationRun;
 import terrane.sim.cluster.SimulationRun.Scenario;
 
 import java.time.Duration;
@@ -35,6 +36,10 @@ final class TargetedScenarios {
 
     /// A deposed metasrv does not know yet that another one leads.
     private static final Scenario UNAWARE = scenario("unaware", MIGRATE, METASRV_LEADER_UNAWARE);
+
+    /// Writes of several clients share a record, whose reply may be lost.
+    private static final Scenario COALESCING =
+            scenario(SimulationRun.COALESCING, MIGRATE, KILL_DATANODE, BREAK_CONNECTION);
 
     /// Flushes are in progress while regions move.
     private static final Scenario FLUSHES = flushing("flushes", MIGRATE, STORAGE_SLUGGISH);
@@ -115,6 +120,7 @@ final class TargetedScenarios {
                     LATE,
                     STALE,
                     UNAWARE,
+                    COALESCING,
                     FLUSHES,
                     CLAIMS,
                     PRUNED,

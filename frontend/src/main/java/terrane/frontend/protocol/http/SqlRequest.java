@@ -139,7 +139,7 @@ final class SqlRequest {
 
     private boolean isForSpreadsheets() {
         var text = parameter("spreadsheet").orElse("false");
-        if (text.matches("(?i)false|0")) {
+        if (text.equalsIgnoreCase("false") || text.equals("0")) {
             return false;
         }
         if (!text.matches("(?i)true|1") || !format().label().startsWith("csv")) {

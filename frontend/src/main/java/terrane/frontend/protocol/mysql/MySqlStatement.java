@@ -17,10 +17,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /// A prepared statement. Writes the values of its parameters as constants in SQL.
 final class MySqlStatement {
+    private static final Pattern NUMBER =
+            Pattern.compile("-?[0-9]+(\\.[0-9]*)?([eE][+-]?[0-9]{1,3})?");
+
     private static final int UNSIGNED = 0x8000;
 
     /// Of what is known about the place of one parameter.
@@ -129,10 +133,10 @@ final class MySqlStatement {
     }
 
     private static String number(String text) {
-        if (text.matches("NaN|-?Infinity")) {
+        if (text.equals("NaN") || text.equals("Infinity") || text.equals("-Infinity")) {
             return "CAST('" + text + "' AS DOUBLE)";
         }
-        if (!text.matches("-?[0-9]+(\\.[0-9]*)?([eE][+-]?[0-9]{1,3})?")) {
+        if (!NUMBER.matcher(text).matches()) {
             throw PacketReader.malformed("a parameter is not a number");
         }
         return text;
@@ -157,17 +161,22 @@ final class MySqlStatement {
                     in.u8(),
                     in.number(4));
         }
-        var day = String.format(Locale.ROOT, "%04d-%02d-%02d", in.number(2), in.u8(), in.u8());
-        return type == MySqlType.DATE
-                ? "'" + day + "'"
-                : String.format(
-                        Locale.ROOT,
-                        "'%s %02d:%02d:%02d.%06d'",
-                        day,
-                        in.u8(),
-                        in.u8(),
-                        in.u8(),
-                        in.number(4));
+        var text = new StringBuilder("'");
+        padded(text, in.number(2), 4).append('-');
+        padded(text, in.u8(), 2).append('-');
+        padded(text, in.u8(), 2);
+        if (type != MySqlType.DATE) {
+            padded(text.append(' '), in.u8(), 2).append(':');
+            padded(text, in.u8(), 2).append(':');
+            padded(text, in.u8(), 2).append('.');
+            padded(text, in.number(4), 6);
+        }
+        return text.append('\'').toString();
+    }
+
+    private static StringBuilder padded(StringBuilder text, long number, int width) {
+        var digits = Long.toString(number);
+        return text.repeat('0', Math.max(0, width - digits.length())).append(digits);
     }
 
     void reset() {

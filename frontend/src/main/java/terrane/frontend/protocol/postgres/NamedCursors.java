@@ -183,6 +183,9 @@ final class NamedCursors {
     }
 
     private void closeIf(Predicate<Open> condition) {
+        if (cursors.isEmpty()) {
+            return;
+        }
         cursors.values().stream().filter(condition).forEach(cursor -> cursor.portal.close());
         if (cursors.values().removeIf(condition)) {
             publish();

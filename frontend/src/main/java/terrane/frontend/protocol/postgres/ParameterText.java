@@ -98,6 +98,12 @@ final class ParameterText {
         throw wrong(text, "a number");
     }
 
+    private static String real(double value, int type) {
+        return Double.isFinite(value)
+                ? Double.toString(value)
+                : number(Double.toString(value), type);
+    }
+
     private static TerraneException.Rejected wrong(String text, String type) {
         return TerraneException.rejected(
                 ErrorCode.TYPE_MISMATCH,
@@ -130,7 +136,7 @@ final class ParameterText {
             case 23 -> Integer.toString(bytes.getInt());
             case OID -> Integer.toUnsignedString(bytes.getInt());
             case 700 -> number(Float.toString(bytes.getFloat()), type);
-            case 701 -> number(Double.toString(bytes.getDouble()), type);
+            case 701 -> real(bytes.getDouble(), type);
             case 1082 -> Quoting.text(PostgresTimes.day(bytes.getInt()));
             case 1083 ->
                     Quoting.text(PostgresTimes.time(Math.abs(bytes.getLong() % 86_400_000_000L)));

@@ -59,7 +59,11 @@ public record StatementText(
 
     /// The highest number of a parameter.
     public int parameterCount() {
-        return parameters.stream().mapToInt(Parameter::number).max().orElse(0);
+        int count = 0;
+        for (var parameter : parameters) {
+            count = Math.max(count, parameter.number());
+        }
+        return count;
     }
 
     /// Puts constants in the places of the parameters.

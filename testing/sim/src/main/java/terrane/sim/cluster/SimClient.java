@@ -1,5 +1,6 @@
 package terrane.sim.cluster;
 
+import terrane.core.Incarnation;
 import terrane.core.TerraneException;
 import terrane.core.rows.RowBatch;
 import terrane.frontend.write.IdempotencyKeyFactory;
@@ -30,6 +31,7 @@ final class SimClient {
     private final SimCluster cluster;
     private final FrontendClient frontends;
     private final History history;
+    private final IdempotencyKeyFactory keys;
     private long written;
     private long attempts;
 
@@ -38,6 +40,7 @@ final class SimClient {
         this.cluster = cluster;
         this.frontends = frontends;
         this.history = history;
+        this.keys = new IdempotencyKeyFactory(new Incarnation(-1, id));
     }
 
     private long now() {
@@ -57,6 +60,27 @@ final class SimClient {
     /// Writes rows of one table, and retries until the outcome is known or the timeout is over.
     void write(String table, List<Row> rows) throws InterruptedException {
         write(rows, false, (parts, key) -> write(parts, table, TestTables.batch(rows), false, key));
+    }
+
+    /// Writes as a client without a key of its own does: once, whatever the outcome.
+    void writeWithoutKey(String table, List<Row> rows) throws InterruptedException {
+        long began = now();
+        var reply =
+                frontends.call(
+                        frontend(),
+                        parts -> {
+                            write(parts, table, TestTables.batch(rows), false, keys.fresh());
+                            return true;
+                        },
+                        ATTEMPT_TIMEOUT);
+        var outcome =
+                reply instanceof Reply.Succeeded<?>
+                        ? WriteOutcome.ACKNOWLEDGED
+                        : reply instanceof Reply.Failed<?>(var error)
+                                        && !(error instanceof TerraneException.Uncertain)
+                                ? WriteOutcome.REFUSED
+                                : WriteOutcome.UNKNOWN;
+        history.add(new Write(id, new Span(began, now()), outcome, rows, false));
     }
 
     /// Writes rows that have expired already, so that no client may ever see them.

@@ -21,6 +21,9 @@ public final class SimulationRun {
     private static final Set<FaultKind> FLUSHES_GO_ON =
             Set.of(FaultKind.MIGRATE, FaultKind.KILL_DATANODE, FaultKind.RESTART_DATANODE);
 
+    /// The name of the scenario in which small writes share records.
+    public static final String COALESCING = "coalescing";
+
     private final Scenario scenario;
     private final long seed;
 
@@ -99,19 +102,7 @@ public final class SimulationRun {
             SimCluster cluster,
             Map<FaultKind, Integer> injected,
             List<String> problems) {
-        var work = new Workload(cluster);
-        if (scenario.kinds().contains(FaultKind.RECREATE_TABLE)) {
-            work.remake();
-        }
-        if (scenario.kinds().contains(FaultKind.CLOCK_DRIFT_TOO_LARGE)) {
-            work.checkLastReadsOnly(); // reads rest on leases, and those on clocks
-        }
-        if (scenario.kinds().contains(FaultKind.UNREADABLE_RECORD)) {
-            work.addOneRegionWriters();
-        }
-        if (scenario.shape().isAging()) {
-            work.restTables();
-        }
+        var work = workload(cluster);
         work.start();
         if (!world.run(work::hasTables, START_TIMEOUT)) {
             problems.add(
@@ -140,6 +131,9 @@ public final class SimulationRun {
         injected.putAll(nemesis.injected());
         var after = FinalCheck.problems(world, cluster, work);
         problems.addAll(after);
+        if (scenario.name().equals(COALESCING) && !work.hasSharedRecord()) {
+            problems.add("no writes shared a record");
+        }
         if (scenario.shape().isAging()) {
             ages.awaitLogReleased().ifPresent(problems::add);
         }
@@ -148,5 +142,25 @@ public final class SimulationRun {
                 problems.add("no fault of kind " + kind + " was injected");
             }
         }
+    }
+
+    private Workload workload(SimCluster cluster) {
+        var work = new Workload(cluster);
+        if (scenario.kinds().contains(FaultKind.RECREATE_TABLE)) {
+            work.remake();
+        }
+        if (scenario.kinds().contains(FaultKind.CLOCK_DRIFT_TOO_LARGE)) {
+            work.checkLastReadsOnly(); // reads rest on leases, and those on clocks
+        }
+        if (scenario.kinds().contains(FaultKind.UNREADABLE_RECORD)) {
+            work.addOneRegionWriters();
+        }
+        if (scenario.name().equals(COALESCING)) {
+            work.addSmallWriters();
+        }
+        if (scenario.shape().isAging()) {
+            work.restTables();
+        }
+        return work;
     }
 }

@@ -33,6 +33,9 @@ public final class Workload {
     /// Id of the first client that writes to one region only.
     private static final int FIRST_ONE_REGION_WRITER = 20;
 
+    /// Ids of the clients whose writes share records.
+    private static final List<Integer> SMALL_WRITERS = List.of(8, 10, 12, 14, 16);
+
     private static final int READERS = 1;
     private static final int WRITES_PER_READ = 5;
 
@@ -63,6 +66,7 @@ public final class Workload {
     private boolean checksLastReadsOnly;
     private boolean remaking;
     private boolean hasOneRegionWriters;
+    private boolean hasSmallWriters;
     private boolean restsTables;
     private long tablesRemade;
     private long remadeSeen;
@@ -86,6 +90,23 @@ public final class Workload {
     /// region. Call this before [#start].
     public void addOneRegionWriters() {
         hasOneRegionWriters = true;
+    }
+
+    /// Adds clients without keys that write at the same moments. Call this before [#start].
+    void addSmallWriters() {
+        hasSmallWriters = true;
+    }
+
+    /// Whether a record of the log has the rows of several of those clients.
+    boolean hasSharedRecord() {
+        var table =
+                cluster.catalog(c -> c.table(TableName.of(TestTables.LOG)))
+                        .flatMap(found -> found)
+                        .orElseThrow()
+                        .table();
+        return table.regions().stream()
+                .flatMap(region -> cluster.invariantChecker().appliedBatches(region).stream())
+                .anyMatch(batch -> batch.rowCount() > 1);
     }
 
     /// Writes to one table at a time, so that the regions of the other one are idle for a while.
@@ -137,6 +158,21 @@ public final class Workload {
         }
         if (hasOneRegionWriters) {
             startOneRegionWriters();
+        }
+        if (hasSmallWriters) {
+            SMALL_WRITERS.forEach(
+                    id -> repeat(id, (client, number) -> writeSmall(client, id, number)));
+        }
+    }
+
+    private void writeSmall(SimClient client, int id, int number) throws InterruptedException {
+        long tick = 4 * PAUSE_MAX.toNanos();
+        client.pause(Duration.ofNanos(tick - Math.floorMod(cluster.world().nowNanos(), tick)));
+        for (int i = 0; i < 3; i++) {
+            var row =
+                    TestTables.row(
+                            TestTables.LOG, TestTables.hosts(id).getFirst(), 3L * number + i);
+            client.writeWithoutKey(TestTables.LOG, List.of(row));
         }
     }
 
