@@ -6,6 +6,7 @@ import terrane.core.PeerId;
 import terrane.core.TerraneException;
 import terrane.core.http.BrowserRequestCheck;
 import terrane.core.time.Durations;
+import terrane.datanode.write.NumberedTables;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.List;
 /// @param metasrvs their RPC addresses
 /// @param folder for the file cache, files being written, and what DuckDB spills; may be lost
 /// @param ack what proves that a write may be acknowledged
+/// @param numbered the tables whose log records name series by numbers
 /// @param cleanup when it deletes what regions no longer need
 public record DatanodeConfig(
         PeerId peer,
@@ -30,6 +32,7 @@ public record DatanodeConfig(
         List<Address> metasrvs,
         Path folder,
         AckMode ack,
+        NumberedTables numbered,
         Limits limits,
         Cleanup cleanup,
         FlushLimits flush) {

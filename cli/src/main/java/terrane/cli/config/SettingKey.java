@@ -183,6 +183,11 @@ public enum SettingKey {
                 + " clocks that run at nearly the same speed) or readback (after it has read the"
                 + " write back from the log, which needs no clock and costs a read of every"
                 + " record)"),
+    DATANODE_WAL_SERIES_NUMBERS(
+            "datanode.wal.series_numbers",
+            "metrics",
+            "the tables whose records in Kafka name a series by a number after its first one since"
+                    + " a flush: metrics (physical tables), all or none; needs format level 6"),
     DATANODE_DRAIN(
             "datanode.drain",
             "20s",

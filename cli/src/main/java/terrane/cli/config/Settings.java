@@ -12,6 +12,7 @@ import terrane.core.lease.PhiAccrualFailureDetector;
 import terrane.core.time.Clock;
 import terrane.core.time.Durations;
 import terrane.datanode.AckMode;
+import terrane.datanode.write.NumberedTables;
 import terrane.engine.wal.KafkaWalConfig;
 import terrane.metasrv.LeaseConfig;
 import terrane.metasrv.raft.CatalogStore.Member;
@@ -297,6 +298,16 @@ public final class Settings {
             case "lease" -> AckMode.LEASE;
             case "readback" -> AckMode.READBACK;
             default -> throw malformed(SettingKey.DATANODE_ACK, "lease or readback");
+        };
+    }
+
+    public NumberedTables numberedTables() {
+        var key = SettingKey.DATANODE_WAL_SERIES_NUMBERS;
+        return switch (required(key).toLowerCase(Locale.ROOT)) {
+            case "metrics" -> NumberedTables.METRICS;
+            case "all" -> NumberedTables.ALL;
+            case "none" -> NumberedTables.NONE;
+            default -> throw malformed(key, "metrics, all or none");
         };
     }
 

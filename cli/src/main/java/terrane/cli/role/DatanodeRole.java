@@ -92,6 +92,7 @@ public record DatanodeRole(
                 settings.members().stream().map(Member::rpc).toList(),
                 settings.folder(SettingKey.DATANODE_FOLDER),
                 settings.ack(),
+                settings.numberedTables(),
                 new DatanodeConfig.Limits(
                         settings.size(SettingKey.DATANODE_REGION_FLUSH),
                         settings.size(SettingKey.DATANODE_MEMTABLES, memory.heapBytes()),

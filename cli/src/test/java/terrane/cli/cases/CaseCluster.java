@@ -8,6 +8,7 @@ import terrane.core.Address;
 import terrane.core.FormatLevel;
 import terrane.core.PeerId;
 import terrane.core.Randomness;
+import terrane.core.catalog.Catalog;
 import terrane.core.catalog.NodeRecord;
 import terrane.core.http.BrowserRequestCheck;
 import terrane.core.time.Clock;
@@ -17,9 +18,11 @@ import terrane.datanode.Datanode;
 import terrane.datanode.DatanodeConfig;
 import terrane.datanode.DatanodeDependencies;
 import terrane.datanode.HostPlatform;
+import terrane.datanode.write.NumberedTables;
 import terrane.duckdb.DuckDatabase;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.storage.StorageConfig;
+import terrane.engine.storage.StorageMark;
 import terrane.frontend.FrontendConfig;
 import terrane.frontend.FrontendParts;
 import terrane.frontend.FrontendServer;
@@ -106,6 +109,9 @@ final class CaseCluster implements AutoCloseable {
         closers.push(frontend::close);
         closers.push(http::close);
         awaitReady(metasrv);
+        // So the cases also pass through numbered records.
+        var cluster = metasrv.store().read(Catalog::cluster).orElseThrow();
+        new StorageMark(cluster, FormatLevel.CURRENT).write(store);
     }
 
     private FrontendConfig frontendConfig(List<Address> metasrvs) throws InterruptedException {
@@ -178,6 +184,7 @@ final class CaseCluster implements AutoCloseable {
                         metasrvs,
                         folder.resolve("datanode-" + id),
                         AckMode.LEASE,
+                        NumberedTables.ALL,
                         DatanodeConfig.Limits.SMALL,
                         DatanodeConfig.Cleanup.DEFAULT,
                         DatanodeConfig.FlushLimits.DEFAULT);

@@ -23,6 +23,10 @@ public final class Decimals {
 
     private Decimals() {}
 
+    static double toDouble(long digits, int exponent) {
+        return digits / POWERS[exponent];
+    }
+
     static void toDoubles(long[] digits, int exponent, int count, double[] into, int from) {
         double power = POWERS[exponent];
         for (int i = 0; i < count; i++) {
@@ -52,7 +56,7 @@ public final class Decimals {
     }
 
     /// @return the integer, or `Long.MIN_VALUE` if it does not give back exactly this value
-    private static long scaled(double value, int exponent) {
+    static long scaled(double value, int exponent) {
         double scaled = value * POWERS[exponent];
         if (!(Math.abs(scaled) < DIGITS_MAX)) {
             return Long.MIN_VALUE; // also NaN

@@ -103,12 +103,17 @@ public final class Dictionary {
 
     /// @return the code of a value; -1 if it has none
     public int find(byte[] value) {
-        int hash = hash(value, 0, value.length);
+        return find(value, 0, value.length);
+    }
+
+    /// As [#find(byte[])], for a part of an array.
+    public int find(byte[] value, int from, int length) {
+        int hash = hash(value, from, length);
         for (int place = hash & (table.length - 1);
                 table[place] != 0;
                 place = (place + 1) & (table.length - 1)) {
             int code = table[place] - 1;
-            if (hashes[code] == hash && Arrays.equals(entries[code], value)) {
+            if (hashes[code] == hash && equal(entries[code], value, from, length)) {
                 return code;
             }
         }

@@ -3,6 +3,7 @@ package terrane.core.rows;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
+import terrane.core.bytes.ByteWriter;
 import terrane.core.table.ColumnType;
 
 import java.util.ArrayList;
@@ -30,6 +31,10 @@ public final class PackedBatch {
     static final int DOUBLES = 2;
     static final int FLOATS = 3;
     static final int TEXTS = 4;
+
+    /// Only in a batch [#withoutTags].
+    static final int SHORT_DOUBLES = 5;
+
     static final int HAS_VALIDITY = 0x80;
 
     private static final int FIELD_BYTES_MIN = 3;
@@ -74,7 +79,33 @@ public final class PackedBatch {
     /// @throws TerraneException.Corrupt if the bytes are no batch. Codes are checked when a column
     ///   is decoded; whether values fit their types is not checked here
     public static PackedBatch read(byte[] bytes) {
-        return new PackedBatch(bytes, -1);
+        var batch = new PackedBatch(bytes, -1);
+        for (var field : batch.fields) {
+            if (field.encoding() == SHORT_DOUBLES) {
+                throw corrupt("field encoding " + SHORT_DOUBLES);
+            }
+        }
+        return batch;
+    }
+
+    /// As [#read], for the bytes of a batch [#withoutTags].
+    static PackedBatch readWithoutTags(byte[] bytes) {
+        var batch = new PackedBatch(bytes, -1);
+        if (batch.tagsEnd != batch.tagsAt + 1) {
+            throw corrupt("tags beside the numbers of series");
+        }
+        for (var field : batch.fields) {
+            if (field.encoding() == SHORT_DOUBLES) {
+                var in = new ByteReader(bytes, field.at(), batch.end - field.at());
+                int digitBytes = in.varint32();
+                int heads = in.position();
+                if (digitBytes
+                        != ShortDoubles.digitBytes(bytes, heads, heads + field.storedCount())) {
+                    throw corrupt("the digits of doubles do not match their heads");
+                }
+            }
+        }
+        return batch;
     }
 
     /// Reads a batch again that [#read] has accepted. Passing over the tags takes most of the time
@@ -203,6 +234,7 @@ public final class PackedBatch {
             case INTEGERS, DECIMALS -> skipPacked(in, stored);
             case DOUBLES -> in.skip(8 * stored);
             case FLOATS -> in.skip(4 * stored);
+            case SHORT_DOUBLES -> in.skip(in.count(1) + stored);
             case TEXTS -> {
                 skipTexts(in);
                 skipPacked(in, stored);
@@ -218,7 +250,7 @@ public final class PackedBatch {
     private static boolean fits(ColumnType type, int encoding) {
         return switch (type.physical()) {
             case LONG -> encoding == INTEGERS;
-            case DOUBLE -> encoding == DECIMALS || encoding == DOUBLES || encoding == FLOATS;
+            case DOUBLE -> encoding != INTEGERS && encoding != TEXTS;
             case BYTES -> encoding == TEXTS;
         };
     }
@@ -293,6 +325,32 @@ public final class PackedBatch {
     /// The position behind the tag sets.
     public int tagsTo() {
         return tagsEnd;
+    }
+
+    /// The same rows for a reader that knows their series by other means: without tag columns, and
+    /// with doubles in fewer bytes where that is possible.
+    public PackedBatch withoutTags() {
+        var out = new ByteWriter(bytes.length - (tagsEnd - tagsAt) + 1).raw(bytes, 0, tagsAt).u8(0);
+        int copied = tagsEnd;
+        for (var field : fields) {
+            if (field.encoding() != DOUBLES) {
+                continue;
+            }
+            int count = field.storedCount();
+            byte[] shorter = new byte[ShortDoubles.sizeAtMost(count)];
+            int size = ShortDoubles.write(bytes, field.at(), count, shorter);
+            if (size < 7 * count) {
+                int validityBytes = field.validity().map(words -> 8 * words.length).orElse(0);
+                int encodingAt = field.at() - validityBytes - 1;
+                out.raw(bytes, copied, encodingAt - copied)
+                        .u8((bytes[encodingAt] & HAS_VALIDITY) | SHORT_DOUBLES)
+                        .raw(bytes, encodingAt + 1, validityBytes)
+                        .varint(size - count)
+                        .raw(shorter, 0, size);
+                copied = field.at() + 8 * count;
+            }
+        }
+        return readAgain(out.raw(bytes, copied, bytes.length - copied).toBytes(), tagsAt + 1);
     }
 
     /// Decodes the tag sets.
@@ -398,7 +456,18 @@ public final class PackedBatch {
             return Optional.of(
                     new ColumnValues.Doubles(field.columnId(), type, Optional.empty(), values));
         }
+        if (field.encoding() == SHORT_DOUBLES) {
+            double[] values = ShortDoubles.read(bytes, headsAt(field), rowCount, rows);
+            return Optional.of(
+                    new ColumnValues.Doubles(field.columnId(), type, Optional.empty(), values));
+        }
         return Optional.empty();
+    }
+
+    private int headsAt(Field field) {
+        var in = new ByteReader(bytes, field.at(), end - field.at());
+        var _ = in.varint();
+        return in.position();
     }
 
     public List<Field> fields() {
@@ -437,6 +506,8 @@ public final class PackedBatch {
             long[] digits = new long[stored];
             PackedIntegers.read(bytes, field.at(), end, digits, 0, stored);
             Decimals.toDoubles(digits, field.exponent(), stored, into, from);
+        } else if (field.encoding() == SHORT_DOUBLES) {
+            ShortDoubles.read(bytes, headsAt(field), stored, into, from);
         } else if (field.encoding() == FLOATS) {
             new ByteReader(bytes, field.at(), 4 * stored).floats(stored, into, from);
         } else {

@@ -153,7 +153,7 @@ public final class RowBatchCodec {
         }
     }
 
-    private static void field(PackedBatchWriter out, ColumnValues field) {
+    static void field(PackedBatchWriter out, ColumnValues field) {
         int id = field.columnId();
         var type = field.type();
         switch (field) {
@@ -236,7 +236,7 @@ public final class RowBatchCodec {
         }
     }
 
-    private static ColumnValues field(PackedBatch batch, PackedBatch.Field field) {
+    static ColumnValues field(PackedBatch batch, PackedBatch.Field field) {
         int rows = batch.rowCount();
         return switch (field.type().physical()) {
             case BYTES -> checked(batch.readTexts(field));

@@ -213,7 +213,7 @@ public final class FlushScheduler implements AutoCloseable {
     /// Flushes once, and releases the manifest lock when the outcome is known.
     private void flush(RegionReplica replica, Epoch epoch) throws InterruptedException {
         try {
-            var flushing = replica.data().beginFlush();
+            var flushing = replica.beginFlush();
             if (flushing.isPresent()) {
                 var files = write(replica, epoch, flushing.get());
                 commit(replica, epoch, flushing.get(), files);

@@ -5,11 +5,13 @@ import org.apache.arrow.memory.BufferAllocator;
 import terrane.core.Address;
 import terrane.core.ClusterId;
 import terrane.core.Epoch;
+import terrane.core.FormatLevel;
 import terrane.core.MemoryLimiter;
 import terrane.core.Node;
 import terrane.core.ProcedureId;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
+import terrane.core.table.TableSchema;
 import terrane.core.time.Threads;
 import terrane.datanode.DatanodeConfig;
 import terrane.datanode.DatanodeDependencies;
@@ -31,6 +33,7 @@ import terrane.datanode.replica.UnreadableRecordTracker;
 import terrane.datanode.wal.WalClientPool;
 import terrane.datanode.warmup.CacheWarmer;
 import terrane.datanode.warmup.FilePrefetcher;
+import terrane.datanode.write.NumberedTables;
 import terrane.datanode.write.ReplicaWriter;
 import terrane.datanode.write.StalledWrites;
 import terrane.datanode.write.WriteBufferManager;
@@ -52,6 +55,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Everything of a datanode that concerns regions. Creates the parts, starts and closes them.
 public final class RegionServer
@@ -181,6 +185,7 @@ public final class RegionServer
                         dependencies.clock(),
                         leases,
                         config.ack(),
+                        isNumbered(config.numbered()),
                         stalledWrites,
                         ReplicaWriter.readBackLimiter(),
                         unreadableRecords,
@@ -213,6 +218,11 @@ public final class RegionServer
                         config.limits().memtableBytesMax(),
                         dependencies.clock());
         start();
+    }
+
+    private Predicate<TableSchema> isNumbered(NumberedTables tables) {
+        var level = new StoredLevel(dependencies.store(), dependencies.clock());
+        return schema -> tables.includes(schema) && level.has(FormatLevel.SERIES);
     }
 
     private void start() {

@@ -32,6 +32,7 @@ import terrane.wire.message.RegionRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// One replica of one region on this datanode: what the rest of the datanode calls. Its parts:
 ///
@@ -74,10 +75,13 @@ public final class RegionReplica {
     /// @param ack when the leader may acknowledge a write that is in the log
     /// @param stalledWrites limits the writes that wait for a replica to become the leader
     /// @param readBacks limits the writes that wait to be read back, with [AckMode#READBACK]
+    /// @param isNumbered whether the records of a table may name series by numbers now; does not
+    ///   block
     public record Dependencies(
             Clock clock,
             LeaseTable leases,
             AckMode ack,
+            Predicate<TableSchema> isNumbered,
             MemoryLimiter stalledWrites,
             MemoryLimiter readBacks,
             UnreadableRecordTracker unreadableRecords,
@@ -371,6 +375,13 @@ public final class RegionReplica {
 
     public boolean holdsLease(Epoch epoch) {
         return dependencies.leases().isHeld(region(), epoch);
+    }
+
+    /// See [ReplicaWriter#beginFlush]. The caller holds the [#manifestLock].
+    public Optional<RegionData.Flushing> beginFlush() throws InterruptedException {
+        try (var _ = state.lock()) {
+            return writer.beginFlush();
+        }
     }
 
     /// A flush has written these rows to a file.

@@ -207,10 +207,21 @@ public final class RegionStateMachine {
             if (!dependencies.readsBack()) {
                 unsubscribe();
             }
+            warnOfDroppedRows();
             writer.start(unflushed);
             data.lead();
             dependencies.unreadableRecords().forgetBelow(region, offset);
             become(new Leading(epoch, report));
+        }
+    }
+
+    private void warnOfDroppedRows() {
+        if (data.droppedRows() > 0) {
+            LOG.log(
+                    Level.WARNING,
+                    "dropped the rows of series that a skipped record defined: region={0} rows={1}",
+                    region,
+                    data.droppedRows());
         }
     }
 
@@ -289,11 +300,11 @@ public final class RegionStateMachine {
     // ------------------------------------------------------------ waiting for a change
 
     /// Wakes the threads in [#await]: something other than the role has changed.
-    void signal() {
+    public void signal() {
         changed.signalAll();
     }
 
-    void await(long deadlineNanos) throws InterruptedException {
+    public void await(long deadlineNanos) throws InterruptedException {
         clock.await(changed, clock.until(deadlineNanos));
     }
 

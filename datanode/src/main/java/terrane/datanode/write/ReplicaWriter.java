@@ -10,6 +10,7 @@ import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.recovery.LostLog;
+import terrane.core.rows.NumberedBatch;
 import terrane.core.rows.PackedBatch;
 import terrane.core.table.AppendSwitch;
 import terrane.core.table.TableSchema;
@@ -69,6 +70,7 @@ public final class ReplicaWriter {
     private final RegionReplica.Dependencies dependencies;
     private final Clock clock;
     private final StalledWrites stalledWrites;
+    private final SeriesNumberer numberer;
 
     // The lock of `state` guards everything below.
 
@@ -109,6 +111,7 @@ public final class ReplicaWriter {
         this.worker = worker;
         this.dependencies = dependencies;
         this.clock = dependencies.clock();
+        this.numberer = new SeriesNumberer(data, state, dependencies);
         this.stalledWrites =
                 new StalledWrites(region, state, dependencies.stalledWrites(), clock, this::admit);
     }
@@ -122,7 +125,10 @@ public final class ReplicaWriter {
     // ------------------------------------------------------------ 1. the request
 
     /// A write request with its rows decoded.
-    record DecodedWrite(RegionRequest.Write request, PackedBatch batch) {
+    ///
+    /// @param isStalled such a write keeps its tags, because a TRUNCATE may be stalled behind it,
+    ///   and that cannot wait for the end of a dictionary
+    record DecodedWrite(RegionRequest.Write request, PackedBatch batch, boolean isStalled) {
         long sizeBytes() {
             return request.batch().length;
         }
@@ -141,7 +147,7 @@ public final class ReplicaWriter {
     /// Writes a batch, once for each idempotency key. Blocks until the outcome is known.
     public Written write(RegionRequest.Write request, Duration timeout)
             throws InterruptedException {
-        var write = new DecodedWrite(request, PackedBatch.read(request.batch()));
+        var write = new DecodedWrite(request, PackedBatch.read(request.batch()), false);
         return switch (admitOrStall(write)) {
             case Admission.Sent sent -> {
                 traffic.countWritten(write.batch().rowCount(), write.sizeBytes());
@@ -159,9 +165,12 @@ public final class ReplicaWriter {
         StalledWrites.Stalled stalled;
         try (var _ = state.lock()) {
             if (!state.isPreparing(write.request().epoch())) {
+                if (write.batch().isTruncate()) {
+                    numberer.endDictionary(epoch); // replicas forget their series there
+                }
                 return admit(write);
             }
-            stalled = stalledWrites.add(write);
+            stalled = stalledWrites.add(new DecodedWrite(write.request(), write.batch(), true));
         }
         return stalledWrites.await(stalled);
     }
@@ -250,12 +259,17 @@ public final class ReplicaWriter {
 
     private PendingAppend appendRows(DecodedWrite write) {
         var request = write.request();
+        var numbered =
+                write.isStalled()
+                        ? Optional.<NumberedBatch>empty()
+                        : numberer.number(epoch, write.batch());
+        byte[] batch = numbered.map(NumberedBatch::encode).orElse(request.batch());
         var record =
-                new WalRecord.Rows(
-                        nextHeader(), request.schemaVersion(), request.key(), request.batch());
+                new WalRecord.Rows(nextHeader(), request.schemaVersion(), request.key(), batch);
         var append =
                 sendWithinLimit(
                         new PendingAppend(record, Optional.of(write.batch()), clock.nanos()));
+        numbered.ifPresent(numberer::onSent);
         request.key().ifPresent(key -> keysInFlight.put(key, append));
         unflushed = unflushed.plus(UnflushedSum.of(record, write.batch().rowCount()));
         return append;
@@ -441,6 +455,9 @@ public final class ReplicaWriter {
         latencies.add(clock.nanos() - append.sentNanos());
         if (append.record() instanceof WalRecord.Rows rows) {
             rows.key().ifPresent(keysInFlight::remove);
+            if (NumberedBatch.isNumbered(rows.batch())) {
+                numberer.onApplied();
+            }
         }
     }
 
@@ -461,6 +478,18 @@ public final class ReplicaWriter {
     /// @param atFence the sum over what is applied and not in files at the epoch's fence
     public void start(UnflushedSum atFence) {
         unflushed = atFence;
+    }
+
+    /// Takes what is applied aside for a flush, at a moment when no later record can need it.
+    /// Releases the lock while it waits for the numbered records in flight.
+    ///
+    /// @return as [RegionData#beginFlush]
+    /// @throws TerraneException if it waits in vain
+    public Optional<RegionData.Flushing> beginFlush() throws InterruptedException {
+        if (!data.isFlushing()) {
+            numberer.endDictionary(epoch);
+        }
+        return data.beginFlush();
     }
 
     /// Sends a new schema of the table.

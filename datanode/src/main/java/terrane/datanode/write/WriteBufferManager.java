@@ -70,7 +70,7 @@ public final class WriteBufferManager {
             // After a TRUNCATE the flush takes the old files off the manifest.
             boolean hasOldFiles =
                     replica.data().files().size() < replica.data().manifest().files().size();
-            if (bytes > regionFlushBytes || inMemory > bytesMax / 2 || hasOldFiles) {
+            if (isLarge(replica) || inMemory > bytesMax / 2 || hasOldFiles) {
                 due.add(replica);
                 inMemory -= bytes;
             }
@@ -90,7 +90,10 @@ public final class WriteBufferManager {
     }
 
     public boolean isDue(RegionReplica replica) {
-        return replica.data().memoryBytes() > regionFlushBytes
-                || regionMap.memoryBytes() > bytesMax / 2;
+        return isLarge(replica) || regionMap.memoryBytes() > bytesMax / 2;
+    }
+
+    private boolean isLarge(RegionReplica replica) {
+        return replica.data().flushWeightBytes() > regionFlushBytes;
     }
 }

@@ -88,6 +88,7 @@ class InstructionHandlerTest {
                     clock,
                     leases,
                     AckMode.LEASE,
+                    _ -> false,
                     StalledWrites.nodeLimiter(),
                     ReplicaWriter.readBackLimiter(),
                     unreadableRecords,

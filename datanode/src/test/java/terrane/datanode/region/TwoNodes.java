@@ -84,6 +84,9 @@ public final class TwoNodes implements AutoCloseable {
     /// Replicas that are created from now on have forgotten the keys first used below this offset.
     public WalOffset keyFloor = WalOffset.ZERO;
 
+    /// Whether leaders name series by numbers. All rows of the table are of one series.
+    public volatile boolean numbersSeries;
+
     public final LinkedBlockingQueue<Epoch> gaveUp = new LinkedBlockingQueue<>();
     public final RootAllocator allocator = new RootAllocator();
     private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
@@ -137,6 +140,7 @@ public final class TwoNodes implements AutoCloseable {
                                     clock,
                                     leases,
                                     ack,
+                                    _ -> numbersSeries,
                                     holds,
                                     new MemoryLimiter("the test", readBackBytesMax),
                                     new UnreadableRecordTracker(),

@@ -18,20 +18,27 @@ public final class FlushCut {
     /// Rows are spread evenly if no window has more than this part of them.
     private static final int EVEN_ONE_IN = 8;
 
-    private FlushCut() {}
+    private final ColumnType type;
+    private final TreeMap<Long, long[]> rowsByWindow = new TreeMap<>();
+    private long count;
+
+    /// @param type of the time index
+    public FlushCut(ColumnType type) {
+        this.type = type;
+    }
 
     /// @param first the number of the first 2 h window with rows
     private record Part(TimeWindow window, long first, long rows) {}
 
-    /// @param times of the rows, in any order
-    /// @param type of the time index
-    /// @return the first time of each file, ascending; a file ends where the next one begins
-    public static long[] starts(long[] times, int count, ColumnType type) {
-        var rowsByWindow = new TreeMap<Long, long[]>();
+    /// Counts some rows.
+    ///
+    /// @param times in any order
+    public void add(long[] times) {
+        count += times.length;
         long from = 0;
         long to = 0; // of the window with the row before
         long[] rows = new long[1];
-        for (int i = 0; i < count; i++) {
+        for (int i = 0; i < times.length; i++) {
             if (times[i] < from || times[i] >= to) {
                 long number = TimeWindow.number(times[i], type);
                 from = TimeWindow.start(number, type);
@@ -40,6 +47,10 @@ public final class FlushCut {
             }
             rows[0]++;
         }
+    }
+
+    /// The first time of each file, ascending; a file ends where the next one begins.
+    public long[] starts() {
         List<Part> parts = new ArrayList<>();
         rowsByWindow.forEach(
                 (number, n) -> parts.add(new Part(new TimeWindow(number, 0), number, n[0])));

@@ -11,7 +11,6 @@ import terrane.core.rows.TagBytes;
 
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.function.IntPredicate;
 
 /// The columns of one record's rows, decoded when they are asked for.
 public final class BatchColumns {
@@ -51,7 +50,7 @@ public final class BatchColumns {
     /// The memtable's number of each row's series.
     public int[] series() {
         int rows = packed.rowCount();
-        int[] numbers = batch.series();
+        int[] numbers = batch.series().toArray();
         int[] ofRow = new int[rows];
         if (packed.isCyclic()) {
             for (int row = 0; row < rows; row += numbers.length) {
@@ -68,45 +67,33 @@ public final class BatchColumns {
     }
 
     /// The numbers of the rows of some series, ascending.
-    public int[] rows(IntPredicate isWanted) {
+    public int[] rows(SeriesSet wanted) {
         int count = packed.rowCount();
-        int[] numbers = packed.isCyclic() ? batch.series() : series();
-        int[] wanted = new int[numbers.length];
-        int perCycle = 0;
-        for (int i = 0; i < numbers.length; i++) {
-            if (isWanted.test(numbers[i])) {
-                wanted[perCycle++] = i;
-            }
+        if (!packed.isCyclic()) {
+            return new BatchSeries(series()).places(wanted);
         }
-        if (perCycle == 0) {
-            return new int[0];
-        }
-        int cycles = (count + numbers.length - 1) / numbers.length;
-        int[] rows = new int[perCycle * cycles];
+        int[] places = batch.series().places(wanted);
+        int cycle = packed.seriesCount();
+        int[] rows = new int[places.length * Math.ceilDiv(count, cycle)];
         int found = 0;
-        for (int cycle = 0; cycle < cycles; cycle++) {
-            for (int i = 0; i < perCycle; i++) {
-                int row = cycle * numbers.length + wanted[i];
-                if (row < count) {
-                    rows[found++] = row;
-                }
+        for (int first = 0; first < count && places.length > 0; first += cycle) {
+            for (int i = 0; i < places.length && first + places[i] < count; i++) {
+                rows[found++] = first + places[i];
             }
         }
-        return Arrays.copyOf(rows, found);
+        return found == rows.length ? rows : Arrays.copyOf(rows, found);
     }
 
     /// The memtable's number of the series of some rows.
     ///
     /// @param rows ascending
     public int[] series(int[] rows) {
-        int[] all = packed.isCyclic() ? batch.series() : series();
         int[] numbers = new int[rows.length];
-        int cycle = 0;
-        for (int i = 0; i < rows.length; i++) {
-            while (rows[i] - cycle >= all.length) {
-                cycle += all.length;
-            }
-            numbers[i] = all[rows[i] - cycle];
+        if (packed.isCyclic() && rows.length < packed.rowCount() / FEW_ROWS) {
+            Arrays.setAll(numbers, i -> batch.series().number(rows[i] % packed.seriesCount()));
+        } else {
+            int[] all = series();
+            Arrays.setAll(numbers, i -> all[rows[i]]);
         }
         return numbers;
     }

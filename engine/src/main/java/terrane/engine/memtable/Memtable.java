@@ -2,11 +2,16 @@ package terrane.engine.memtable;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.Epoch;
+import terrane.core.ErrorCode;
 import terrane.core.Invariant;
+import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.core.rows.NumberedBatch;
 import terrane.core.rows.PackedBatch;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableSchema;
+import terrane.engine.index.SeriesFilter;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,7 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// The rows of one region that are in the log and not yet in files: the batches as they are in the
-/// log, about 20 bytes a row, and the region's series.
+/// log, about 20 bytes a row, and the region's series. Batches of metrics are kept without their
+/// tags, in about 3 bytes a sample.
 ///
 /// One thread appends and alters; any thread takes snapshots and asks for figures meanwhile.
 public final class Memtable {
@@ -26,9 +32,19 @@ public final class Memtable {
     /// If rows come in no order, a scan should not have too many sources.
     private static final int PARTS_MAX = 8;
 
+    /// See [#flushWeightBytes]. With the default limit, 4 million samples.
+    private static final int SAMPLE_WEIGHT_BYTES = 16;
+
+    /// With so many samples of each series, a flush takes as long for them as for the labels.
+    private static final int SAMPLES_OF_SERIES = 32;
+
+    /// See [#flushWeightBytes].
+    private static final int SERIES_DISCOUNT = 4;
+
     private final ReentrantLock lock = new ReentrantLock();
     private final List<Batch> batches = new ArrayList<>();
     private SeriesTable series = new SeriesTable();
+    private final SeriesDictionary dictionary = new SeriesDictionary();
     private TableSchema schema;
     private long rowCount;
     private long batchBytes;
@@ -54,33 +70,14 @@ public final class Memtable {
     /// @param tagsTo where its tags end
     /// @param isDelete whether the rows delete what has their tags and time
     /// @param series the memtable's numbers of the batch's series
-    /// @param ranges as [#ranges] of these; null if they are too few to be worth it
     record Batch(
             WalOffset offset,
             byte[] bytes,
             int rowCount,
             int tagsTo,
             boolean isDelete,
-            int[] series,
-            @Nullable BitSet ranges,
+            BatchSeries series,
             TimeRange times) {
-        /// So many series with neighbouring numbers are a range.
-        private static final int RANGE_SERIES = 256;
-
-        /// The ranges in which some series lie. Clients send their series in about the same order
-        /// each time, so those of a record lie in few.
-        static BitSet ranges(int[] series) {
-            var ranges = new BitSet();
-            int last = -1;
-            for (int number : series) {
-                if (number / RANGE_SERIES != last) {
-                    last = number / RANGE_SERIES;
-                    ranges.set(last);
-                }
-            }
-            return ranges;
-        }
-
         static Batch of(WalOffset offset, PackedBatch rows, int[] series, TimeRange times) {
             return new Batch(
                     offset,
@@ -88,8 +85,7 @@ public final class Memtable {
                     rows.rowCount(),
                     rows.tagsTo(),
                     rows.isDelete(),
-                    series,
-                    series.length < RANGE_SERIES ? null : ranges(series),
+                    new BatchSeries(series),
                     times);
         }
 
@@ -98,10 +94,7 @@ public final class Memtable {
         }
 
         private long sizeBytes() {
-            return BATCH_BYTES
-                    + bytes.length
-                    + 4L * series.length
-                    + (ranges == null ? 0 : ranges.size() / Byte.SIZE);
+            return BATCH_BYTES + bytes.length + series.sizeBytes();
         }
     }
 
@@ -119,6 +112,11 @@ public final class Memtable {
         RowBatchValidator.check(batch, schema);
     }
 
+    /// As [#check(PackedBatch, TableSchema)], for a record of the log.
+    public static void check(NumberedBatch batch, TableSchema schema) {
+        RowBatchValidator.check(batch, schema);
+    }
+
     /// Adds the rows of one record, which [#check] has let into the log. Their versions are
     /// (offset, 0), (offset, 1), …
     ///
@@ -126,27 +124,94 @@ public final class Memtable {
     /// @throws terrane.core.TerraneException.Corrupt if a tag set cannot be decoded; nothing is
     ///   added
     public void append(WalOffset offset, PackedBatch rows) {
-        long[] times = new long[rows.rowCount()];
-        rows.readTimes(times, 0);
         lock.lock();
         try {
-            Invariant.check(
-                    batches.isEmpty() || batches.getLast().offset.isBelow(offset),
-                    "offset=%s last=%s",
-                    offset,
-                    batches.isEmpty() ? WalOffset.ZERO : batches.getLast().offset);
+            checkAscends(offset);
             if (rows.rowCount() > 0) {
-                snapshot = null;
                 int[] numbers = series.numbers(rows);
-                var batch = Batch.of(offset, rows, numbers, range(times));
-                batches.add(batch);
-                addToPart(batches.size() - 1, rows, times);
-                rowCount += batch.rowCount;
-                batchBytes += batch.sizeBytes();
+                add(offset, SeriesFilter.hasLabels(schema) ? rows.withoutTags() : rows, numbers);
             }
         } finally {
             lock.unlock();
         }
+    }
+
+    /// As [#append(WalOffset, PackedBatch)], for a record with numbers of series.
+    ///
+    /// @param epoch of the record
+    /// @param mayLack whether replay has skipped an earlier record, so that definitions may be
+    ///   missing. The rows of these series are dropped then
+    /// @return how many rows were dropped
+    /// @throws TerraneException.Corrupt if a number is not defined, or defined again
+    public int append(WalOffset offset, Epoch epoch, NumberedBatch record, boolean mayLack) {
+        lock.lock();
+        try {
+            checkAscends(offset);
+            dictionary.open(epoch, record.dictionary());
+            var batch = mayLack ? record.without(number -> dictionary.series(number) < 0) : record;
+            checkDefined(batch);
+            batch.definitions()
+                    .ifPresent(
+                            tags -> dictionary.define(batch.firstNumber(), series.numbers(tags)));
+            int[] numbers = new int[batch.numbers().length];
+            Arrays.setAll(numbers, i -> dictionary.series(batch.numbers()[i]));
+            if (batch.rows().rowCount() > 0) {
+                add(offset, batch.rows(), numbers);
+            }
+            return record.rows().rowCount() - batch.rows().rowCount();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void checkDefined(NumberedBatch batch) {
+        for (int number : batch.numbers()) {
+            if (number < batch.firstNumber() && dictionary.series(number) < 0) {
+                throw TerraneException.corrupt(
+                        ErrorCode.CORRUPT_RECORD,
+                        "log record has a series that no earlier record defines: dictionary=%d"
+                                + " number=%d",
+                        batch.dictionary(),
+                        number);
+            }
+        }
+    }
+
+    /// The numbers by which the next record may name the series of a batch: those that records in
+    /// this memtable have defined in that dictionary. The others get [NumberedBatch#UNDEFINED].
+    public int[] findNumbers(Epoch epoch, long dictionaryId, PackedBatch batch) {
+        lock.lock();
+        try {
+            int[] numbers = new int[batch.seriesCount()];
+            Arrays.fill(numbers, NumberedBatch.UNDEFINED);
+            if (dictionary.isOf(epoch, dictionaryId)) {
+                int[] known = series.find(batch);
+                Arrays.setAll(numbers, i -> dictionary.number(known[i]));
+            }
+            return numbers;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void checkAscends(WalOffset offset) {
+        Invariant.check(
+                batches.isEmpty() || batches.getLast().offset.isBelow(offset),
+                "offset=%s last=%s",
+                offset,
+                batches.isEmpty() ? WalOffset.ZERO : batches.getLast().offset);
+    }
+
+    /// @param numbers this memtable's, for each series of the rows
+    private void add(WalOffset offset, PackedBatch rows, int[] numbers) {
+        long[] times = new long[rows.rowCount()];
+        rows.readTimes(times, 0);
+        snapshot = null;
+        var batch = Batch.of(offset, rows, numbers, range(times));
+        batches.add(batch);
+        addToPart(batches.size() - 1, rows, times);
+        rowCount += batch.rowCount;
+        batchBytes += batch.sizeBytes();
     }
 
     /// Adds a record to the last part, or begins another one: if it has late rows, or if it goes on
@@ -218,16 +283,25 @@ public final class Memtable {
     ///
     /// @return whether it did
     private boolean forgetSeries() {
-        long needed = batches.stream().mapToLong(batch -> batch.series.length).sum();
-        if (series.count() <= 2 * needed) {
+        var used = new BitSet();
+        batches.forEach(batch -> Arrays.stream(batch.series.toArray()).forEach(used::set));
+        if (series.count() <= 2L * used.cardinality()) {
             return false;
         }
-        series = new SeriesTable();
+        int[] kept = used.stream().toArray();
+        int[] renumbered = new int[series.count()];
+        Arrays.fill(renumbered, -1);
+        for (int i = 0; i < kept.length; i++) {
+            renumbered[kept[i]] = i;
+        }
+        series = series.select(kept);
+        dictionary.renumber(renumbered);
         batchBytes = 0;
         for (int i = 0; i < batches.size(); i++) {
             var batch = batches.get(i);
-            var rows = batch.packed();
-            batches.set(i, Batch.of(batch.offset, rows, series.numbers(rows), batch.times));
+            int[] numbers =
+                    Arrays.stream(batch.series.toArray()).map(old -> renumbered[old]).toArray();
+            batches.set(i, Batch.of(batch.offset, batch.packed(), numbers, batch.times));
             batchBytes += batches.get(i).sizeBytes();
         }
         return true;
@@ -259,7 +333,25 @@ public final class Memtable {
     public long sizeBytes() {
         lock.lock();
         try {
-            return batches.isEmpty() ? 0 : batchBytes + series.sizeBytes();
+            return batches.isEmpty() ? 0 : batchBytes + series.sizeBytes() + dictionary.sizeBytes();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// What counts against the size at which a region is flushed: [#sizeBytes], except for metrics.
+    /// Their series count less, because the next memtable will have the same ones. Their samples
+    /// count more once each series has many, because queries read them faster from a file.
+    public long flushWeightBytes() {
+        lock.lock();
+        try {
+            if (batches.isEmpty() || !SeriesFilter.hasLabels(schema)) {
+                return sizeBytes();
+            }
+            boolean hasMany = rowCount >= (long) SAMPLES_OF_SERIES * series.count();
+            return Math.max(
+                    Math.max(batchBytes, series.sizeBytes() / SERIES_DISCOUNT),
+                    hasMany ? SAMPLE_WEIGHT_BYTES * rowCount : 0);
         } finally {
             lock.unlock();
         }
@@ -363,15 +455,16 @@ public final class Memtable {
         private boolean areLater(PackedBatch rows, Batch batch, long[] times, int seriesCount) {
             if (lastTimes.length < seriesCount) {
                 int known = lastTimes.length;
-                lastTimes = Arrays.copyOf(lastTimes, 2 * seriesCount);
+                lastTimes = Arrays.copyOf(lastTimes, seriesCount + seriesCount / 4);
                 firstTimes = Arrays.copyOf(firstTimes, lastTimes.length);
                 Arrays.fill(lastTimes, known, lastTimes.length, Long.MIN_VALUE);
                 Arrays.fill(firstTimes, known, firstTimes.length, Long.MAX_VALUE);
             }
             long[] ofRow = new long[times.length];
             rows.readSeries(ofRow, 0);
+            int[] numbers = batch.series.toArray();
             for (int row = 0; row < times.length; row++) {
-                int number = batch.series[(int) ofRow[row]];
+                int number = numbers[(int) ofRow[row]];
                 if (times[row] <= lastTimes[number]) {
                     return false;
                 }

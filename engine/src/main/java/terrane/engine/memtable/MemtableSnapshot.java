@@ -6,7 +6,6 @@ import terrane.core.table.TableSchema;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -144,6 +143,10 @@ public final class MemtableSnapshot {
         return batches;
     }
 
+    BatchColumns columns(Memtable.Batch batch) {
+        return new BatchColumns(batch, batch.packed(), series);
+    }
+
     /// All series of the rows, by their numbers.
     public SeriesTable.View series() {
         return series;
@@ -152,6 +155,9 @@ public final class MemtableSnapshot {
     /// Times at which the rows can be divided into parts of about so many, ascending.
     public List<Long> cuts(TimeRange wanted, int rows) {
         var cuts = new ArrayList<Long>();
+        if (rowCount <= rows) {
+            return cuts;
+        }
         long count = 0;
         var sorted =
                 batches.stream()
@@ -169,33 +175,15 @@ public final class MemtableSnapshot {
         return cuts;
     }
 
-    /// As [#batches(TimeRange, IntPredicate)], but passes most records without a look at their
-    /// series.
-    ///
-    /// @param numbers of the wanted series
-    public List<BatchColumns> batches(TimeRange wanted, int[] numbers) {
-        var ranges = Memtable.Batch.ranges(numbers);
-        var isWanted = new BitSet();
-        Arrays.stream(numbers).forEach(isWanted::set);
+    /// The rows of each record that has some of these series, and may have some of these times.
+    public List<BatchColumns> batches(TimeRange times, SeriesSet wanted) {
         var found = new ArrayList<BatchColumns>();
         for (var batch : batches) {
-            var own = batch.ranges();
-            if (batch.times().overlaps(wanted)
-                    && (own == null || own.intersects(ranges))
-                    && hasAny(batch, isWanted)) {
+            if (batch.times().overlaps(times) && batch.series().hasAny(wanted)) {
                 found.add(new BatchColumns(batch, batch.packed(), series));
             }
         }
         return found;
-    }
-
-    private static boolean hasAny(Memtable.Batch batch, BitSet isWanted) {
-        for (int number : batch.series()) {
-            if (isWanted.get(number)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /// The rows of each record that may have some of these times and series.
@@ -204,7 +192,7 @@ public final class MemtableSnapshot {
     public Stream<BatchColumns> batches(TimeRange wanted, IntPredicate isWanted) {
         return batches.stream()
                 .filter(batch -> batch.times().overlaps(wanted))
-                .filter(batch -> Arrays.stream(batch.series()).anyMatch(isWanted))
+                .filter(batch -> Arrays.stream(batch.series().toArray()).anyMatch(isWanted))
                 .map(batch -> new BatchColumns(batch, batch.packed(), series));
     }
 }

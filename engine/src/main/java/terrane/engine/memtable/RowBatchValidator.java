@@ -3,6 +3,7 @@ package terrane.engine.memtable;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.bytes.Utf8;
+import terrane.core.rows.NumberedBatch;
 import terrane.core.rows.PackedBatch;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
@@ -35,13 +36,34 @@ final class RowBatchValidator {
 
     static void check(PackedBatch batch, TableSchema schema) {
         var validator = new RowBatchValidator(batch, schema);
-        if (batch.isDelete() && !batch.isTruncate()) {
-            validator.checkDelete();
-        }
-        validator.checkTime();
+        validator.checkKindAndTime();
         validator.checkTags();
-        batch.fields().forEach(validator::checkField);
-        validator.checkNothingMissing();
+        validator.checkFields();
+    }
+
+    static void check(NumberedBatch batch, TableSchema schema) {
+        var validator = new RowBatchValidator(batch.rows(), schema);
+        validator.checkKindAndTime();
+        if (batch.definitions().isPresent()) {
+            var ofTags = new RowBatchValidator(batch.definitions().get(), schema);
+            ofTags.checkTags();
+            validator.given.addAll(ofTags.given);
+        } else {
+            schema.tags().forEach(tag -> validator.given.add(tag.id()));
+        }
+        validator.checkFields();
+    }
+
+    private void checkKindAndTime() {
+        if (batch.isDelete() && !batch.isTruncate()) {
+            checkDelete();
+        }
+        checkTime();
+    }
+
+    private void checkFields() {
+        batch.fields().forEach(this::checkField);
+        checkNothingMissing();
     }
 
     private void checkDelete() {

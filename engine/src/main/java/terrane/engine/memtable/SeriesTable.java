@@ -28,6 +28,9 @@ public final class SeriesTable {
     /// lose some of their sections each time.
     private static final int CHOICES = 4;
 
+    /// From here on the hash table grows in smaller steps: its memory counts more than its copies.
+    private static final int LARGE_PLACES = 1 << 20;
+
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private final @Nullable Section[] sections = new Section[SECTIONS_MAX];
@@ -219,24 +222,81 @@ public final class SeriesTable {
         }
         int[][] codes = new int[tags.size()][];
         for (int i = 0; i < codes.length; i++) {
-            codes[i] = codes(tags.get(i), batch, given);
+            codes[i] = codes(tags.get(i), batch, given, true);
         }
         long[] hashOfSeries = hashes(codes, numbers.length);
         for (int series = 0; series < numbers.length; series++) {
-            numbers[series] = find(codes, series, hashOfSeries[series]);
+            int expected = series == 0 ? 0 : numbers[series - 1] + 1;
+            int known = find(codes, series, hashOfSeries[series], expected);
+            numbers[series] = known >= 0 ? known : add(codes, series, hashOfSeries[series]);
         }
         return numbers;
     }
 
+    /// As [#numbers], but adds nothing: a series that is not here gets -1.
+    int[] find(PackedBatch batch) {
+        int[] numbers = new int[batch.seriesCount()];
+        var given = batch.packedTags();
+        for (var tag : given) {
+            if (tags.stream().noneMatch(known -> known.columnId == tag.columnId())) {
+                Arrays.fill(numbers, -1);
+                return numbers;
+            }
+        }
+        int[][] codes = new int[tags.size()][];
+        for (int i = 0; i < codes.length; i++) {
+            codes[i] = codes(tags.get(i), batch, given, false);
+        }
+        long[] hashOfSeries = hashes(codes, numbers.length);
+        for (int series = 0; series < numbers.length; series++) {
+            int expected = series == 0 ? 0 : numbers[series - 1] + 1;
+            numbers[series] = find(codes, series, hashOfSeries[series], expected);
+        }
+        return numbers;
+    }
+
+    /// A table with only some of these series, in the same order.
+    ///
+    /// @param kept their numbers, ascending
+    SeriesTable select(int[] kept) {
+        var table = new SeriesTable();
+        int[][] codes = new int[tags.size()][kept.length];
+        for (int i = 0; i < codes.length; i++) {
+            var from = tags.get(i);
+            var to = new Tag(from.columnId, from.type, table.hashes.length);
+            table.tags.add(to);
+            for (int series = 0; series < kept.length; series++) {
+                int code = from.codes[kept[series]];
+                if (code > 0) {
+                    byte[] value = from.values.shared()[code - 1];
+                    codes[i][series] = 1 + to.values.code(value, 0, value.length);
+                }
+            }
+        }
+        long[] hashOfSeries = hashes(codes, kept.length);
+        for (int series = 0; series < kept.length; series++) {
+            table.add(codes, series, hashOfSeries[series]);
+        }
+        return table;
+    }
+
     /// The codes of the batch's series in this table's dictionary.
-    private static int[] codes(Tag tag, PackedBatch batch, List<PackedBatch.PackedTag> given) {
+    ///
+    /// @param adds whether new values are added; otherwise they get -1, which no series has
+    private static int[] codes(
+            Tag tag, PackedBatch batch, List<PackedBatch.PackedTag> given, boolean adds) {
         int[] codes = new int[batch.seriesCount()];
         for (var from : given) {
             if (from.columnId() == tag.columnId) {
                 int[] renumbered = new int[from.starts().length + 1];
                 for (int i = 0; i < from.starts().length; i++) {
-                    int code = tag.values.code(batch.bytes(), from.starts()[i], from.lengths()[i]);
-                    renumbered[i + 1] = 1 + code;
+                    int code =
+                            adds
+                                    ? tag.values.code(
+                                            batch.bytes(), from.starts()[i], from.lengths()[i])
+                                    : tag.values.find(
+                                            batch.bytes(), from.starts()[i], from.lengths()[i]);
+                    renumbered[i + 1] = code < 0 ? -1 : 1 + code;
                 }
                 for (int series = 0; series < codes.length; series++) {
                     codes[series] = renumbered[from.codes()[series]];
@@ -265,7 +325,12 @@ public final class SeriesTable {
         return ofSeries;
     }
 
-    private int find(int[][] codes, int series, long hash) {
+    /// @param expected is tried first, which spares a large table's misses of the processor's cache
+    /// @return -1 if the series is not here
+    private int find(int[][] codes, int series, long hash, int expected) {
+        if (expected < count && hashes[expected] == hash && same(codes, series, expected)) {
+            return expected;
+        }
         int place = (int) (hash >>> 32) & (places.length - 1);
         while (places[place] != 0) {
             int known = places[place] - 1;
@@ -274,8 +339,7 @@ public final class SeriesTable {
             }
             place = (place + 1) & (places.length - 1);
         }
-        places[place] = count + 1;
-        return add(codes, series, hash);
+        return -1;
     }
 
     private boolean same(int[][] codes, int series, int known) {
@@ -299,19 +363,25 @@ public final class SeriesTable {
         }
         if (2 * count > places.length) {
             rehash();
+        } else {
+            place(number);
         }
         return number;
     }
 
     private void rehash() {
-        places = new int[4 * places.length];
+        places = new int[(places.length < LARGE_PLACES ? 4 : 2) * places.length];
         for (int number = 0; number < count; number++) {
-            int place = (int) (hashes[number] >>> 32) & (places.length - 1);
-            while (places[place] != 0) {
-                place = (place + 1) & (places.length - 1);
-            }
-            places[place] = number + 1;
+            place(number);
         }
+    }
+
+    private void place(int number) {
+        int place = (int) (hashes[number] >>> 32) & (places.length - 1);
+        while (places[place] != 0) {
+            place = (place + 1) & (places.length - 1);
+        }
+        places[place] = number + 1;
     }
 
     /// About what the table takes, without the recent sections.

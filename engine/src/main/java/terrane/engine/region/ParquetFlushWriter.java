@@ -3,13 +3,14 @@ package terrane.engine.region;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
+import terrane.core.HeapLimit;
 import terrane.core.Invariant;
 import terrane.core.TerraneException;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Threads;
 import terrane.engine.memtable.MemtableSnapshot;
-import terrane.engine.memtable.SortedRows;
+import terrane.engine.memtable.SortedSeries;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -27,11 +28,24 @@ import java.util.concurrent.atomic.LongAdder;
 public final class ParquetFlushWriter implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+    /// Of decoded rows: 32 million samples. Each further slice unpacks all records once more.
+    private static final long SLICE_BYTES_MAX = HeapLimit.of(256L << 20, 10);
+
     /// A flush computes for a long time. On a virtual thread it would keep others from running, and
     /// several at once would only take more memory.
     private final ExecutorService pool = Threads.nativePool("flush", 1);
 
     private final LongAdder cpuNanos = new LongAdder();
+
+    private final long sliceBytesMax;
+
+    public ParquetFlushWriter() {
+        this(SLICE_BYTES_MAX);
+    }
+
+    ParquetFlushWriter(long sliceBytesMax) {
+        this.sliceBytesMax = sliceBytesMax;
+    }
 
     /// See [RegionEngine#write].
     public List<FlushedFile> write(
@@ -48,10 +62,8 @@ public final class ParquetFlushWriter implements AutoCloseable {
         var threads = ManagementFactory.getThreadMXBean();
         long startNanos = threads.getCurrentThreadCpuTime();
         try {
-            var rows = SortedRows.of(snapshot, schema, older);
-            return rows.rowCount() == 0
-                    ? List.of()
-                    : new WindowFiles(snapshot, schema, rows, target).write();
+            var series = new SortedSeries(snapshot, schema, older, sliceBytesMax);
+            return new WindowFiles(snapshot, schema, series, target).write();
         } finally {
             cpuNanos.add(threads.getCurrentThreadCpuTime() - startNanos);
         }

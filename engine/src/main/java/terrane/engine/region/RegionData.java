@@ -7,6 +7,7 @@ import terrane.core.ErrorCode;
 import terrane.core.Invariant;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.core.rows.NumberedBatch;
 import terrane.core.rows.PackedBatch;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableSchema;
@@ -53,6 +54,7 @@ public final class RegionData implements AutoCloseable {
     /// Until this replica leads.
     private @Nullable RecordSums sums = new RecordSums();
 
+    private long droppedRows;
     private boolean closed;
 
     /// Rows since the last flush began, with the sum over their records.
@@ -176,16 +178,10 @@ public final class RegionData implements AutoCloseable {
     private void applyNow(WalOffset offset, WalRecord record, Optional<PackedBatch> decoded) {
         switch (record) {
             case WalRecord.Rows rows -> {
-                var batch = decoded.orElseGet(() -> decode(rows));
-                if (batch.isTruncate()) {
-                    truncated = offset;
-                    keys.forgetContent();
-                    deleted = DeletedTimes.NONE;
-                    current.memtable.dropBelow(offset);
-                } else {
-                    current.memtable.append(offset, batch);
-                    deleted = batch.isDelete() ? deleted.with(offset, batch) : deleted;
-                }
+                var batch =
+                        NumberedBatch.isNumbered(rows.batch())
+                                ? applyNumbered(offset, rows, decoded.isPresent())
+                                : applyPlain(offset, decoded.orElseGet(() -> decode(rows)));
                 var sum = UnflushedSum.of(rows, batch.rowCount());
                 current.sum = current.sum.plus(sum);
                 if (sums != null) {
@@ -198,17 +194,74 @@ public final class RegionData implements AutoCloseable {
         }
     }
 
-    /// Checks the values too. The leader did that before the record came into the log, so a value
-    /// that does not fit was damaged since, and would stop every later flush.
+    private PackedBatch applyPlain(WalOffset offset, PackedBatch batch) {
+        if (batch.isTruncate()) {
+            truncated = offset;
+            keys.forgetContent();
+            deleted = DeletedTimes.NONE;
+            current.memtable.dropBelow(offset);
+        } else {
+            current.memtable.append(offset, batch);
+            deleted = batch.isDelete() ? deleted.with(offset, batch) : deleted;
+        }
+        return batch;
+    }
+
+    /// @param isChecked whether this replica has made the record of a batch that it has checked
+    /// @return the rows of the record
+    private PackedBatch applyNumbered(WalOffset offset, WalRecord.Rows record, boolean isChecked) {
+        var batch = NumberedBatch.decode(record.batch());
+        if (!isChecked) {
+            checkFits(() -> Memtable.check(batch, schema));
+        }
+        droppedRows +=
+                current.memtable.append(
+                        offset, record.header().epoch(), batch, hasSkippedBelow(offset));
+        deleted = batch.rows().isDelete() ? deleted.with(offset, batch.rows()) : deleted;
+        return batch.rows();
+    }
+
+    /// Whether an operator has given up a record that replay would have applied before this one.
+    private boolean hasSkippedBelow(WalOffset offset) {
+        return manifest.skipped().stream()
+                .anyMatch(each -> each.isBelow(offset) && !each.isBelow(manifest.flushed()));
+    }
+
     private PackedBatch decode(WalRecord.Rows rows) {
         var batch = PackedBatch.read(rows.batch());
+        checkFits(() -> Memtable.check(batch, schema));
+        return batch;
+    }
+
+    /// Checks the values too. The leader did that before the record came into the log, so a value
+    /// that does not fit was damaged since, and would stop every later flush.
+    private static void checkFits(Runnable check) {
         try {
-            Memtable.check(batch, schema);
+            check.run();
         } catch (TerraneException.Rejected e) {
             throw new TerraneException.Corrupt(
                     ErrorCode.CORRUPT_RECORD, "log record does not fit its table: " + e.text(), e);
         }
-        return batch;
+    }
+
+    /// See [Memtable#findNumbers].
+    public int[] findNumbers(Epoch epoch, long dictionary, PackedBatch batch) {
+        lock.lock();
+        try {
+            return current.memtable.findNumbers(epoch, dictionary, batch);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// How many rows replay has dropped, because a skipped record defined their series.
+    public long droppedRows() {
+        lock.lock();
+        try {
+            return droppedRows;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void alter(TableSchema next) {
@@ -320,6 +373,17 @@ public final class RegionData implements AutoCloseable {
         }
     }
 
+    /// As [#memoryBytes], by [Memtable#flushWeightBytes].
+    public long flushWeightBytes() {
+        lock.lock();
+        try {
+            long waiting = flushing == null ? 0 : flushing.memtable().flushWeightBytes();
+            return waiting + current.memtable.flushWeightBytes();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// The files of the manifest without those that a TRUNCATE has emptied.
     public List<Manifest.DataFile> files() {
         lock.lock();
@@ -376,7 +440,8 @@ public final class RegionData implements AutoCloseable {
     }
 
     /// Takes everything applied aside for a flush, or says again what an earlier flush that failed
-    /// took aside: there is one at a time, and it is repeated until it succeeds.
+    /// took aside: there is one at a time, and it is repeated until it succeeds. No later record
+    /// may use a series number that an applied one has defined.
     ///
     /// @return empty if there is nothing to flush
     public Optional<Flushing> beginFlush() {

@@ -6,11 +6,13 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.rows.ColumnValues.Bytes;
 import terrane.core.rows.ColumnValues.Doubles;
 import terrane.core.rows.ColumnValues.Longs;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.engine.compaction.FlushCut;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SortedRows;
+import terrane.engine.memtable.SortedSeries;
 import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.PageCompressor;
 import terrane.engine.parquet.PageLayout;
@@ -25,30 +27,30 @@ import java.util.List;
 import java.util.Objects;
 
 /// The files of one flush, each with the rows of one time window. They are written together, column
-/// by column, so that each column is decoded once.
+/// by column, so that each column is decoded once for each slice of [SortedSeries].
 final class WindowFiles {
     private final MemtableSnapshot snapshot;
     private final TableSchema schema;
-    private final SortedRows rows;
+    private final SortedSeries series;
     private final Path target;
-
-    /// What the column `__state` has; empty if no file needs it.
-    private final long[] states;
-
     private final List<Part> parts = new ArrayList<>();
 
     /// The rows of one file.
     private static final class Part {
         private final Path path;
 
-        /// The series that have rows in it, by their places in [SortedRows]; where these rows begin
-        /// there and where they end; and where they end in the file.
+        /// The series that have rows in it, by their ranks; where these rows begin in their
+        /// [SortedRows] and where they end; and where they end in the file.
         private int[] series = new int[64];
 
         private int[] begins = new int[64];
         private int[] ends = new int[64];
         private int[] endsInFile = new int[64];
         private int seriesCount;
+
+        /// For each slice, how many of the series belong to it or to an earlier one.
+        private final List<Integer> sliceEnds = new ArrayList<>();
+
         private int rowCount;
         private long minTime = Long.MAX_VALUE;
         private long maxTime = Long.MIN_VALUE;
@@ -84,10 +86,11 @@ final class WindowFiles {
             void accept(int from, int count) throws IOException;
         }
 
-        void forEachRange(Range range) throws IOException {
-            int begin = 0;
-            for (int i = 0; i < seriesCount; i++) {
-                if (i + 1 == seriesCount || ends[i] != begins[i + 1]) {
+        void forEachRange(int slice, Range range) throws IOException {
+            int begin = slice == 0 ? 0 : sliceEnds.get(slice - 1);
+            int end = sliceEnds.get(slice);
+            for (int i = begin; i < end; i++) {
+                if (i + 1 == end || ends[i] != begins[i + 1]) {
                     range.accept(begins[begin], ends[i] - begins[begin]);
                     begin = i + 1;
                 }
@@ -95,12 +98,11 @@ final class WindowFiles {
         }
     }
 
-    WindowFiles(MemtableSnapshot snapshot, TableSchema schema, SortedRows rows, Path target) {
+    WindowFiles(MemtableSnapshot snapshot, TableSchema schema, SortedSeries series, Path target) {
         this.snapshot = snapshot;
         this.schema = schema;
-        this.rows = rows;
+        this.series = series;
         this.target = target;
-        this.states = rows.states().orElse(new long[0]);
     }
 
     /// Writes all files, or none if it fails.
@@ -121,6 +123,10 @@ final class WindowFiles {
                 }
             }
             for (var part : parts) {
+                writeVersions(part);
+            }
+            writeStates();
+            for (var part : parts) {
                 files.add(finish(part));
             }
             return files;
@@ -133,35 +139,52 @@ final class WindowFiles {
 
     /// Divides the rows among the files.
     private void cut() throws IOException {
-        long[] times = ((Longs) rows.column(schema.timeIndex())).values();
-        long[] starts = FlushCut.starts(times, rows.rowCount(), schema.timeIndex().type());
+        var cut = new FlushCut(schema.timeIndex().type());
+        snapshot.batches(TimeRange.ALL, _ -> true).forEach(record -> cut.add(record.times()));
+        long[] starts = cut.starts();
         for (int i = 0; i < starts.length; i++) {
             parts.add(new Part(i == 0 ? target : Path.of(target + "-" + i)));
         }
+        for (int slice = 0; slice < series.sliceCount(); slice++) {
+            cut(slice, starts);
+        }
+        parts.removeIf(part -> part.rowCount == 0); // deletes have taken all its rows
+    }
+
+    /// @param starts the first time of each file
+    private void cut(int slice, long[] starts) throws IOException {
+        var rows = series.rows(slice);
+        long[] times = ((Longs) rows.column(schema.timeIndex())).values();
+        int rank = series.firstRank(slice);
         int row = 0;
-        for (int place = 0; place < rows.seriesCount(); place++) {
-            int end = rows.seriesEnds()[place];
+        for (int end : rows.seriesEnds()) {
             for (int i = 0; row < end; i++) {
                 int begin = row;
                 while (row < end && (i + 1 == starts.length || times[row] < starts[i + 1])) {
                     row++;
                 }
                 if (row > begin) {
-                    parts.get(i).add(place, begin, row, times);
+                    parts.get(i).add(rank, begin, row, times);
                 }
             }
+            rank++;
         }
+        long[] states = rows.states().orElse(new long[0]);
         for (var part : parts) {
-            part.forEachRange((from, count) ->
-                    part.hasState |=
-                            states.length > 0
-                                    && Arrays.stream(states, from, from + count)
-                                            .anyMatch(state -> state != FileColumn.ORDINARY));
+            part.sliceEnds.add(part.seriesCount);
+            part.forEachRange(
+                    slice,
+                    (from, count) ->
+                            part.hasState |=
+                                    states.length > 0
+                                            && Arrays.stream(states, from, from + count)
+                                                    .anyMatch(
+                                                            state -> state != FileColumn.ORDINARY));
         }
     }
 
     private void writeTag(Column column) throws IOException {
-        var tag = rows.tag(column);
+        var tag = series.tag(column);
         for (var part : parts) {
             int[] codes = new int[part.seriesCount];
             Arrays.setAll(codes, i -> tag.codes()[part.series[i]]);
@@ -170,12 +193,35 @@ final class WindowFiles {
     }
 
     private void writeValues(Column column) throws IOException {
-        var values = rows.column(column);
-        for (var part : parts) {
-            part.writer().begin(column.id());
-            part.forEachRange((from, count) -> append(part.writer(), values, from, count));
-            part.writer().end();
+        parts.forEach(part -> part.writer().begin(column.id()));
+        for (int slice = 0; slice < series.sliceCount(); slice++) {
+            var values = series.rows(slice).column(column);
+            for (var part : parts) {
+                part.forEachRange(
+                        slice, (from, count) -> append(part.writer(), values, from, count));
+            }
         }
+        parts.forEach(part -> part.writer().end());
+    }
+
+    private void writeStates() throws IOException {
+        var needing = parts.stream().filter(part -> part.hasState).toList();
+        needing.forEach(part -> part.writer().begin(FileColumn.STATE.fieldId()));
+        for (int slice = 0; slice < series.sliceCount() && !needing.isEmpty(); slice++) {
+            var rows = series.rows(slice);
+            long[] states = rows.states().orElseGet(() -> ordinary(rows.rowCount()));
+            for (var part : needing) {
+                part.forEachRange(
+                        slice, (from, count) -> part.writer().append(states, null, from, count));
+            }
+        }
+        needing.forEach(part -> part.writer().end());
+    }
+
+    private static long[] ordinary(int rowCount) {
+        long[] states = new long[rowCount];
+        Arrays.fill(states, FileColumn.ORDINARY);
+        return states;
     }
 
     private static void append(ParquetWriter file, ColumnValues values, int from, int count)
@@ -189,7 +235,7 @@ final class WindowFiles {
         }
     }
 
-    private FlushedFile finish(Part part) throws IOException {
+    private void writeVersions(Part part) throws IOException {
         var file = part.writer();
         var lastOffset = snapshot.lastOffset().orElseThrow();
         // Files whose times overlap hold disjoint ranges of the log, and this file is merged
@@ -198,19 +244,17 @@ final class WindowFiles {
         long[] version = {lastOffset.value()};
         file.writeRuns(FileColumn.OFFSET.fieldId(), version, new int[1], wholeFile);
         file.writeRuns(FileColumn.ROW.fieldId(), new long[1], new int[1], wholeFile);
-        if (part.hasState) {
-            file.begin(FileColumn.STATE.fieldId());
-            part.forEachRange((from, count) -> file.append(states, null, from, count));
-            file.end();
-        }
+    }
+
+    private FlushedFile finish(Part part) throws IOException {
         return new FlushedFile(
                 part.path,
-                file.finish(),
+                part.writer().finish(),
                 part.rowCount,
                 part.minTime,
                 part.maxTime,
                 snapshot.firstOffset().orElseThrow(),
-                lastOffset,
+                snapshot.lastOffset().orElseThrow(),
                 schema.version(),
                 part.hasState);
     }

@@ -17,6 +17,7 @@ import terrane.core.table.TableSchema;
 import terrane.core.time.Threads;
 import terrane.duckdb.DuckDatabase;
 import terrane.engine.aggregate.RegionAggregation;
+import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
@@ -25,6 +26,7 @@ import terrane.engine.series.SampleScan;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesShare;
+import terrane.engine.series.SeriesSlice;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -106,13 +108,6 @@ public final class AggregateScanner implements AutoCloseable {
             throws InterruptedException {
         var _ = RowScanner.columns(request, region.schema());
         var groups = Overlap.groups(request.times(), region.files(), region.memtables());
-        var slices =
-                Overlap.joinFiles(groups).stream()
-                        .flatMap(part ->
-                                RowScanner.slices(
-                                        part, region.memtables(), RowScanner.MEMTABLE_ROWS)
-                                        .stream())
-                        .toList();
         takePlace();
         try {
             int threads = Math.min(SAMPLE_THREADS_MAX, Runtime.getRuntime().availableProcessors());
@@ -125,8 +120,10 @@ public final class AggregateScanner implements AutoCloseable {
                             : first.choice();
             var selector =
                     new SeriesSelector(region.schema(), series.tagConditions(), choice, files);
+            var slices = new ArrayList<SeriesSlice>();
             Callable<List<SeriesShare>> begin =
                     () -> {
+                        slices.addAll(slices(groups, region, selector));
                         var shares = SeriesShare.divide(series, slices, threads, selector);
                         if (shares.size() > 1) {
                             return shares;
@@ -153,6 +150,26 @@ public final class AggregateScanner implements AutoCloseable {
         } finally {
             places.release();
         }
+    }
+
+    /// The slices of a scan of samples. The fewer series it wants, the longer they are.
+    private static List<SeriesSlice> slices(
+            List<Overlap.Group> groups,
+            RegionEngine.RegionSources region,
+            SeriesSelector selector) {
+        var slices = new ArrayList<SeriesSlice>();
+        for (var part : Overlap.join(groups, SeriesFilter.hasLabels(region.schema()))) {
+            int rows =
+                    part.memtables().stream()
+                            .mapToInt(number ->
+                                    selector.rowsThatHold(
+                                            region.memtables().get(number),
+                                            RowScanner.MEMTABLE_ROWS))
+                            .min()
+                            .orElse(RowScanner.MEMTABLE_ROWS);
+            slices.addAll(RowScanner.slices(part, region.memtables(), rows));
+        }
+        return slices;
     }
 
     /// Returns only when no task runs any more, because the caller gives the files back.

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -135,20 +136,28 @@ final class Overlap {
         return merged.stream().map(Part::group).toList();
     }
 
-    /// Joins neighbouring groups that have only files. A scan of samples pays for each series in
-    /// each group, and the files of two flushes mostly overlap, although no series in them does.
-    static List<Group> joinFiles(List<Group> groups) {
+    /// Joins neighbouring groups. A scan of samples pays for each series in each group, and the
+    /// files of two flushes mostly overlap, although no series in them does.
+    ///
+    /// @param withMemtables whether to join those with memtables too, or only those with files
+    ///   alone
+    static List<Group> join(List<Group> groups, boolean withMemtables) {
         var joined = new ArrayList<Group>();
         for (var group : groups) {
             var before = joined.isEmpty() ? null : joined.getLast();
-            if (before != null && before.memtables().isEmpty() && group.memtables().isEmpty()) {
+            if (before != null
+                    && (withMemtables
+                            || (before.memtables().isEmpty() && group.memtables().isEmpty()))) {
                 var files = new LinkedHashMap<String, SourceFile>();
                 Stream.concat(before.files().stream(), group.files().stream())
                         .forEach(source -> files.putIfAbsent(source.file().name(), source));
                 if (files.size() <= JOINED_FILES_MAX) {
                     var times = new TimeRange(before.times().from(), group.times().to());
+                    var memtables = new TreeSet<>(before.memtables());
+                    memtables.addAll(group.memtables());
                     joined.removeLast();
-                    joined.add(new Group(times, List.copyOf(files.values()), List.of()));
+                    joined.add(
+                            new Group(times, List.copyOf(files.values()), List.copyOf(memtables)));
                     continue;
                 }
             }

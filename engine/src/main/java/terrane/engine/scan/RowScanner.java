@@ -14,6 +14,7 @@ import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Threads;
 import terrane.duckdb.DuckDatabase;
+import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.ParquetColumns;
 import terrane.engine.region.RegionEngine;
@@ -211,7 +212,11 @@ public final class RowScanner implements AutoCloseable {
                         .map(file -> new SeriesSlice.LocalFile(file.path(), file.file()))
                         .toList();
         var memtables = part.memtables().stream().sorted().map(all::get).toList();
-        boolean hasBlocks = memtables.stream().allMatch(MemtableSnapshot::isUnique);
+        // The blocks of metrics would take ten times the memory of their records.
+        boolean hasBlocks =
+                memtables.stream()
+                        .allMatch(
+                                rows -> rows.isUnique() && !SeriesFilter.hasLabels(rows.schema()));
         return new SeriesSlice(part.times(), files, memtables, hasBlocks);
     }
 

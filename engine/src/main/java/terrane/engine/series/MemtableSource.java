@@ -10,6 +10,7 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.engine.memtable.BatchColumns;
 import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.memtable.SeriesSet;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.memtable.StoredColumn;
 import terrane.engine.memtable.TimeSort;
@@ -20,7 +21,6 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 
 /// Some rows of a memtable, sorted when it is made. Rows with equal tags and times stay in the
@@ -50,18 +50,9 @@ final class MemtableSource implements SeriesSource {
     /// The rows of one record that are wanted.
     private record Part(BatchColumns record, int[] rows) {}
 
-    /// @param isWanted for each series
     MemtableSource(
-            MemtableSnapshot memtable,
-            List<Column> columns,
-            TimeRange range,
-            IntPredicate isWanted) {
-        this(
-                memtable.series(),
-                memtable.batches(range, isWanted).toList(),
-                columns,
-                range,
-                isWanted);
+            MemtableSnapshot memtable, List<Column> columns, TimeRange range, SeriesSet wanted) {
+        this(memtable.series(), memtable.batches(range, wanted), columns, range, wanted);
     }
 
     /// @param records some of the memtable whose series these are
@@ -70,8 +61,8 @@ final class MemtableSource implements SeriesSource {
             List<BatchColumns> records,
             List<Column> columns,
             TimeRange range,
-            IntPredicate isWanted) {
-        this(series, records, columns, range, isWanted, IntUnaryOperator.identity());
+            SeriesSet wanted) {
+        this(series, records, columns, range, wanted, IntUnaryOperator.identity());
     }
 
     /// @param series some of the memtable's, among them all that are wanted
@@ -81,7 +72,7 @@ final class MemtableSource implements SeriesSource {
             List<BatchColumns> records,
             List<Column> columns,
             TimeRange range,
-            IntPredicate isWanted,
+            SeriesSet wanted,
             IntUnaryOperator numberOf) {
         this.series = series;
         this.columns = columns;
@@ -89,7 +80,7 @@ final class MemtableSource implements SeriesSource {
         this.ends = new int[series.count()];
         int[] seriesOfRow = new int[times.length];
         for (var record : records) {
-            int[] rows = record.rows(isWanted);
+            int[] rows = record.rows(wanted);
             long[] recordTimes = record.times(rows);
             int[] numbers = record.series(rows);
             if (rowCount + rows.length > times.length) {

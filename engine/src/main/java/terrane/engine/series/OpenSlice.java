@@ -4,6 +4,7 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.ColumnType.Physical;
 import terrane.core.table.MergeMode;
 import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.memtable.SeriesSet;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.ParquetFooter;
@@ -114,12 +115,11 @@ final class OpenSlice implements Closeable {
             SeriesSelector.Selection selection,
             BitSet chosen) {
         int[] numbers = chosen.stream().map(series -> selection.numbers()[series]).toArray();
-        var found = records.batches(times, numbers);
+        var set = SeriesSet.of(numbers);
+        var found = records.batches(times, set);
         if (found.isEmpty()) {
             return;
         }
-        var isWanted = new BitSet(numbers[numbers.length - 1] + 1);
-        Arrays.stream(numbers).forEach(isWanted::set);
         wanted.add(chosen);
         sources.add(
                 new MemtableSource(
@@ -127,7 +127,7 @@ final class OpenSlice implements Closeable {
                         found,
                         request.columns(),
                         times,
-                        isWanted::get,
+                        set,
                         number -> Arrays.binarySearch(selection.numbers(), number)));
     }
 
@@ -146,13 +146,14 @@ final class OpenSlice implements Closeable {
                                 found.get(),
                                 request.columns(),
                                 times,
-                                chosen::get));
+                                SeriesSet.of(chosen)));
                 return;
             }
         }
         if (!slice.hasBlocks() || !memtable.isUnique()) {
             wanted.add(chosen);
-            sources.add(new MemtableSource(memtable, request.columns(), times, chosen::get));
+            sources.add(
+                    new MemtableSource(memtable, request.columns(), times, SeriesSet.of(chosen)));
             return;
         }
         for (var part : MemtableRows.parts(memtable, times)) {
@@ -162,7 +163,10 @@ final class OpenSlice implements Closeable {
                             ? new SharedPageSource(
                                     part.rows(request.schema(), pages), request.columns(), times)
                             : new MemtableSource(
-                                    part.records(), request.columns(), times, chosen::get));
+                                    part.records(),
+                                    request.columns(),
+                                    times,
+                                    SeriesSet.of(chosen)));
         }
     }
 

@@ -41,6 +41,9 @@ public final class SeriesSelector {
     /// Of a larger part of the series, DuckDB reads the rows faster.
     private static final int SELECTIVE_SHARE = 4;
 
+    /// Bounds the memory of a slice in which a few selected series have most of the rows.
+    private static final int SLICE_ROWS_MAX = 1 << 22;
+
     private final TableSchema schema;
     private final SeriesFilter filter;
     private final FileCaches files;
@@ -163,6 +166,14 @@ public final class SeriesSelector {
     /// The series of a memtable: a selection if it has many, otherwise all.
     SeriesTable.View series(MemtableSnapshot memtable) {
         return select(memtable.series()).map(Selection::series).orElse(memtable.series());
+    }
+
+    /// How many rows of a memtable hold about `selectedRows` of the selected series, and at least
+    /// one of each.
+    public int rowsThatHold(MemtableSnapshot memtable, int selectedRows) {
+        long selected = Math.max(1, series(memtable).count());
+        long rows = Math.max(selectedRows, selected) * memtable.series().count() / selected;
+        return Math.clamp(rows, selectedRows, SLICE_ROWS_MAX);
     }
 
     /// @param all the series of a memtable, or of a file without an index

@@ -13,7 +13,9 @@ class FlushCutTest {
     private static final long WINDOW = 7_200;
 
     private static long[] starts(long... times) {
-        return FlushCut.starts(times, times.length, ColumnType.TIMESTAMP_SECOND);
+        var cut = new FlushCut(ColumnType.TIMESTAMP_SECOND);
+        cut.add(times);
+        return cut.starts();
     }
 
     @Test

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import terrane.core.WalOffset;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.PackedBatch;
 import terrane.core.rows.RowBatch;
+import terrane.core.rows.RowBatchBuilder;
 import terrane.core.rows.RowBatchCodec;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
@@ -22,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +100,53 @@ class ParquetFlushWriterTest {
             assertThat(file.lastOffset()).isEqualTo(new WalOffset(5 + RECORDS - 1));
             assertThat(file.sizeBytes()).isEqualTo(Files.size(target));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LAST_ROW,false", "LAST_ROW,true", "LAST_NON_NULL,true", "APPEND,true"})
+    void slicesGiveTheSameFiles(MergeMode mode, boolean hasLateRows) throws Exception {
+        var columns = new ArrayList<>(SCHEMA.columns());
+        columns.add(new Column(3, "v", ColumnType.FLOAT64, Column.Semantic.FIELD, true));
+        var schema = new TableSchema(1, columns, mode);
+        var memtable = new Memtable(schema);
+        var random = new SplittableRandom(3);
+        for (int offset = 0; offset < 60; offset++) {
+            long time =
+                    (hasLateRows ? random.nextInt(20) : offset / 3) * 900_000L
+                            + (hasLateRows ? 0 : offset);
+            boolean isDelete = hasLateRows && mode != MergeMode.APPEND && offset % 7 == 6;
+            var rows = someHosts(random, time, isDelete);
+            byte[] bytes =
+                    isDelete
+                            ? RowBatchCodec.encodeDelete(rows, schema)
+                            : RowBatchCodec.encode(rows, schema);
+            memtable.append(new WalOffset(offset), PackedBatch.read(bytes));
+        }
+        assertThat(memtable.snapshot().isUnique()).isNotEqualTo(hasLateRows);
+        var older = List.of(new TimeRange(0, 8_000_000));
+        try (var atOnce = new ParquetFlushWriter();
+                var inSlices = new ParquetFlushWriter(1_000)) {
+            var whole = atOnce.write(memtable.snapshot(), schema, older, folder.resolve("whole"));
+            var sliced =
+                    inSlices.write(memtable.snapshot(), schema, older, folder.resolve("sliced"));
+            assertThat(sliced).hasSize(3).hasSameSizeAs(whole);
+            for (int i = 0; i < whole.size(); i++) {
+                assertThat(sliced.get(i).path()).hasSameBinaryContentAs(whole.get(i).path());
+            }
+        }
+    }
+
+    private static RowBatch someHosts(SplittableRandom random, long time, boolean isDelete) {
+        var builder = new RowBatchBuilder(1);
+        for (int host : random.ints(30, 0, 50).distinct().toArray()) {
+            builder.addRow();
+            builder.column(1, ColumnType.STRING).put("host" + host);
+            builder.column(2, ColumnType.TIMESTAMP_MILLISECOND).put(time);
+            if (!isDelete && random.nextInt(5) > 0) {
+                builder.column(3, ColumnType.FLOAT64).put(random.nextDouble());
+            }
+        }
+        return builder.build();
     }
 
     private static String distinct(Path file) {

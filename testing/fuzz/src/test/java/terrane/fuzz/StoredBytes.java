@@ -3,6 +3,7 @@ package terrane.fuzz;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.catalog.ChangeCodec;
 import terrane.core.catalog.EntryCodec;
+import terrane.core.rows.NumberedBatch;
 import terrane.core.rows.PackedBatch;
 import terrane.core.rows.RowBatchCodec;
 import terrane.core.table.Column;
@@ -38,7 +39,19 @@ final class StoredBytes {
         }
     }
 
+    private static void numbered(byte[] input) {
+        var batch = NumberedBatch.decode(input);
+        batch.definitions().ifPresent(RowBatchCodec::decode);
+        RowBatchCodec.decode(batch.rows());
+        byte[] bytes = batch.encode();
+        SameBytes.check(bytes, NumberedBatch.decode(bytes).encode());
+    }
+
     static void rows(byte[] input) {
+        if (NumberedBatch.isNumbered(input)) {
+            numbered(input);
+            return;
+        }
         var batch = RowBatchCodec.decode(input);
         var schema = schemaOf(PackedBatch.read(input));
         byte[] bytes = RowBatchCodec.encode(batch, schema);

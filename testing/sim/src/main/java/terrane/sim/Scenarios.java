@@ -109,6 +109,8 @@ public final class Scenarios {
 
     private static final String MIXED = "mixed";
     private static final String READING_BACK = "-reading-back";
+    private static final String FOLLOWED = "-followed";
+    private static final String NUMBERED = "-numbered";
     private static final int MIXED_KINDS = 7;
 
     /// Nine basic scenarios and two mixed ones take turns.
@@ -149,8 +151,23 @@ public final class Scenarios {
     /// Returns the scenario of a seed, for a cluster whose regions all have a follower.
     public static Scenario followed(long seed) {
         var usual = of(seed);
+        return new Scenario(usual.name() + FOLLOWED, usual.kinds(), usual.faults(), Shape.FOLLOWED);
+    }
+
+    /// Returns the scenario of a seed, for a cluster whose records name series by numbers. Usual
+    /// clusters, those with followers and those that read back take turns.
+    public static Scenario numbered(long seed) {
+        return numbered(
+                switch (Math.floorMod(seed, 3)) {
+                    case 0 -> of(seed);
+                    case 1 -> followed(seed);
+                    default -> readingBack(seed);
+                });
+    }
+
+    static Scenario numbered(Scenario usual) {
         return new Scenario(
-                usual.name() + "-followed", usual.kinds(), usual.faults(), Shape.FOLLOWED);
+                usual.name() + NUMBERED, usual.kinds(), usual.faults(), usual.shape().numbering());
     }
 
     /// Migrations, compactions, and five other kinds of fault that the seed selects.
@@ -168,6 +185,9 @@ public final class Scenarios {
     }
 
     public static Scenario named(String name, long seed) {
+        if (name.endsWith(NUMBERED)) {
+            return numbered(named(name.substring(0, name.length() - NUMBERED.length()), seed));
+        }
         if (name.endsWith(READING_BACK)) {
             int usual = name.length() - READING_BACK.length();
             return readingBack(named(name.substring(0, usual), seed));

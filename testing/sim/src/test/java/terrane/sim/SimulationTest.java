@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import terrane.sim.cluster.FaultKind;
 import terrane.sim.cluster.SimulationRun;
@@ -29,6 +31,11 @@ class SimulationTest {
     private static final int READING_BACK = 40;
 
     private static final int FOLLOWED = Integer.getInteger("terrane.followed.seeds", 44);
+
+    /// Each of the eleven scenarios once, or with 33 seeds once in each kind of cluster.
+    private static final int NUMBERED =
+            Integer.getInteger(
+                    "terrane.numbered.seeds", Boolean.getBoolean("terrane.soak") ? 330 : 11);
 
     @BeforeAll
     static void quiet() {
@@ -85,6 +92,26 @@ class SimulationTest {
             }
         }
         assertThat(bad).as("replay with Scenarios.followed(N)").isEmpty();
+    }
+
+    @Test
+    void recordsWithSeriesNumbersKeepTheSamePromises() {
+        var bad = new ArrayList<String>();
+        for (long seed = FIRST; seed < FIRST + NUMBERED; seed++) {
+            var report = new SimulationRun(Scenarios.numbered(seed), seed).execute();
+            if (!report.isGood()) {
+                bad.add(report.text());
+            }
+        }
+        assertThat(bad).as("replay with Scenarios.numbered(N)").isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"flushes", "stale", "passing", "unreadable-followed", "recreated", "idling"})
+    void seriesNumbersSurviveTargetedFaults(String name) {
+        var report = new SimulationRun(Scenarios.named(name + "-numbered", 1), 1).execute();
+        assertThat(report.problems()).as(report.text()).isEmpty();
     }
 
     @Test

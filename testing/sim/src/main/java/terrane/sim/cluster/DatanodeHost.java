@@ -64,6 +64,7 @@ public final class DatanodeHost extends SimHost {
                         environment.metasrvs(),
                         environment.folder().resolve(name() + "-" + startCount()),
                         environment.ack(),
+                        environment.numbered(),
                         new DatanodeConfig.Limits(
                                 environment.flushBytes(),
                                 64L << 20,

@@ -7,13 +7,14 @@ import terrane.core.Node;
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
+import terrane.core.rows.NumberedBatch;
 import terrane.core.rows.RowBatch;
-import terrane.core.rows.RowBatchCodec;
 import terrane.core.wal.IdempotencyKey;
 import terrane.core.wal.ReplayRule;
 import terrane.core.wal.WalRecord;
 import terrane.core.wal.WalRecordCodec;
 import terrane.engine.manifest.Manifest;
+import terrane.sim.log.SeriesNumberChecker;
 import terrane.sim.log.SimBroker;
 import terrane.sim.world.SimProcess;
 import terrane.sim.world.World;
@@ -33,10 +34,12 @@ import java.util.TreeSet;
 public final class InvariantChecker implements SimBroker.LogObserver {
     private final World world;
     private final Map<RegionId, RegionLog> regions = new LinkedHashMap<>();
+    private final Map<RegionId, SeriesNumberChecker> numbers = new LinkedHashMap<>();
     private final List<FenceListener> fenceListeners = new ArrayList<>();
     private final Map<String, Long> rowsByHost = new LinkedHashMap<>();
     private @Nullable ManifestChecker manifests;
     private long acknowledged;
+    private boolean isMarked;
 
     public InvariantChecker(World world) {
         this.world = world;
@@ -107,11 +110,26 @@ public final class InvariantChecker implements SimBroker.LogObserver {
         if (!(record instanceof WalRecord.WarmUp)) {
             var batch =
                     verdict == ReplayRule.Verdict.APPLY && record instanceof WalRecord.Rows rows
-                            ? Optional.of(RowBatchCodec.decode(rows.batch()))
+                            ? Optional.of(numbers(region).decode(rows, offset))
                             : Optional.<RowBatch>empty();
             log.records.put(offset.value(), new Landed(record, verdict, batch));
             batch.ifPresent(rows -> rowsByHost.merge(by.host(), (long) rows.rowCount(), Long::sum));
         }
+    }
+
+    SeriesNumberChecker numbers(RegionId region) {
+        return numbers.computeIfAbsent(
+                region, _ -> new SeriesNumberChecker(world, region, TestTables.HOST));
+    }
+
+    /// Returns how many records have named a series by its number alone.
+    int dependentRecords() {
+        return numbers.values().stream().mapToInt(SeriesNumberChecker::dependentCount).sum();
+    }
+
+    /// From now on the storage may be marked with the current format level.
+    void allowCurrentLevel() {
+        isMarked = true;
     }
 
     private void fenced(RegionId region, RegionLog log, WalRecord.Fence fence) {
@@ -133,6 +151,9 @@ public final class InvariantChecker implements SimBroker.LogObserver {
     }
 
     private void wrote(RegionId region, RegionLog log, WalRecord.Rows rows, SimProcess by) {
+        if (!isMarked && NumberedBatch.isNumbered(rows.batch())) {
+            world.fail("a record has a form that the format level lacks: region=" + region);
+        }
         var before = log.writers.putIfAbsent(rows.header().epoch(), by);
         if (before != null && before != by) {
             world.fail(

@@ -73,6 +73,7 @@ final class ManifestChecker {
         latest.put(manifest.region(), manifest);
         checkWriter(manifest);
         checkContent(manifest);
+        invariantChecker.numbers(manifest.region()).addBoundary(manifest.flushed());
     }
 
     private void checkRange(IdleRange range) {

@@ -11,6 +11,7 @@ import terrane.core.catalog.RegionRecord;
 import terrane.datanode.AckMode;
 import terrane.datanode.DatanodeConfig.Cleanup;
 import terrane.datanode.DatanodeConfig.FlushLimits;
+import terrane.datanode.write.NumberedTables;
 import terrane.sim.log.SimBroker;
 import terrane.sim.net.Network;
 import terrane.sim.raft.SimRaft;
@@ -47,6 +48,7 @@ public final class SimCluster implements AutoCloseable {
     /// @param rowCost processor time that datanodes report for each row that they write. Computing
     ///   takes no time in a simulation, so without it all datanodes are idle
     /// @param flush `datanode.region.flush.age` and `datanode.region.flush.records`
+    /// @param numbered `datanode.wal.series_numbers`; the simulation has no physical tables
     public record Shape(
             int metasrvs,
             int datanodes,
@@ -57,7 +59,8 @@ public final class SimCluster implements AutoCloseable {
             long flushBytes,
             Cleanup cleanup,
             Duration rowCost,
-            FlushLimits flush) {
+            FlushLimits flush,
+            NumberedTables numbered) {
         /// Some thirty records, so that every run has flushes.
         private static final long FLUSH_BYTES = 6_000;
 
@@ -84,7 +87,8 @@ public final class SimCluster implements AutoCloseable {
                                 Duration.ofSeconds(8),
                                 Duration.ofSeconds(2)),
                         Duration.ZERO,
-                        FlushLimits.DEFAULT);
+                        FlushLimits.DEFAULT,
+                        NumberedTables.METRICS);
 
         /// Four datanodes that are busy for some hours with few rows.
         static final Shape BUSY =
@@ -98,7 +102,8 @@ public final class SimCluster implements AutoCloseable {
                         20 * FLUSH_BYTES,
                         Cleanup.DEFAULT,
                         Duration.ofMillis(150),
-                        FlushLimits.DEFAULT);
+                        FlushLimits.DEFAULT,
+                        NumberedTables.METRICS);
 
         private static Shape shape(AckMode ack, int followers, long flushBytes) {
             return new Shape(
@@ -111,7 +116,8 @@ public final class SimCluster implements AutoCloseable {
                     flushBytes,
                     Cleanup.DEFAULT,
                     Duration.ZERO,
-                    FlushLimits.DEFAULT);
+                    FlushLimits.DEFAULT,
+                    NumberedTables.METRICS);
         }
 
         /// The same cluster, in which only their age has rows flushed.
@@ -126,7 +132,28 @@ public final class SimCluster implements AutoCloseable {
                     Long.MAX_VALUE,
                     cleanup,
                     rowCost,
-                    new FlushLimits(age, FlushLimits.DEFAULT.records()));
+                    new FlushLimits(age, FlushLimits.DEFAULT.records()),
+                    numbered);
+        }
+
+        /// The same cluster, whose records name series by numbers.
+        public Shape numbering() {
+            return new Shape(
+                    metasrvs,
+                    datanodes,
+                    frontends,
+                    partitions,
+                    ack,
+                    followers,
+                    flushBytes,
+                    cleanup,
+                    rowCost,
+                    flush,
+                    NumberedTables.ALL);
+        }
+
+        boolean isNumbering() {
+            return numbered == NumberedTables.ALL;
         }
 
         boolean isAging() {
@@ -160,6 +187,7 @@ public final class SimCluster implements AutoCloseable {
                                 .toList(),
                         LEASE,
                         shape.ack(),
+                        shape.numbered(),
                         shape.followers(),
                         shape.flushBytes(),
                         shape.flush(),

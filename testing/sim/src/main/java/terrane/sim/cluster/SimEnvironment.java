@@ -5,6 +5,7 @@ import terrane.core.WalPartition;
 import terrane.datanode.AckMode;
 import terrane.datanode.DatanodeConfig.Cleanup;
 import terrane.datanode.DatanodeConfig.FlushLimits;
+import terrane.datanode.write.NumberedTables;
 import terrane.metasrv.raft.CatalogStore.Member;
 import terrane.sim.log.SimBroker;
 import terrane.sim.net.Network;
@@ -32,6 +33,7 @@ public record SimEnvironment(
         List<WalPartition> partitions,
         Duration lease,
         AckMode ack,
+        NumberedTables numbered,
         int followers,
         long flushBytes,
         FlushLimits flush,

@@ -1,5 +1,6 @@
 package terrane.sim.cluster;
 
+import terrane.core.catalog.Catalog;
 import terrane.sim.world.World;
 
 import java.time.Duration;
@@ -23,6 +24,9 @@ public final class SimulationRun {
 
     /// The name of the scenario in which small writes share records.
     public static final String COALESCING = "coalescing";
+
+    private static final int LATE_LEVEL_EVERY = 5;
+    private static final Duration LATE_LEVEL_DELAY = Duration.ofSeconds(4);
 
     private final Scenario scenario;
     private final long seed;
@@ -97,12 +101,24 @@ public final class SimulationRun {
                 world.trace().lines());
     }
 
+    /// Marks the storage before the first write, or under some seeds while the clients write.
+    private void raiseLevel(World world, SimCluster cluster, Workload work) {
+        world.run(
+                () -> cluster.catalog(Catalog::cluster).flatMap(id -> id).isPresent(),
+                START_TIMEOUT);
+        work.markStorage(seed % LATE_LEVEL_EVERY == 0 ? LATE_LEVEL_DELAY : Duration.ZERO);
+        world.run(Duration.ofSeconds(1));
+    }
+
     private void run(
             World world,
             SimCluster cluster,
             Map<FaultKind, Integer> injected,
             List<String> problems) {
         var work = workload(cluster);
+        if (scenario.shape().isNumbering()) {
+            raiseLevel(world, cluster, work);
+        }
         work.start();
         if (!world.run(work::hasTables, START_TIMEOUT)) {
             problems.add(
@@ -137,6 +153,9 @@ public final class SimulationRun {
         if (scenario.shape().isAging()) {
             ages.awaitLogReleased().ifPresent(problems::add);
         }
+        if (scenario.shape().isNumbering() && cluster.invariantChecker().dependentRecords() == 0) {
+            problems.add("no record has named a series by its number alone");
+        }
         for (var kind : scenario.kinds()) {
             if (injected.getOrDefault(kind, 0) == 0) {
                 problems.add("no fault of kind " + kind + " was injected");
@@ -160,6 +179,9 @@ public final class SimulationRun {
         }
         if (scenario.shape().isAging()) {
             work.restTables();
+        }
+        if (scenario.shape().isNumbering()) {
+            work.shareSeries();
         }
         return work;
     }

@@ -62,7 +62,7 @@ final class TestTables {
     /// Writers have lower numbers.
     private static final int WRITERS_MAX = 24;
 
-    private static final int HOST = 1;
+    static final int HOST = 1;
     private static final int TIME = 2;
     private static final int SERIAL = 3;
     private static final String SPLIT_HOST = "h5";

@@ -2,6 +2,7 @@ package terrane.sim.cluster;
 
 import terrane.core.FormatLevel;
 import terrane.core.RegionId;
+import terrane.core.TerraneException;
 import terrane.core.catalog.Catalog;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowBatch;
@@ -36,6 +37,12 @@ public final class Workload {
     /// Ids of the clients whose writes share records.
     private static final List<Integer> SMALL_WRITERS = List.of(8, 10, 12, 14, 16);
 
+    private static final int FIRST_SHARING_WRITER = 30;
+    private static final int SHARING_WRITERS = 2;
+
+    /// For so long these write one series: about two rows each.
+    private static final Duration SHARED_SERIES_INTERVAL = Duration.ofMillis(300);
+
     private static final int READERS = 1;
     private static final int WRITES_PER_READ = 5;
 
@@ -68,6 +75,7 @@ public final class Workload {
     private boolean hasOneRegionWriters;
     private boolean hasSmallWriters;
     private boolean restsTables;
+    private boolean sharesSeries;
     private long tablesRemade;
     private long remadeSeen;
 
@@ -107,6 +115,12 @@ public final class Workload {
         return table.regions().stream()
                 .flatMap(region -> cluster.invariantChecker().appliedBatches(region).stream())
                 .anyMatch(batch -> batch.rowCount() > 1);
+    }
+
+    /// Adds clients that write the same series, and new ones all the time. Call this before
+    /// [#start].
+    void shareSeries() {
+        sharesSeries = true;
     }
 
     /// Writes to one table at a time, so that the regions of the other one are idle for a while.
@@ -159,6 +173,9 @@ public final class Workload {
         if (hasOneRegionWriters) {
             startOneRegionWriters();
         }
+        for (int i = 0; sharesSeries && i < SHARING_WRITERS; i++) {
+            repeat(FIRST_SHARING_WRITER + i, this::writeSharedSeries);
+        }
         if (hasSmallWriters) {
             SMALL_WRITERS.forEach(
                     id -> repeat(id, (client, number) -> writeSmall(client, id, number)));
@@ -173,6 +190,15 @@ public final class Workload {
                     TestTables.row(
                             TestTables.LOG, TestTables.hosts(id).getFirst(), 3L * number + i);
             client.writeWithoutKey(TestTables.LOG, List.of(row));
+        }
+    }
+
+    /// The rows have expired, so that no history needs to know them.
+    private void writeSharedSeries(SimClient client, int number) throws InterruptedException {
+        var host = "h1-shared-" + cluster.world().nowNanos() / SHARED_SERIES_INTERVAL.toNanos();
+        if (!isResting(TestTables.LOG)) {
+            client.writeExpired(
+                    TestTables.LOG, List.of(TestTables.row(TestTables.LOG, host, number)));
         }
     }
 
@@ -238,6 +264,10 @@ public final class Workload {
 
     /// Marks the storage with the current format level, as a metasrv does outside the simulation.
     void markStorage() {
+        markStorage(Duration.ZERO);
+    }
+
+    void markStorage(Duration delay) {
         var id = cluster.catalog(Catalog::cluster).flatMap(known -> known).orElseThrow();
         var store = new SimObjectStore(cluster.storage(), clients.process());
         clients.process()
@@ -245,11 +275,27 @@ public final class Workload {
                         "mark",
                         () -> {
                             try {
-                                new StorageMark(id, FormatLevel.CURRENT).write(store);
+                                if (delay.isPositive()) {
+                                    clients.process().clock().sleep(delay);
+                                }
+                                cluster.invariantChecker().allowCurrentLevel();
+                                while (!tryMark(new StorageMark(id, FormatLevel.CURRENT), store)) {
+                                    clients.process().clock().sleep(PAUSE_MAX);
+                                }
                             } catch (InterruptedException e) {
                                 Thread.currentThread().interrupt();
                             }
                         });
+    }
+
+    private static boolean tryMark(StorageMark mark, SimObjectStore store)
+            throws InterruptedException {
+        try {
+            mark.write(store);
+            return true;
+        } catch (TerraneException.Unavailable e) {
+            return false;
+        }
     }
 
     private SimClient client(int id) {

@@ -278,6 +278,44 @@ record Mutation(String name, List<MethodPatch> cuts) {
                                             "noVersion")
                                     .at(2)),
                     of(
+                            "numbers-of-applied-records",
+                            cut(numberer(), "number", "RegionData.findNumbers", "numbersOfSent")),
+                    of(
+                            "flush-ends-the-dictionary",
+                            cut(
+                                    writer(),
+                                    "beginFlush",
+                                    "SeriesNumberer.endDictionary",
+                                    new Nothing())),
+                    of(
+                            "truncate-ends-the-dictionary",
+                            cut(
+                                    writer(),
+                                    "admitOrStall",
+                                    "SeriesNumberer.endDictionary",
+                                    new Nothing())),
+                    of(
+                            "numbers-are-given-once",
+                            cut(
+                                    numberer(),
+                                    "endDictionary",
+                                    "SeriesNumberer.following",
+                                    "sameDictionary")),
+                    of(
+                            "numbers-belong-to-an-epoch",
+                            cut(
+                                    "terrane.engine.memtable.SeriesDictionary",
+                                    "isOf",
+                                    "Epoch.equals",
+                                    new True())),
+                    of(
+                            "numbers-need-the-level",
+                            cut(
+                                    DATANODE + "region.RegionServer",
+                                    "isNumbered",
+                                    "StoredLevel.has",
+                                    new True())),
+                    of(
                             "time-of-the-last-flush",
                             cut(
                                     RECOVERY + "FlushHistory",
@@ -295,6 +333,10 @@ record Mutation(String name, List<MethodPatch> cuts) {
 
     private static String writer() {
         return DATANODE + "write.ReplicaWriter";
+    }
+
+    private static String numberer() {
+        return DATANODE + "write.SeriesNumberer";
     }
 
     private static String instructions() {

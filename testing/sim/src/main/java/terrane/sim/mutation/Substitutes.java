@@ -10,6 +10,7 @@ import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.catalog.RegionRecord;
+import terrane.core.rows.NumberedBatch;
 import terrane.core.rows.PackedBatch;
 import terrane.core.time.Clock;
 import terrane.core.wal.ReplayRule;
@@ -45,12 +46,37 @@ public final class Substitutes {
 
     private static final Set<WalOffset> SKIPPED = new HashSet<>();
 
+    /// By region, epoch, dictionary and tag: the number under which a series was first sent.
+    private static final Map<List<Object>, Integer> SENT_NUMBERS = new HashMap<>();
+
     private Substitutes() {}
 
     /// Clears all state before the next run.
     static void forget() {
         FENCED.clear();
         SKIPPED.clear();
+        SENT_NUMBERS.clear();
+    }
+
+    /// Names a series by its number as soon as its definition is sent.
+    public static Object numbersOfSent(
+            Object data, Object epoch, long dictionary, Object batch, Object numberer) {
+        var region = ((RegionData) data).manifest().region();
+        var host = ((PackedBatch) batch).tags().getFirst();
+        int next = (Integer) field(numberer, "nextNumber");
+        int[] numbers = new int[host.codes().length];
+        for (int i = 0; i < numbers.length; i++) {
+            var value = Arrays.toString(host.values()[host.codes()[i] - 1]);
+            var sent = SENT_NUMBERS.putIfAbsent(List.of(region, epoch, dictionary, value), next);
+            numbers[i] = sent == null ? NumberedBatch.UNDEFINED : sent;
+            next += sent == null ? 1 : 0;
+        }
+        return numbers;
+    }
+
+    /// Gives the numbers of a dictionary again.
+    public static long sameDictionary(long dictionary, Object numberer) {
+        return dictionary;
     }
 
     /// Applies a landed record only if its leader may acknowledge it.

@@ -17,6 +17,7 @@ import terrane.core.table.TableName;
 import terrane.datanode.AckMode;
 import terrane.datanode.DatanodeConfig.Cleanup;
 import terrane.datanode.DatanodeConfig.FlushLimits;
+import terrane.datanode.write.NumberedTables;
 import terrane.engine.manifest.IdleRangeCodec;
 import terrane.engine.manifest.IdleRangeStore;
 import terrane.frontend.protocol.influx.LineParser;
@@ -58,7 +59,8 @@ class ManyTablesTest {
                             64 << 20,
                             Cleanup.DEFAULT,
                             Duration.ZERO,
-                            FlushLimits.DEFAULT),
+                            FlushLimits.DEFAULT,
+                            NumberedTables.METRICS),
                     folder.path());
     private final FrontendClient client = new FrontendClient(cluster);
     private final IdempotencyKeyFactory keys = new IdempotencyKeyFactory(new Incarnation(7, 7));
