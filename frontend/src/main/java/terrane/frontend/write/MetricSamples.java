@@ -52,6 +52,9 @@ public final class MetricSamples {
     /// The metric whose labels say what the others are.
     public static final String METADATA = MetricTables.METADATA;
 
+    /// Stands for the number of a text of labels that has none yet.
+    public static final int NEW_TEXT = -1;
+
     /// Senders repeat metadata in every request; a frontend writes it so often.
     public static final Duration METADATA_INTERVAL = Duration.ofHours(1);
 
@@ -96,7 +99,15 @@ public final class MetricSamples {
 
     private final Dictionary shapeKeys = new Dictionary();
     private final List<Shape> shapes = new ArrayList<>();
-    private final IdentityHashMap<Shape, Integer> knownShapes = new IdentityHashMap<>(256);
+
+    /// By the code of its key, the number of a shape.
+    private final List<Integer> shapeOfKey = new ArrayList<>();
+
+    /// By the numbers of the shapes.
+    private final List<CachedShape> cachedShapes = new ArrayList<>();
+
+    private final IdentityHashMap<CachedShape, Integer> numbersOfCached =
+            new IdentityHashMap<>(512);
 
     /// By the number of a shape, that of its native histograms, which also names their column. So
     /// the floats of a metric are written even if its histograms cannot be.
@@ -187,26 +198,45 @@ public final class MetricSamples {
         }
     }
 
-    /// Begins a series whose labels are known to be valid and short.
-    ///
-    /// @param known is recognized by its identity
-    /// @param labels the first `length` bytes are what [Labels#toJson] writes for all but the name
-    public void series(Shape known, byte[] labels, int length) {
-        checkSize();
-        labelText = labelTexts.code(labels, 0, length);
-        var number = knownShapes.get(known);
-        if (number == null) {
-            number = addShape(known);
-            knownShapes.put(known, number);
-        }
-        shape = number;
+    /// Begins a series by the numbers that this request has given to its shape and its text.
+    public void series(int shapeNumber, int textNumber) {
+        shape = shapeNumber;
+        labelText = textNumber;
     }
 
-    /// Adds a shape under a key that no labels have.
-    private int addShape(Shape added) {
-        byte[] unique = ("\0" + shapes.size()).getBytes(StandardCharsets.UTF_8);
-        shapes.add(added);
-        return shapeKeys.code(unique, 0, unique.length);
+    /// The number of the current series' shape.
+    public int shapeNumber() {
+        return shape;
+    }
+
+    /// The number of the current series' text.
+    public int textNumber() {
+        return labelText;
+    }
+
+    /// The number of a text of labels that are known to be valid and short.
+    ///
+    /// @param labels the first `length` bytes are what [Labels#toJson] writes for all but the name
+    public int number(byte[] labels, int length) {
+        checkSize();
+        return labelTexts.code(labels, 0, length);
+    }
+
+    /// @param known is recognized by its identity
+    public int number(CachedShape known) {
+        var number = numbersOfCached.get(known);
+        if (number == null) {
+            checkSize();
+            number = addShape(known);
+            numbersOfCached.put(known, number);
+        }
+        return number;
+    }
+
+    private int addShape(CachedShape added) {
+        cachedShapes.add(added);
+        shapes.add(added.shape());
+        return shapes.size() - 1;
     }
 
     private static boolean isAmbiguous(List<ProtoMessage> pairs) {
@@ -268,7 +298,8 @@ public final class MetricSamples {
     }
 
     private void checkSize() {
-        if (labelTexts.sizeBytes() + 8 * shapeKeys.sizeBytes() > TEXT_BYTES_MAX) {
+        long shapeBytes = 8 * shapeKeys.sizeBytes() + 256L * numbersOfCached.size();
+        if (labelTexts.sizeBytes() + shapeBytes > TEXT_BYTES_MAX) {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
                     "the request has too many labels; send fewer series at a time");
@@ -282,12 +313,14 @@ public final class MetricSamples {
             return;
         }
         labelText = labelTexts.code(json.bytes(), 0, json.size());
-        shape = shapeKeys.code(key.bytes(), 0, key.size());
-        if (shape == shapes.size()) {
+        int code = shapeKeys.code(key.bytes(), 0, key.size());
+        if (code == shapeOfKey.size()) {
             var names = source.get().toMap();
             var metric = names.remove(Labels.NAME);
-            shapes.add(new Shape(metric == null ? "" : metric, List.copyOf(names.keySet())));
+            var added = new Shape(metric == null ? "" : metric, List.copyOf(names.keySet()));
+            shapeOfKey.add(addShape(new CachedShape(added)));
         }
+        shape = shapeOfKey.get(code);
     }
 
     /// Says why no table can have such series.
@@ -351,7 +384,7 @@ public final class MetricSamples {
     private int withHistograms(int plain) {
         var labels = new ArrayList<>(shapes.get(plain).labels());
         labels.add(MetricTables.HISTOGRAM);
-        return addShape(new Shape(shapes.get(plain).metric(), labels));
+        return addShape(new CachedShape(new Shape(shapes.get(plain).metric(), labels)));
     }
 
     private void addHistogram(int ofShape, long millis, byte[] stored) {
@@ -491,7 +524,7 @@ public final class MetricSamples {
             Map<Integer, String> dataIds,
             long deadlineNanos)
             throws InterruptedException {
-        int[] rows = IntStream.range(0, count).filter(isOfShapes(dataIds)).toArray();
+        int[] rows = rows(isOfShapes(dataIds));
         var own = exemplars.stream().filter(each -> dataIds.containsKey(each.shape())).toList();
         var dropped =
                 Collections.newSetFromMap(new IdentityHashMap<ExemplarWriter.Exemplar, Boolean>());
@@ -513,6 +546,17 @@ public final class MetricSamples {
                     }
                 });
         exemplars.removeIf(dropped::contains);
+    }
+
+    private int[] rows(IntPredicate isWanted) {
+        int[] rows = new int[count];
+        int found = 0;
+        for (int row = 0; row < count; row++) {
+            if (isWanted.test(row)) {
+                rows[found++] = row;
+            }
+        }
+        return found == count ? rows : Arrays.copyOf(rows, found);
     }
 
     private IntPredicate isOfShapes(Map<Integer, String> dataIds) {
@@ -602,6 +646,11 @@ public final class MetricSamples {
         return shapes;
     }
 
+    /// As [#shapes].
+    List<CachedShape> cachedShapes() {
+        return cachedShapes;
+    }
+
     int count() {
         return count;
     }
@@ -639,10 +688,7 @@ public final class MetricSamples {
             byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
             idOf[number] = ids.code(bytes, 0, bytes.length);
         });
-        int[] rows =
-                IntStream.range(0, count)
-                        .filter(row -> idOf[shapeOf[row]] >= 0 && !limited.get(row))
-                        .toArray();
+        int[] rows = rows(row -> idOf[shapeOf[row]] >= 0 && !limited.get(row));
         var batches = new ArrayList<RowBatch>();
         for (int from = 0; from < rows.length; from += RowBatch.ROWS_MAX) {
             batches.add(

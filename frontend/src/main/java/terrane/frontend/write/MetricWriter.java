@@ -142,7 +142,7 @@ final class MetricWriter {
         var forbidden = forbidden(shapes, session);
         var reasons = new TreeMap<Integer, String>();
         checkLevel(samples, reasons);
-        var tables = find(shapes, session);
+        var tables = find(samples, session);
         var missing = new ArrayList<MetricSamples.Shape>();
         for (int i = 0; i < shapes.size(); i++) {
             if (tables.get(i).isEmpty()
@@ -154,7 +154,7 @@ final class MetricWriter {
         var failures = new ConcurrentHashMap<String, TerraneException>();
         if (!missing.isEmpty()) {
             deadline.await(() -> provide(missing, session, physical, failures));
-            tables = find(shapes, session);
+            tables = find(samples, session);
         }
         provideHistograms(samples, session, reasons, deadline);
         var dataIds = new LinkedHashMap<TableId, Map<Integer, String>>();
@@ -308,8 +308,14 @@ final class MetricWriter {
     }
 
     private List<Optional<CatalogObject.LogicalTable>> find(
-            List<MetricSamples.Shape> shapes, Session session) {
-        return shapes.stream().map(shape -> find(shape, session)).toList();
+            MetricSamples samples, Session session) {
+        long version = cache.version();
+        var tables = new ArrayList<Optional<CatalogObject.LogicalTable>>(samples.shapes().size());
+        for (var cached : samples.cachedShapes()) {
+            tables.add(
+                    cached.table(version, session.schema(), () -> find(cached.shape(), session)));
+        }
+        return tables;
     }
 
     private Optional<CatalogObject.LogicalTable> find(MetricSamples.Shape shape, Session session) {

@@ -35,6 +35,7 @@ final class PlainSeriesReader {
 
     private final MetricSamples samples;
     private final SentLabels labels;
+    private final RepeatedLabels repeated;
     private final byte[] body;
     private int at;
     private boolean isPlain;
@@ -47,6 +48,7 @@ final class PlainSeriesReader {
         this.body = body;
         this.samples = samples;
         this.labels = new SentLabels(body, shapes);
+        this.repeated = new RepeatedLabels(body, samples);
     }
 
     /// Adds a series of version 1.0.
@@ -54,14 +56,30 @@ final class PlainSeriesReader {
     /// @return whether it did
     boolean readFirst(ProtoMessage series) {
         int end = begin(series);
+        int from = at;
+        skipLabel(end);
+        int restFrom = at;
+        while (isPlain && at < end && body[at] == LABELS) {
+            skipLabel(end);
+        }
+        int to = at;
         while (isPlain && at < end) {
-            switch (body[at++]) {
-                case LABELS -> label(endOfField(end));
-                case SAMPLE -> sample(endOfField(end));
-                default -> isPlain = false;
+            isPlain = body[at++] == SAMPLE;
+            sample(endOfField(end));
+        }
+        if (isPlain && !repeated.begin(from, restFrom, to)) {
+            for (at = from; isPlain && at < to; ) {
+                at++;
+                label(endOfField(to));
             }
+            isPlain = isPlain && repeated.learn(from, restFrom, to, labels);
         }
         return finish();
+    }
+
+    private void skipLabel(int end) {
+        isPlain &= at < end && body[at++] == LABELS;
+        at = endOfField(end);
     }
 
     /// Adds a series of version 2.0, without its metadata.
@@ -69,10 +87,13 @@ final class PlainSeriesReader {
     /// @return whether it did
     boolean readSecond(ProtoMessage series, List<ProtoMessage> symbols) {
         int end = begin(series);
-        if (at < end && body[at] == LABELS) {
-            at++;
-            references(endOfField(end), symbols);
-        }
+        isPlain = at < end && body[at++] == LABELS;
+        int to = endOfField(end);
+        int from = at;
+        varint(to);
+        varint(to);
+        int restFrom = at;
+        at = to;
         while (isPlain && at < end) {
             switch (body[at++]) {
                 case SAMPLE -> sample(endOfField(end));
@@ -80,6 +101,11 @@ final class PlainSeriesReader {
                 case CREATED -> varint(end);
                 default -> isPlain = false;
             }
+        }
+        if (isPlain && !repeated.begin(from, restFrom, to)) {
+            at = from;
+            references(to, symbols);
+            isPlain = isPlain && repeated.learn(from, restFrom, to, labels);
         }
         return finish();
     }
@@ -94,7 +120,7 @@ final class PlainSeriesReader {
     }
 
     private boolean finish() {
-        if (!isPlain || !labels.beginSeries(samples)) {
+        if (!isPlain) {
             return false;
         }
         for (int i = 0; i < sampleCount; i++) {

@@ -3,6 +3,8 @@ package terrane.frontend.protocol.prometheus;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.bytes.Utf8;
+import terrane.core.rows.Dictionary;
+import terrane.frontend.write.CachedShape;
 import terrane.frontend.write.MetricSamples;
 import terrane.query.promql.Labels;
 
@@ -39,6 +41,10 @@ final class SentLabels {
     private byte[] key = new byte[256];
 
     private int keySize;
+
+    /// Where the metric ends in the key, if it is the first label; otherwise 0.
+    private int metricEnd;
+
     private byte[] json = new byte[1_024];
 
     SentLabels(byte[] body, ShapeCache shapes) {
@@ -50,6 +56,17 @@ final class SentLabels {
         count = 0;
         textBytes = 0;
         keySize = 0;
+        metricEnd = 0;
+    }
+
+    boolean beginsWithMetric() {
+        return metricEnd > 0;
+    }
+
+    /// Gives equal numbers to series that have the same names behind their metric, with values for
+    /// the same ones. Only if [#beginsWithMetric].
+    int numberNames(Dictionary numbers) {
+        return numbers.code(key, metricEnd, keySize - metricEnd);
     }
 
     /// @return false if the labels are too many or too long
@@ -67,6 +84,7 @@ final class SentLabels {
         if (nameTo - nameFrom == NAME.length
                 && Arrays.equals(body, nameFrom, nameTo, NAME, 0, NAME.length)) {
             addToKey(valueFrom, valueTo, true);
+            metricEnd = count == 1 ? keySize : 0;
         }
         return true;
     }
@@ -84,9 +102,10 @@ final class SentLabels {
 
     /// Begins the series that has these labels.
     ///
+    /// @param knownText the number of their text in `samples`, or [MetricSamples#NEW_TEXT]
     /// @return false if it did not, because a text is not UTF-8, a name is there twice or needs an
     ///   escape, or the metric is missing
-    boolean beginSeries(MetricSamples samples) {
+    boolean beginSeries(MetricSamples samples, int knownText) {
         var entry = shapes.find(key, keySize);
         if (entry == null) {
             entry = newEntry();
@@ -95,11 +114,12 @@ final class SentLabels {
             }
             shapes.put(entry);
         }
-        int size = writeJson(entry.order());
+        int size = knownText == MetricSamples.NEW_TEXT ? writeJson(entry.order()) : 0;
         if (size < 0) {
             return false;
         }
-        samples.series(entry.shape(), json, size);
+        int text = knownText == MetricSamples.NEW_TEXT ? samples.number(json, size) : knownText;
+        samples.series(samples.number(entry.shape()), text);
         return true;
     }
 
@@ -120,7 +140,8 @@ final class SentLabels {
                 ? null
                 : new ShapeCache.Entry(
                         Arrays.copyOf(key, keySize),
-                        new MetricSamples.Shape(metric, List.copyOf(places.keySet())),
+                        new CachedShape(
+                                new MetricSamples.Shape(metric, List.copyOf(places.keySet()))),
                         places.values().stream().mapToInt(Integer::intValue).toArray());
     }
 

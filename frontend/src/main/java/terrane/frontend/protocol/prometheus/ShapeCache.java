@@ -3,7 +3,7 @@ package terrane.frontend.protocol.prometheus;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.HeapLimit;
-import terrane.frontend.write.MetricSamples.Shape;
+import terrane.frontend.write.CachedShape;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -13,14 +13,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /// Remembers the shapes that senders use, by the bytes of their metric and their labels' names
-/// (decision 0070). An entry follows from these bytes alone, so no change of the catalog outdates
-/// it. New shapes replace others one by one. Thread-safe, without locks.
+/// (decision 0070). An entry follows from these bytes alone, but for the table that its
+/// [CachedShape] has for one version of the catalog. New shapes replace others one by one.
+/// Thread-safe, without locks.
 public final class ShapeCache {
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
-    /// About 40,000 shapes; the exporters of a large Kubernetes cluster have some thousands.
+    /// About 30,000 shapes; the exporters of a large Kubernetes cluster have some thousands.
     private static final long SIZE_BYTES_MAX = HeapLimit.of(32L << 20, 64);
 
     /// One place for so many bytes of the limit.
@@ -30,9 +31,9 @@ public final class ShapeCache {
     private static final int CHOICES = 4;
 
     /// @param order the places, among the labels as they are sent, of those in the shape
-    record Entry(byte[] key, Shape shape, int[] order) {
+    record Entry(byte[] key, CachedShape shape, int[] order) {
         long sizeBytes() {
-            return 200 + 3L * key.length + 56L * order.length;
+            return 400 + 4L * key.length + 56L * order.length;
         }
     }
 

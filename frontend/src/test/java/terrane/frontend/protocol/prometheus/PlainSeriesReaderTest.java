@@ -71,10 +71,23 @@ class PlainSeriesReaderTest {
         return out.u8(ProtoMessage.sizedTag(number)).bytes(bytes);
     }
 
+    /// Labels of which earlier series of the request mostly had all but the first.
+    private static List<Label> repeatedLabels(Random random) {
+        var labels = labels(new Random(random.nextInt(6) * 7_919L));
+        if (random.nextInt(10) > 0) {
+            labels.removeIf(label -> label.name == NAME);
+        }
+        labels.addFirst(
+                new Label(
+                        random.nextInt(8) == 0 ? random.nextInt(NAME) : NAME,
+                        random.nextInt(NAME + 2)));
+        return labels;
+    }
+
     private static ByteWriter series(Random random, boolean isSecond) {
         var series = new ByteWriter();
         var references = new ByteWriter();
-        for (var label : labels(random)) {
+        for (var label : random.nextInt(3) == 0 ? labels(random) : repeatedLabels(random)) {
             references.varint(label.name).varint(label.value);
             if (!isSecond) {
                 var pair = field(new ByteWriter(), 1, TEXTS.get(label.name));
@@ -105,7 +118,7 @@ class PlainSeriesReaderTest {
         if (isSecond) {
             TEXTS.forEach(text -> field(request, 4, text));
         }
-        for (int i = 0; i < 40; i++) {
+        for (int i = 0; i < 100; i++) {
             var series = series(random, isSecond);
             if (isUnusual) {
                 series.u8(15 << 3).varint(0);
