@@ -32,6 +32,12 @@ CREATE MACRO __date_bin(width, time, origin) AS CASE WHEN __months(width::INTERV
   __month_bucket(epoch_us(time), epoch_us(origin::TIMESTAMP), __months(width::INTERVAL), 'UTC'))
   ELSE time_bucket(width::INTERVAL, time::TIMESTAMP, origin::TIMESTAMP) END;
 
+-- For RANGE. The span of a number begins at a multiple of its length behind the phase.
+CREATE MACRO __span(number, length, phase) AS
+  number - (number % length - phase + length + length) % length;
+CREATE MACRO __local_nanos(time, zone) AS
+  epoch_us(__to_local(__cut_nanos(time), zone)) * 1000 + __nanos(time);
+
 -- Times as text
 CREATE MACRO __try_time(text, zone) AS CASE
   WHEN zone IN ('Z', 'UTC') OR regexp_matches(text, ':[\d:.]+\s*[-+A-Za-z]|^\s*-?[a-zA-Z]')

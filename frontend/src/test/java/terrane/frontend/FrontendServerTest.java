@@ -580,20 +580,23 @@ class FrontendServerTest {
                 .doesNotContain("faster method");
         assertThat(output(sql("EXPLAIN SELECT * FROM cpu WHERE usage > 90")))
                 .contains("[\"method\",\"ROWS: ", "AGGREGATES is not possible: it ");
-        assertThat(output(sql("EXPLAIN SELECT median(usage) FROM cpu")))
+        assertThat(output(sql("EXPLAIN SELECT stddev(usage) FROM cpu")))
+                .contains("[\"method\",\"PUSHDOWN: ", "groups with spread(usage) of cpu");
+        assertThat(output(sql("EXPLAIN SELECT mad(usage) FROM cpu")))
                 .contains("[\"method\",\"DATANODE: ", "ROWS is not possible: it ")
-                .contains("\"duckdb plan\",", "median");
+                .contains("PUSHDOWN is not possible: mad needs all rows")
+                .contains("\"duckdb plan\",", "mad");
         cluster.lead(FakeCluster.hint(regions.get(1), 2, 2), true);
         await().untilAsserted(() ->
-                assertThat(output(sql("EXPLAIN SELECT median(usage) FROM cpu")))
+                assertThat(output(sql("EXPLAIN SELECT mad(usage) FROM cpu")))
                         .contains("[\"method\",\"FRONTEND: ")
                         .contains("DATANODE is not possible: several datanodes")
-                        .contains("DISTRIBUTED is not possible: median needs the rows"));
-        assertThat(output(sql("EXPLAIN SELECT host, median(usage) FROM cpu GROUP BY host")))
+                        .contains("DISTRIBUTED is not possible: mad needs the rows"));
+        assertThat(output(sql("EXPLAIN SELECT host, mad(usage) FROM cpu GROUP BY host")))
                 .contains("[\"method\",\"DISTRIBUTED: ")
                 .contains("[\"on each datanode\",\"SELECT host, ")
                 .doesNotContain("on the frontend\"");
-        var deviation = "EXPLAIN SELECT stddev(usage) FROM cpu";
+        var deviation = "EXPLAIN SELECT stddev(ln(usage)) FROM cpu";
         assertThat(output(sql(deviation)))
                 .contains("EXPORT_STATE", "[\"on the frontend\",\"SELECT finalize(combine_aggr(");
         assertThat(output(sql("SET datanode_query = FALSE; " + deviation)))

@@ -78,6 +78,11 @@ final class CaseSession implements AutoCloseable {
         return answer;
     }
 
+    /// Runs statements whose settings do not hold for later ones.
+    Answer runOnce(String sql) throws IOException, InterruptedException {
+        return send(sql);
+    }
+
     /// Runs a query with every method that can answer it.
     ///
     /// @return the answers by the settings that led to them

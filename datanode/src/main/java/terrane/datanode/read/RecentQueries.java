@@ -1,5 +1,6 @@
 package terrane.datanode.read;
 
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowRequest;
 import terrane.query.promql.Fragment;
 import terrane.query.promql.FragmentCodec;
@@ -52,6 +53,8 @@ public final class RecentQueries {
         return switch (query) {
             case RegionRequest.Aggregate(_, _, _, var request) ->
                     List.of(request.aggregates(), request.tagIds(), request.bucketLength());
+            case RegionRequest.Compute compute ->
+                    List.copyOf(compute.pieces().stream().map(PieceRequest::shape).toList());
             // The first condition says which metrics it reads.
             case RegionRequest.Evaluate(_, _, _, var rows, _) ->
                     List.of(rows.columnIds(), rows.predicates().stream().findFirst());

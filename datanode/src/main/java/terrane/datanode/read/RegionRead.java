@@ -88,6 +88,12 @@ public record RegionRead<R>(RegionReplica replica, RegionData.View view, R reque
             case RegionRequest.Aggregate aggregate ->
                     new RegionRequest.Aggregate(
                             region, epoch, leader, aggregate.request().from(time));
+            case RegionRequest.Compute compute ->
+                    new RegionRequest.Compute(
+                            region,
+                            epoch,
+                            leader,
+                            compute.pieces().stream().map(piece -> piece.from(time)).toList());
             case RegionRequest.Evaluate evaluate ->
                     new RegionRequest.Evaluate(
                             region, epoch, leader, evaluate.rows().from(time), evaluate.fragment());

@@ -5,6 +5,7 @@ import terrane.core.Incarnation;
 import terrane.core.MemoryLimiter;
 import terrane.core.Node;
 import terrane.core.TerraneException;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.time.Clock;
 import terrane.datanode.cardinality.SeriesLimiter;
@@ -185,6 +186,7 @@ public final class RegionRequestHandler implements RequestHandler {
                         parts.send(new RegionRequest.ScanChunk(groups.size(), groups.toBytes()));
                     }
                 }
+                case RegionRequest.Compute compute -> send(compute, region, parts);
                 case RegionRequest.SelectRows select -> {
                     try (var result = engine.rows(select.request(), region)) {
                         var _ = send(result, parts);
@@ -220,6 +222,7 @@ public final class RegionRequestHandler implements RequestHandler {
                 }
                 case RegionRequest.Aggregate aggregate ->
                         engine.aggregate(aggregate.request(), region);
+                case RegionRequest.Compute compute -> send(compute, region, nobody);
                 case RegionRequest.SelectRows select -> {
                     try (var result = engine.rows(select.request(), region)) {
                         var _ = result.next();
@@ -243,6 +246,7 @@ public final class RegionRequestHandler implements RequestHandler {
                 switch (read.request()) {
                     case RegionRequest.Aggregate aggregate ->
                             aggregate.request().columns(view.schema());
+                    case RegionRequest.Compute compute -> PieceRequest.columns(compute.pieces());
                     case RegionRequest.Evaluate evaluate -> evaluate.rows();
                     case RegionRequest.SelectRows select -> select.request().rows();
                     case RegionRequest.SelectText select -> select.request().rows();
@@ -286,6 +290,18 @@ public final class RegionRequestHandler implements RequestHandler {
             RegionRequest.SelectText select, RegionEngine.RegionSources region) {
         return engine.text(
                 select.request(), region, columns -> new RowText(columns, select.format()));
+    }
+
+    private void send(
+            RegionRequest.Compute compute, RegionEngine.RegionSources region, ReplySink parts)
+            throws InterruptedException {
+        for (var piece : compute.pieces()) {
+            for (var part : parts.runWhileOpen(() -> engine.compute(piece, region))) {
+                load.countScannedRows(part.rowCount());
+                parts.send(new RegionRequest.ScanChunk(part.rowCount(), part.arrow()));
+            }
+            parts.send(new RegionRequest.ScanChunk(0, new byte[0]));
+        }
     }
 
     private void send(RegionEngine.TextRows result, ReplySink parts) throws InterruptedException {

@@ -9,6 +9,7 @@ import terrane.core.TerraneException;
 import terrane.core.rows.RowWriter;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
@@ -27,9 +28,11 @@ import terrane.engine.region.FlushedFile;
 import terrane.engine.region.ParquetRegionEngine;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
+import terrane.engine.scan.ScanPart;
 import terrane.engine.series.FileCaches;
 import terrane.engine.storage.FileCache;
 import terrane.engine.storage.ObjectStore;
+import terrane.query.load.TextRows;
 import terrane.wire.message.RegionRequest;
 
 import java.io.IOException;
@@ -257,6 +260,12 @@ public final class FlushFixture implements AutoCloseable {
                 RegionSources region,
                 Function<List<Column>, RowWriter> writer) {
             return engine.text(request, region, writer);
+        }
+
+        @Override
+        public List<ScanPart> compute(PieceRequest request, RegionSources region)
+                throws InterruptedException {
+            return engine.compute(request, region);
         }
 
         @Override

@@ -11,6 +11,7 @@ public final class JavaFunctions {
     public static void register(Connection connection) throws SQLException {
         TimeFunctions.register(connection);
         SketchFunctions.register(connection);
+        PartialFunctions.register(connection);
         NativeHistogramFunctions.register(connection);
         H3Functions.register(connection);
         CellFunctions.register(connection);

@@ -120,32 +120,8 @@ public final class RegionAggregation {
     /// @param memtables none has two versions of a row itself; the older first
     public boolean isSeparate(List<LocalFile> dataFiles, List<MemtableSnapshot> memtables)
             throws IOException {
-        var separation = new SourceSeparation(schema, files.pages());
-        for (int i = 0; i < dataFiles.size(); i++) {
-            var index = index(dataFiles.get(i));
-            if (index.series().isSelection()) {
-                return false; // to merge its few series takes less than to compare all
-            }
-            for (int other = 0; other < i; other++) {
-                var before = index(dataFiles.get(other));
-                if (!separation.holds(dataFiles.get(other), before, dataFiles.get(i), index)) {
-                    return false;
-                }
-            }
-            for (var memtable : memtables) {
-                if (!separation.holds(dataFiles.get(i), index, memtable)) {
-                    return false;
-                }
-            }
-        }
-        for (int i = 1; i < memtables.size(); i++) {
-            for (int other = 0; other < i; other++) {
-                if (!separation.holds(memtables.get(other), memtables.get(i))) {
-                    return false;
-                }
-            }
-        }
-        return true;
+        return new SourceSeparation(schema, files.pages())
+                .holds(dataFiles, memtables, wanted.selector());
     }
 
     private SeriesGroups groups(SeriesTable.View series) {

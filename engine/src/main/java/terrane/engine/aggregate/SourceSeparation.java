@@ -7,13 +7,15 @@ import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 import terrane.engine.series.DataFileRows;
 import terrane.engine.series.ScanCache;
+import terrane.engine.series.SeriesSelector;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 
 /// Finds out whether two sources share rows, from the first and the last time of each series.
 /// Remembers the answer, because it takes a millisecond or more and most queries need it.
-final class SourceSeparation {
+public final class SourceSeparation {
     private final TableSchema schema;
     private final ScanCache cache;
 
@@ -25,9 +27,42 @@ final class SourceSeparation {
         }
     }
 
-    SourceSeparation(TableSchema schema, ScanCache cache) {
+    public SourceSeparation(TableSchema schema, ScanCache cache) {
         this.schema = schema;
         this.cache = cache;
+    }
+
+    /// Whether no row has versions in two of these files and memtables.
+    ///
+    /// @param memtables none has two versions of a row itself; the older first
+    public boolean holds(
+            List<LocalFile> dataFiles, List<MemtableSnapshot> memtables, SeriesSelector selector)
+            throws IOException {
+        for (int i = 0; i < dataFiles.size(); i++) {
+            var file = dataFiles.get(i);
+            var index = selector.index(file.name(), file.path());
+            if (index.series().isSelection()) {
+                return false; // to merge its few series takes less than to compare all
+            }
+            for (var other : dataFiles.subList(0, i)) {
+                if (!holds(other, selector.index(other.name(), other.path()), file, index)) {
+                    return false;
+                }
+            }
+            for (var memtable : memtables) {
+                if (!holds(file, index, memtable)) {
+                    return false;
+                }
+            }
+        }
+        for (int i = 1; i < memtables.size(); i++) {
+            for (int other = 0; other < i; other++) {
+                if (!holds(memtables.get(other), memtables.get(i))) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     boolean holds(LocalFile one, DataFileIndex index, LocalFile other, DataFileIndex otherIndex)

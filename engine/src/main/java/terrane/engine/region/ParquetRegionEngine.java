@@ -5,6 +5,7 @@ import org.apache.arrow.memory.BufferAllocator;
 import terrane.core.rows.RowWriter;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
@@ -18,6 +19,7 @@ import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.scan.AggregateScanner;
 import terrane.engine.scan.RegionScanner;
 import terrane.engine.scan.RowScanner;
+import terrane.engine.scan.ScanPart;
 import terrane.engine.scan.TextScanner;
 import terrane.engine.series.FileCaches;
 
@@ -30,6 +32,7 @@ import java.util.function.Supplier;
 /// Writes, merges and scans Parquet files. DuckDB runs the queries that the scanners cannot answer.
 public final class ParquetRegionEngine implements RegionEngine {
     private final DuckDatabase duck;
+    private final BufferAllocator allocator;
     private final ParquetFlushWriter writer;
     private final FileMerger merger;
     private final RegionScanner scans;
@@ -41,6 +44,7 @@ public final class ParquetRegionEngine implements RegionEngine {
     /// @param files may be shared by the engines of one JVM, so that they share a part of its heap
     public ParquetRegionEngine(DuckDatabase duck, BufferAllocator allocator, FileCaches files) {
         this.duck = duck;
+        this.allocator = allocator;
         this.writer = new ParquetFlushWriter();
         this.merger = new FileMerger();
         this.scans = new RegionScanner(duck, allocator, files);
@@ -104,6 +108,12 @@ public final class ParquetRegionEngine implements RegionEngine {
         return request.selection() instanceof RowRequest.Selection.All
                 ? texts.scan(request.rows(), region, writer)
                 : rows.text(request, region, writer);
+    }
+
+    @Override
+    public List<ScanPart> compute(PieceRequest request, RegionSources region)
+            throws InterruptedException {
+        return aggregates.compute(request, region, allocator);
     }
 
     @Override

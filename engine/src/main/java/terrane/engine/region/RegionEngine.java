@@ -3,6 +3,7 @@ package terrane.engine.region;
 import terrane.core.rows.RowWriter;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
@@ -114,6 +115,13 @@ public interface RegionEngine extends AutoCloseable {
     ///   groups or a sum does not fit into 64 bits: then [#query] must answer
     List<AggregateGroups> aggregate(AggregateRequest request, RegionSources region)
             throws InterruptedException;
+
+    /// Computes a piece of a statement, on all processors. Blocks until all of it is there.
+    ///
+    /// @return parts with at least one row each
+    /// @throws terrane.core.TerraneException.Rejected with code UNSUPPORTED if the result would be
+    ///   too large, or a value is undefined or overflows. DuckDB must run the statement then
+    List<ScanPart> compute(PieceRequest request, RegionSources region) throws InterruptedException;
 
     /// Passes rows on as samples, on other threads, which an interrupt reaches. Blocks until all
     /// are read.

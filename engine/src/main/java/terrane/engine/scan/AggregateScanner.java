@@ -1,11 +1,13 @@
 package terrane.engine.scan;
 
+import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
@@ -30,9 +32,8 @@ import terrane.engine.series.SeriesSlice;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -170,6 +171,28 @@ public final class AggregateScanner implements AutoCloseable {
             slices.addAll(RowScanner.slices(part, region.memtables(), rows));
         }
         return slices;
+    }
+
+    /// See [RegionEngine#compute].
+    public List<ScanPart> compute(
+            PieceRequest request, RegionEngine.RegionSources region, BufferAllocator allocator)
+            throws InterruptedException {
+        takePlace();
+        try {
+            var scan = new PieceScan(request, region, files, allocator);
+            Callable<Optional<List<ScanPart>>> begin =
+                    // To wake another thread would take as long as many a query.
+                    () -> scan.plan() > 1 ? Optional.empty() : Optional.of(scan.work());
+            var small = runAll(List.of(begin)).getFirst();
+            if (small.isPresent()) {
+                return small.get();
+            }
+            Callable<List<ScanPart>> work = scan::work;
+            var parts = runAll(Collections.nCopies(scan.threadCount(), work));
+            return parts.stream().flatMap(List::stream).toList();
+        } finally {
+            places.release();
+        }
     }
 
     /// Returns only when no task runs any more, because the caller gives the files back.
@@ -368,7 +391,7 @@ public final class AggregateScanner implements AutoCloseable {
             throws IOException {
         var aggregation =
                 new RegionAggregation(request, region.schema(), times, files, isCancelled::get);
-        var direct = new DirectParts(aggregation, region);
+        var direct = new DirectParts(reader(aggregation, region));
         for (var part : parts) {
             if (aggregation.hasRowConditions()
                     || part.hasDeletes(region.memtables())
@@ -392,55 +415,16 @@ public final class AggregateScanner implements AutoCloseable {
         return groups;
     }
 
-    /// Reads files and memtables without merging them. Neighbouring parts often have the same ones,
-    /// which are read once.
-    private static final class DirectParts {
-        private final RegionAggregation aggregation;
-        private final RegionEngine.RegionSources region;
-
-        /// By the source, which is a file or the number of a memtable.
-        private final Map<Object, TimeRange> open = new LinkedHashMap<>();
-
-        private DirectParts(RegionAggregation aggregation, RegionEngine.RegionSources region) {
-            this.aggregation = aggregation;
-            this.region = region;
-        }
-
-        void add(Overlap.Group part) throws IOException {
-            for (var file : part.files()) {
-                add(file, part.times());
-            }
-            for (var memtable : part.memtables()) {
-                add(memtable, part.times());
-            }
-        }
-
-        private void add(Object source, TimeRange times) throws IOException {
-            var before = open.get(source);
-            if (before != null && before.to() + 1 == times.from()) {
-                open.put(source, new TimeRange(before.from(), times.to()));
-                return;
-            }
-            if (before != null) {
-                read(source, before);
-            }
-            open.put(source, times);
-        }
-
-        void end() throws IOException {
-            for (var entry : open.entrySet()) {
-                read(entry.getKey(), entry.getValue());
-            }
-        }
-
-        private void read(Object source, TimeRange times) throws IOException {
+    private static DirectParts.Reader reader(
+            RegionAggregation aggregation, RegionEngine.RegionSources region) {
+        return (source, times) -> {
             if (source instanceof SourceFile file) {
                 var all = new TimeRange(file.file().minTime(), file.file().maxTime());
                 aggregation.addFile(local(file), times, all, file.file().rowCount());
             } else {
                 aggregation.addMemtable(region.memtables().get((int) source), times);
             }
-        }
+        };
     }
 
     private static boolean canRead(RegionAggregation aggregation, Overlap.Group part)
@@ -453,7 +437,7 @@ public final class AggregateScanner implements AutoCloseable {
         return true;
     }
 
-    private static RegionAggregation.LocalFile local(SourceFile file) {
+    static RegionAggregation.LocalFile local(SourceFile file) {
         return new RegionAggregation.LocalFile(file.file().name(), file.path());
     }
 

@@ -87,7 +87,7 @@ final class ColumnCondition {
                         case Literal.Whole(long value) -> (double) value;
                         case Literal.Text text -> throw new IllegalArgumentException(text.value());
                     };
-            key = realKey(type == ColumnType.FLOAT32 ? (float) real : real);
+            key = ValuePage.sortKey(type == ColumnType.FLOAT32 ? (float) real : real);
         } else {
             long whole = ((Literal.Whole) constant).value();
             if (type == ColumnType.UINT64 && whole < 0) {
@@ -106,12 +106,6 @@ final class ColumnCondition {
 
     private long wholeKey(long value) {
         return type == ColumnType.UINT64 ? value ^ Long.MIN_VALUE : value;
-    }
-
-    /// The bits of a double are in the order of its magnitude.
-    private static long realKey(double value) {
-        long bits = Double.doubleToLongBits(value + 0.0); // -0.0 becomes 0.0
-        return bits ^ ((bits >> 63) & Long.MAX_VALUE);
     }
 
     /// Keeps the places of those rows that meet the condition.
@@ -156,9 +150,9 @@ final class ColumnCondition {
         return switch (values) {
             case ColumnValues.Longs longs -> {
                 long value = longs.values()[row];
-                yield holds(isReal ? realKey(toDouble(value)) : wholeKey(value));
+                yield holds(isReal ? ValuePage.sortKey(toDouble(value)) : wholeKey(value));
             }
-            case ColumnValues.Doubles doubles -> holds(realKey(doubles.values()[row]));
+            case ColumnValues.Doubles doubles -> holds(ValuePage.sortKey(doubles.values()[row]));
             case ColumnValues.Bytes bytes -> holds(bytes.dictionary()[bytes.codes()[row]]);
         };
     }

@@ -102,7 +102,10 @@ public final class RowCollector {
         count += runs.size();
     }
 
-    private void add(SeriesRun run, int[] rows, int rowCount) throws IOException {
+    /// Adds some rows of a run, whether they meet the conditions or not.
+    ///
+    /// @param rows places in the run's values; the first `rowCount` are in use
+    public void add(SeriesRun run, int[] rows, int rowCount) throws IOException {
         var tags = tagsOfSource.computeIfAbsent(run.series(), this::tags);
         for (int i = 0; i < places.length; i++) {
             if (places[i] >= 0) {

@@ -120,7 +120,7 @@ public final class TimePage implements ScanCache.Entry {
     }
 
     /// Copies the times of some rows.
-    void read(int from, int to, long[] into) {
+    public void read(int from, int to, long[] into) {
         if (times.length > 0) {
             System.arraycopy(times, from - firstRow, into, 0, to - from);
             return;

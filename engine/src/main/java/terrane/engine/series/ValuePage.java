@@ -22,6 +22,9 @@ public final class ValuePage implements ScanCache.Entry {
     /// reads two lines of the processor's cache.
     private static final int SUM_ROWS = 64;
 
+    /// The least and the greatest of every so many values are kept: 6 % more memory for bytes.
+    private static final int BOUND_ROWS = 256;
+
     private final int firstRow;
     private final int endRow;
     private final long @Nullable [] validity;
@@ -35,6 +38,9 @@ public final class ValuePage implements ScanCache.Entry {
     private final int[] ints;
     private final long[] longs;
     private final double[] doubles;
+
+    /// Computed when a query first needs them.
+    private volatile long @Nullable [] bounds;
 
     private ValuePage(
             int firstRow,
@@ -145,7 +151,7 @@ public final class ValuePage implements ScanCache.Entry {
     }
 
     /// Copies the integers of some rows.
-    void read(int from, int to, long[] into) {
+    public void read(int from, int to, long[] into) {
         int first = from - firstRow;
         int rows = to - from;
         if (bytes.length > 0) {
@@ -196,6 +202,64 @@ public final class ValuePage implements ScanCache.Entry {
         return doubles.length > 0
                 ? Double.doubleToRawLongBits(doubles[row - firstRow])
                 : result(Function.MAX, row, row + 1);
+    }
+
+    /// No value of these rows is less. Of doubles it is a [#sortKey]. What stands in the place of a
+    /// null counts too.
+    public long lowerBound(int from, int to) {
+        long[] all = bounds();
+        long least = Long.MAX_VALUE;
+        for (int i = (from - firstRow) / BOUND_ROWS; i * BOUND_ROWS < to - firstRow; i++) {
+            least = Math.min(least, all[2 * i]);
+        }
+        return least;
+    }
+
+    /// As [#lowerBound]: no value of these rows is greater.
+    public long upperBound(int from, int to) {
+        long[] all = bounds();
+        long most = Long.MIN_VALUE;
+        for (int i = (from - firstRow) / BOUND_ROWS; i * BOUND_ROWS < to - firstRow; i++) {
+            most = Math.max(most, all[2 * i + 1]);
+        }
+        return most;
+    }
+
+    /// An integer in the order of the doubles: NaN is the greatest, and both zeros are equal.
+    public static long sortKey(double value) {
+        long bits = Double.doubleToLongBits(value + 0.0); // -0.0 becomes 0.0
+        return bits ^ ((bits >> 63) & Long.MAX_VALUE);
+    }
+
+    private long[] bounds() {
+        long[] known = bounds;
+        if (known == null) {
+            int rows = endRow - firstRow;
+            known = new long[2 * Math.ceilDiv(rows, BOUND_ROWS)];
+            for (int i = 0; i < known.length; i += 2) {
+                int from = i / 2 * BOUND_ROWS;
+                findBounds(from, Math.min(rows, from + BOUND_ROWS), known, i);
+            }
+            bounds = known;
+        }
+        return known;
+    }
+
+    private void findBounds(int from, int to, long[] into, int at) {
+        if (doubles.length == 0) {
+            into[at] = base + least(from, to);
+            into[at + 1] = base + greatest(from, to);
+            return;
+        }
+        long least = Long.MAX_VALUE;
+        long most = Long.MIN_VALUE;
+        for (int i = from; i < to; i++) {
+            long key = sortKey(doubles[i]);
+            least = Math.min(least, key);
+            most = Math.max(most, key);
+        }
+        into[at] = least;
+        into[at + 1] = most;
     }
 
     private long sum(int from, int to) {
@@ -291,7 +355,7 @@ public final class ValuePage implements ScanCache.Entry {
     @Override
     public long sizeBytes() {
         long values = bytes.length + 2L * shorts.length + 4L * (ints.length + sumsOfBytes.length);
-        long wide = 8L * (longs.length + doubles.length);
+        long wide = 8L * (longs.length + doubles.length + 2L * (endRow - firstRow) / BOUND_ROWS);
         return values + wide + (validity == null ? 0 : 8L * validity.length) + 150;
     }
 }

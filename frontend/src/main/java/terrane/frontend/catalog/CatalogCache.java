@@ -54,14 +54,20 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
     private final ReentrantLock refreshing = new ReentrantLock();
 
     private final Thread loop;
+    private final ClusterLevel level;
 
     /// Every request reads this, so it needs no lock. Null before the first load.
     private volatile @Nullable Access access;
 
     public CatalogCache(MetasrvClient metasrv, Clock clock) {
         this.fetcher = new CatalogFetcher(metasrv::call);
+        this.level = metasrv.level();
         this.clock = clock;
         this.loop = Threads.virtual("catalog-watch", this::watch);
+    }
+
+    public ClusterLevel level() {
+        return level;
     }
 
     private void watch() {

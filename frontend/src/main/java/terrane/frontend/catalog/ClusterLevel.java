@@ -15,6 +15,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class ClusterLevel {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    /// For a request that can do without the answer.
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
+
     /// For so long [#has] goes by an answer that was too low.
     private static final Duration ANSWER_AGE_MAX = Duration.ofSeconds(2);
 
@@ -26,7 +29,7 @@ public final class ClusterLevel {
     private final AtomicBoolean isAsking = new AtomicBoolean();
 
     interface Source {
-        FormatLevel level() throws InterruptedException;
+        FormatLevel level(Duration atMost) throws InterruptedException;
     }
 
     ClusterLevel(Source source, Clock clock) {
@@ -35,9 +38,9 @@ public final class ClusterLevel {
         this.askAgainNanos = clock.nanos();
     }
 
-    static FormatLevel ask(MetasrvClient metasrv) throws InterruptedException {
+    static FormatLevel ask(MetasrvClient metasrv, Duration atMost) throws InterruptedException {
         try {
-            return new FormatLevel(metasrv.call(new GetCluster(), TIMEOUT).formatLevel());
+            return new FormatLevel(metasrv.call(new GetCluster(), atMost).formatLevel());
         } catch (TerraneException.Corrupt e) {
             // The metasrv leader is of a release that does not know the request.
             return FormatLevel.RELEASE_2;
@@ -75,6 +78,18 @@ public final class ClusterLevel {
         }
     }
 
+    /// As [#has], for requests that must work while no metasrv does: then it is false.
+    public boolean hasIfAvailable(FormatLevel wanted) throws InterruptedException {
+        if (!known.isAtLeast(wanted) && clock.passed(askAgainNanos)) {
+            try {
+                var _ = learn(source.level(SHORT_TIMEOUT));
+            } catch (TerraneException e) {
+                askAgainNanos = clock.nanosAfter(ANSWER_AGE_MAX);
+            }
+        }
+        return known.isAtLeast(wanted);
+    }
+
     /// @param feature for people: `downsampling`
     /// @throws TerraneException.Rejected if the cluster has a lower level now
     public void require(FormatLevel wanted, String feature) throws InterruptedException {
@@ -90,7 +105,7 @@ public final class ClusterLevel {
     }
 
     private FormatLevel refresh() throws InterruptedException {
-        return learn(source.level());
+        return learn(source.level(TIMEOUT));
     }
 
     private synchronized FormatLevel learn(FormatLevel level) {

@@ -38,7 +38,7 @@ public final class MetasrvClient {
         this.rpcClient = rpcClient;
         this.clock = clock;
         this.next = this.members.getFirst();
-        this.level = new ClusterLevel(() -> ClusterLevel.ask(this), clock);
+        this.level = new ClusterLevel(atMost -> ClusterLevel.ask(this, atMost), clock);
     }
 
     /// Says which forms this frontend may write.

@@ -15,6 +15,8 @@ import terrane.frontend.read.AnalyzingRpcClient.AnalyzedRequest;
 import terrane.frontend.read.QueryPlan.Method;
 import terrane.frontend.session.Session;
 import terrane.query.execute.SelectExecutor;
+import terrane.query.plan.CutSelect;
+import terrane.query.plan.PieceText;
 import terrane.query.plan.SelectPlan;
 import terrane.query.result.QueryResult;
 import terrane.query.result.QueryResult.ResultColumn;
@@ -95,6 +97,7 @@ public final class ExplainExecutor {
                     addScan(query.table(), query.times(), query.predicates(), rows);
             case QueryPlan.Rows(var query, _, _) ->
                     addScan(query.table(), query.times(), query.predicates(), rows);
+            case QueryPlan.Pushdown(var query, _) -> addPieces(query, rows);
             case QueryPlan.OnDatanode(var query, _, _) -> addDuckDb(query, session, rows);
             case QueryPlan.Distributed distributed -> {
                 var query = distributed.query();
@@ -115,12 +118,31 @@ public final class ExplainExecutor {
             case ROWS ->
                     "the leader of each region finds rows without DuckDB, and the frontend passes"
                             + " them on";
+            case PUSHDOWN ->
+                    "the leader of each region computes pieces without DuckDB, and the frontend"
+                            + " runs the rest in DuckDB";
             case DATANODE -> "the datanode that leads all regions runs the statement in DuckDB";
             case DISTRIBUTED ->
                     "each datanode runs a statement over its regions in DuckDB, and the frontend"
                             + " combines the results";
             case FRONTEND -> "the frontend fetches rows and runs the statement in DuckDB";
         };
+    }
+
+    private void addPieces(CutSelect select, List<List<@Nullable Object>> rows) {
+        for (var piece : select.pieces()) {
+            for (int i = 0; i < piece.givens().size(); i++) {
+                rows.add(
+                        List.of(
+                                "constant",
+                                "$%d: %s".formatted(i + 1, piece.givens().get(i).sql())));
+            }
+            rows.add(List.of("piece", new PieceText(piece).toString()));
+            rows.add(List.of("end of the piece", piece.reason()));
+            var spec = piece.request().rows();
+            addScan(piece.table(), spec.times(), spec.predicates(), rows);
+        }
+        rows.add(List.of("on the frontend", select.sql()));
     }
 
     private void addDuckDb(SelectPlan select, Session session, List<List<@Nullable Object>> rows)
@@ -252,6 +274,7 @@ public final class ExplainExecutor {
     private static Method method(ReadRequest request, Method answered) {
         return switch (request) {
             case RegionRequest.Aggregate _ -> Method.AGGREGATES;
+            case RegionRequest.Compute _ -> Method.PUSHDOWN;
             case RegionRequest.SelectRows _, RegionRequest.Evaluate _ -> Method.ROWS;
             case RegionRequest.Query _ ->
                     answered == Method.DISTRIBUTED ? answered : Method.DATANODE;

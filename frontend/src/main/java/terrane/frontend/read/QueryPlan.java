@@ -2,12 +2,14 @@ package terrane.frontend.read;
 
 import terrane.core.LeaderHint;
 import terrane.query.plan.AggregateQuery;
+import terrane.query.plan.CutSelect;
 import terrane.query.plan.RowQuery;
 import terrane.query.plan.SelectPlan;
 import terrane.query.sql.distribute.DistributedSelect;
 import terrane.wire.message.RegionRequest.Relation;
 
 import java.util.List;
+import java.util.Map;
 
 /// Says which part of a SELECT runs where. A [QueryPlanner] makes it, and a [SelectRunner] carries
 /// it out.
@@ -16,6 +18,7 @@ sealed interface QueryPlan {
     enum Method {
         AGGREGATES,
         ROWS,
+        PUSHDOWN,
         DATANODE,
         DISTRIBUTED,
         FRONTEND
@@ -38,6 +41,17 @@ sealed interface QueryPlan {
         @Override
         public Method method() {
             return Method.ROWS;
+        }
+    }
+
+    /// Each leader computes a piece for each mention of a table without DuckDB, and the frontend
+    /// runs the rest of the statement in DuckDB.
+    ///
+    /// @param leaders by the relations of the pieces
+    record Pushdown(CutSelect select, Map<String, List<LeaderHint>> leaders) implements QueryPlan {
+        @Override
+        public Method method() {
+            return Method.PUSHDOWN;
         }
     }
 

@@ -1,5 +1,6 @@
 package terrane.frontend.read;
 
+import terrane.core.FormatLevel;
 import terrane.core.LeaderHint;
 import terrane.core.TerraneException;
 import terrane.core.scan.Predicate;
@@ -12,6 +13,7 @@ import terrane.frontend.read.QueryPlan.Method;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.plan.AggregateQuery;
+import terrane.query.plan.CutSelect;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.RowQuery;
 import terrane.query.plan.SelectPlan;
@@ -23,6 +25,7 @@ import terrane.wire.message.RegionRequest.LedRegion;
 import terrane.wire.message.RegionRequest.Relation;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,24 +38,27 @@ import java.util.stream.Collectors;
 /// | --- | --- |
 /// | `AGGREGATES` | aggregates by time and tags, as [SimpleSelectParser] knows them |
 /// | `ROWS` | rows of one table as they are, as [SimpleSelectParser] knows them |
+/// | `PUSHDOWN` | [SelectPlanner#cut] finds pieces that are smaller than their tables |
 /// | `DATANODE` | one datanode leads all regions that the statement reads |
 /// | `DISTRIBUTED` | one table; [SelectPlanner#distribute] can divide the statement |
 /// | `FRONTEND` | everything else |
 ///
 /// DuckDB's parser, which takes longer than a small query, reads the statement only for the last
-/// three.
+/// four.
 public final class QueryPlanner {
     /// All of them send rows at the same time, and each may send some megabytes ahead.
     private static final int ROW_REGIONS_MAX = 16;
 
     private static final String NO_LEADER = "a region has no leader at the moment";
 
+    private static final String NOT_ONLY_TABLES = "it reads something else than stored tables";
+
     private final SelectPlanner planner;
     private final CatalogCache cache;
     private final Clock clock;
     private final boolean hasDirectScan;
 
-    /// @param hasDirectScan whether the first two methods are possible, unless a session says
+    /// @param hasDirectScan whether the first three methods are possible, unless a session says
     ///   something else
     public QueryPlanner(
             SelectPlanner planner, CatalogCache cache, Clock clock, boolean hasDirectScan) {
@@ -69,6 +75,7 @@ public final class QueryPlanner {
             throws InterruptedException {
         if (!session.directScan().orElse(hasDirectScan)) {
             excludeDirectScan("direct_scan is off", excluded);
+            excluded.putIfAbsent(Method.PUSHDOWN, "direct_scan is off");
         }
         var direct = direct(select, session, excluded);
         if (direct.isPresent()) {
@@ -78,6 +85,10 @@ public final class QueryPlanner {
             var _ = notOnDatanodes("datanode_query is off", excluded);
         }
         var plan = select(select, session);
+        var pushdown = pushdown(plan, excluded);
+        if (pushdown.isPresent()) {
+            return pushdown.get();
+        }
         var remote = onDatanodes(plan, excluded);
         return remote.isPresent() ? remote.get() : new QueryPlan.OnFrontend(plan);
     }
@@ -119,6 +130,14 @@ public final class QueryPlanner {
                                 };
                         case TerraneException.Corrupt _ -> false;
                     };
+            // The next method words a mistake as the statement is written.
+            case PUSHDOWN ->
+                    canContinue(Method.AGGREGATES, e)
+                            || switch (e.code()) {
+                                case INVALID_QUERY, INVALID_SQL, COLUMN_NOT_FOUND, QUERY_FAILED ->
+                                        true;
+                                default -> false;
+                            };
             case DATANODE, DISTRIBUTED ->
                     e instanceof TerraneException.Rejected
                             && switch (e.code()) {
@@ -186,6 +205,37 @@ public final class QueryPlanner {
         return Optional.empty();
     }
 
+    private Optional<QueryPlan> pushdown(SelectPlan select, Map<Method, String> excluded)
+            throws InterruptedException {
+        if (!readsOnlyTables(select)) {
+            excluded.putIfAbsent(Method.PUSHDOWN, NOT_ONLY_TABLES);
+        } else if (!excluded.containsKey(Method.PUSHDOWN)
+                && !cache.level().hasIfAvailable(FormatLevel.SERIES)) {
+            excluded.put(
+                    Method.PUSHDOWN,
+                    "it needs format level %s; run 'terrane upgrade'"
+                            .formatted(FormatLevel.SERIES));
+        }
+        var cut =
+                excluded.containsKey(Method.PUSHDOWN)
+                        ? Optional.<CutSelect>empty()
+                        : found(planner.cut(select), Method.PUSHDOWN, excluded);
+        var leaders = new HashMap<String, List<LeaderHint>>();
+        for (var piece : cut.map(CutSelect::pieces).orElse(List.of())) {
+            var known = leaders(piece.table(), piece.request().rows().predicates());
+            if (known.isEmpty()) {
+                excluded.put(Method.PUSHDOWN, NO_LEADER);
+                return Optional.empty();
+            }
+            leaders.put(piece.relation(), known.get());
+        }
+        return cut.map(each -> new QueryPlan.Pushdown(each, leaders));
+    }
+
+    private static boolean readsOnlyTables(SelectPlan select) {
+        return select.virtual().isEmpty() && !select.scans().isEmpty() && select.tql().isEmpty();
+    }
+
     private static <Q> Optional<Q> found(
             ParsedQuery<Q> parsed, Method method, Map<Method, String> excluded) {
         if (parsed.query().isEmpty()) {
@@ -219,8 +269,8 @@ public final class QueryPlanner {
         if (excluded.containsKey(Method.DATANODE) && excluded.containsKey(Method.DISTRIBUTED)) {
             return Optional.empty();
         }
-        if (!select.virtual().isEmpty() || select.scans().isEmpty() || !select.tql().isEmpty()) {
-            return notOnDatanodes("it reads something else than stored tables", excluded);
+        if (!readsOnlyTables(select)) {
+            return notOnDatanodes(NOT_ONLY_TABLES, excluded);
         }
         var leaders = new ArrayList<List<LeaderHint>>();
         for (var scan : select.scans()) {

@@ -18,6 +18,7 @@ import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.ClusterLevel;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.read.QueryPlan.Method;
+import terrane.frontend.read.pushdown.RegionPieces;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.execute.SelectExecutor;
@@ -140,6 +141,14 @@ final class SelectRunner {
                 case QueryPlan.Aggregates query ->
                         aggregates.run(query, atMost).pass(executor.allocator(), sink);
                 case QueryPlan.Rows query -> rows.run(query, atMost, sink);
+                case QueryPlan.Pushdown query ->
+                        executor.cuts()
+                                .execute(
+                                        query.select(),
+                                        RegionPieces.source(
+                                                query.leaders(), sources.rpcClient(), atMost),
+                                        atMost,
+                                        sink);
                 case QueryPlan.OnDatanode query -> remote.run(query, atMost, sink);
                 case QueryPlan.Distributed query -> remote.run(query, atMost, sink);
                 case QueryPlan.OnFrontend(var query) -> onFrontend(query, session, atMost, sink);

@@ -15,7 +15,7 @@ import java.time.Duration;
 
 class ClusterLevelTest {
     private final SleepClock clock = new SleepClock();
-    private final ClusterLevel level = new ClusterLevel(this::reply, clock);
+    private final ClusterLevel level = new ClusterLevel(_ -> reply(), clock);
     private FormatLevel inCatalog = RECOVERY;
     private int requests;
 

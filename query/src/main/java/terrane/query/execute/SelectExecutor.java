@@ -166,6 +166,10 @@ public final class SelectExecutor {
         }
     }
 
+    public CutExecutor cuts() {
+        return new CutExecutor(database);
+    }
+
     /// Where the rows of queries are kept.
     public BufferAllocator allocator() {
         return database.allocator();

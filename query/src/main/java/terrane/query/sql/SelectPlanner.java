@@ -11,6 +11,7 @@ import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
 import terrane.query.execute.SelectDescription;
 import terrane.query.execute.SelectExecutor;
+import terrane.query.plan.CutSelect;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.SelectPlan;
@@ -21,6 +22,7 @@ import terrane.query.sql.analyze.Analyzer;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.QueryAnalyzer;
 import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.cut.SelectCutter;
 import terrane.query.sql.dialect.QuerySyntax;
 import terrane.query.sql.dialect.SessionVariables;
 import terrane.query.sql.distribute.DistributedSelect;
@@ -170,6 +172,23 @@ public final class SelectPlanner {
             return new ParsedQuery<>(Optional.empty(), e.reason());
         } catch (TerraneException.Rejected e) {
             return new ParsedQuery<>(Optional.empty(), e.text());
+        }
+    }
+
+    /// Cuts a SELECT into pieces that the scans of regions compute, and the rest.
+    ///
+    /// @param plan reads only stored tables
+    public ParsedQuery<CutSelect> cut(SelectPlan plan) throws InterruptedException {
+        try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
+            var binder = new Binder(session, functions(session), answers);
+            return new ParsedQuery<>(
+                    Optional.of(new SelectCutter(session, binder, plan).cut()), "");
+        } catch (OtherQueryException e) {
+            return new ParsedQuery<>(Optional.empty(), e.reason());
+        } catch (TerraneException.Rejected e) {
+            return new ParsedQuery<>(Optional.empty(), e.text());
+        } catch (Binder.Interrupted e) {
+            throw e.original();
         }
     }
 

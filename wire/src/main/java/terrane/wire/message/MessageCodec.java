@@ -29,6 +29,7 @@ public final class MessageCodec {
                             RegionRequestCodec.all(),
                             DatanodeRequestCodec.all(),
                             FrontendRequestCodec.all(),
+                            PieceCodec.all(),
                             CatalogPageCodec.all(),
                             RefusedRowsCodec.all(),
                             SeriesLimitCodec.all())

@@ -7,6 +7,7 @@ import terrane.core.RegionId;
 import terrane.core.WalOffset;
 import terrane.core.cardinality.SeriesCount;
 import terrane.core.scan.AggregateRequest;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TextFormat;
@@ -92,6 +93,11 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
     /// Computes aggregates of the region's rows. The leader replies as to [Scan], with
     /// [terrane.core.scan.AggregateGroups] in each chunk.
     record Aggregate(RegionId region, Epoch epoch, Incarnation leader, AggregateRequest request)
+            implements ReadRequest, DirectQuery {}
+
+    /// Computes pieces of a statement from one snapshot, from format level 6 on. The leader replies
+    /// as to [Scan], with the chunks of one piece after the other. A chunk without rows ends each.
+    record Compute(RegionId region, Epoch epoch, Incarnation leader, List<PieceRequest> pieces)
             implements ReadRequest, DirectQuery {}
 
     /// Computes a part of a PromQL query. The leader replies as to [Scan], with series in each

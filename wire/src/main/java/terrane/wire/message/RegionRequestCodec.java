@@ -328,13 +328,13 @@ final class RegionRequestCodec {
         return new IdempotencyKey(CoreTypeCodec.incarnation(in), in.i64(), in.varint32());
     }
 
-    private static void spec(ByteWriter out, ScanRequest spec) {
+    static void spec(ByteWriter out, ScanRequest spec) {
         out.list(spec.columnIds(), (o, id) -> o.varint(id));
         out.signed(spec.times().from()).signed(spec.times().to());
         out.list(spec.predicates(), RegionRequestCodec::predicate).varint(spec.limit());
     }
 
-    private static ScanRequest spec(ByteReader in) {
+    static ScanRequest spec(ByteReader in) {
         return new ScanRequest(
                 in.list(ByteReader::varint32),
                 new TimeRange(in.signed(), in.signed()),

@@ -34,6 +34,7 @@ class MessageCodecTest {
                     "messages-3.golden",
                     "messages-series-limits.golden",
                     "messages-catalog-pages.golden",
+                    "messages-pieces.golden",
                     "messages-refused-rows.golden");
 
     /// The golden file's labels of messages whose classes have other names now. Names are not sent.

@@ -139,7 +139,11 @@ final class RandomMessages {
     }
 
     private Object oneOf(Class<?> type, int depth) {
-        var choices = type.getPermittedSubclasses();
+        // A choice that is later than a golden file would change that file's samples of `Analyze`.
+        var choices =
+                Arrays.stream(type.getPermittedSubclasses())
+                        .filter(choice -> choice != RegionRequest.Compute.class)
+                        .toArray(Class<?>[]::new);
         // The last one of every sealed type refers to no other of its kind.
         return value(
                 choices[depth > DEPTH_MAX ? choices.length - 1 : below(choices.length)], depth);

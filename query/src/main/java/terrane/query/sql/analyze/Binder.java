@@ -98,7 +98,7 @@ public final class Binder {
     }
 
     /// The type of an expression over the columns `a0`, `a1`, … of these types.
-    SqlType type(Expr shape, List<SqlType> columnTypes) {
+    public SqlType type(Expr shape, List<SqlType> columnTypes) {
         var found =
                 remember(
                         answers.columns,

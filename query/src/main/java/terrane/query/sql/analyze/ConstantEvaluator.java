@@ -50,6 +50,13 @@ public final class ConstantEvaluator {
         return new Constant.Time(earliest, beyond == 0 ? time : earliest.plusNanos(nanos));
     }
 
+    /// The value of a constant time, if it is certain without DuckDB.
+    public static Optional<Instant> exactTime(JsonNode node) {
+        return ConstantTime.of(node, Instant.EPOCH)
+                .filter(ConstantTime::isExact)
+                .map(ConstantTime::time);
+    }
+
     /// A number of rows.
     public static Optional<Long> count(JsonNode node) {
         String text = node.path("literal").path("text").asString("");

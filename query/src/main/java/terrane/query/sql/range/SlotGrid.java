@@ -6,6 +6,7 @@ import terrane.core.table.ColumnType;
 import terrane.query.value.SqlValue;
 
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.Instant;
@@ -127,22 +128,39 @@ final class SlotGrid {
     /// @param time of the row
     /// @param shift how many slots before the row's latest one the slot lies
     String slot(String time, String shift) {
-        String position = mode == Mode.LOCAL ? local(count(time)) : count(time);
-        return "%s - (%s)".formatted(position, age(time, shift));
+        String slot = "%s - %s * %d".formatted(span(time, step), shift, step);
+        if (mode != Mode.OFFSET) {
+            return slot;
+        }
+        return hasNanos()
+                ? "%s - __offset(__cut_nanos(%s), %s) * 1000000000"
+                        .formatted(slot, time, zoneName())
+                : "%s - __offset(%s, %s) * 1000000".formatted(slot, time, zoneName());
     }
 
-    /// How long after the beginning of that slot the row lies.
-    String age(String time, String shift) {
-        String position = mode == Mode.UNIFORM ? count(time) : local(count(time));
-        // The remainder of a negative number is negative.
-        return "(%s %% %d + %d) %% %d + %s * %d"
-                .formatted(position, step, 2 * step - phase, step, shift, step);
+    /// Whether the row lies less than a range behind the beginning of that slot. The condition
+    /// changes only from one span of time to the next, so that regions can reduce each span.
+    String isWithin(String time, String shift, long range) {
+        long length = BigInteger.valueOf(step).gcd(BigInteger.valueOf(range)).longValueExact();
+        return "%s - %s + %s * %d < %d"
+                .formatted(span(time, length), span(time, step), shift, step, range);
+    }
+
+    /// @param length divides the step
+    private String span(String time, long length) {
+        String local = hasNanos() ? "__local_nanos(%s, %s)" : "epoch_us(__to_local(%s, %s))";
+        String position = mode == Mode.UNIFORM ? count(time) : local.formatted(time, zoneName());
+        return "__span(%s, %d, %d)".formatted(position, length, phase % length);
+    }
+
+    private String zoneName() {
+        return new SqlValue.Text(zone.getId()).text();
     }
 
     /// The time that a [#slot] stands for. Its unit is that of the time index, or a finer one if
     /// the slots begin between two of its values.
     String time(String slot) {
-        String count = mode == Mode.LOCAL ? convert("__from_local", slot) : slot;
+        String count = mode == Mode.LOCAL ? fromLocal(slot) : slot;
         return hasNanos()
                 ? "make_timestamp_ns(%s)".formatted(count)
                 : "make_timestamp(%s)::%s".formatted(count, type.duckType());
@@ -152,17 +170,12 @@ final class SlotGrid {
         return (hasNanos() ? "epoch_ns(%s)" : "epoch_us(%s)").formatted(time);
     }
 
-    private String local(String count) {
-        return convert("__to_local", count);
-    }
-
-    /// @param macro converts a TIMESTAMP, which has microseconds
-    private String convert(String macro, String count) {
+    /// The macro converts a TIMESTAMP, which has microseconds.
+    private String fromLocal(String count) {
         String rest = "(%s %% 1000 + 1000) %% 1000".formatted(count);
         String micros = hasNanos() ? "(%s - %s) // 1000".formatted(count, rest) : count;
         String converted =
-                "epoch_us(%s(make_timestamp(%s), %s))"
-                        .formatted(macro, micros, new SqlValue.Text(zone.getId()).text());
+                "epoch_us(__from_local(make_timestamp(%s), %s))".formatted(micros, zoneName());
         return hasNanos() ? "(%s * 1000 + %s)".formatted(converted, rest) : converted;
     }
 }

@@ -117,14 +117,15 @@ final class SlotQuery {
                     "RANGE is more than %d times as long as ALIGN".formatted(SHIFTS_MAX));
         }
         String shift = shifts == 1 ? "0" : SHIFT;
-        String age = grid.age(time, shift);
+
         var items = new ArrayList<>(List.of(grid.slot(time, shift) + " AS " + SLOT));
         for (int i = 0; i < keys.size(); i++) {
             items.add(part(keys.get(i)) + " AS " + key(i));
         }
         for (int i = 0; i < aggregates.size(); i++) {
             long range = grid.count(aggregates.get(i).range());
-            String filter = range < longest ? "(%s < %d)".formatted(age, range) : "";
+            String filter =
+                    range < longest ? "(%s)".formatted(grid.isWithin(time, shift, range)) : "";
             items.add(part(aggregates.get(i).call()) + filter + " AS " + value(i));
         }
         return "SELECT %s FROM __from%s WHERE %s%s GROUP BY %s"
@@ -135,7 +136,9 @@ final class SlotQuery {
                                 : ", range(0, %d) AS %s(%s)"
                                         .formatted(shifts, RangeRewriter.SHIFTS, SHIFT),
                         where.isMissingNode() ? "" : part(where) + " AND ",
-                        longest % grid.step() == 0 ? time + " IS NOT NULL" : age + " < " + longest,
+                        longest % grid.step() == 0
+                                ? time + " IS NOT NULL"
+                                : grid.isWithin(time, shift, longest),
                         list(keys.size() + 1, i -> Integer.toString(i + 1)));
     }
 

@@ -8,6 +8,7 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowWriter;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
@@ -24,6 +25,7 @@ import terrane.engine.region.FlushedFile;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
 import terrane.engine.scan.ScanPart;
+import terrane.query.load.TextRows;
 import terrane.sim.world.SimProcess;
 
 import java.io.IOException;
@@ -249,6 +251,11 @@ public final class PlainEngine implements RegionEngine {
         public void close() {
             over = true;
         }
+    }
+
+    @Override
+    public List<ScanPart> compute(PieceRequest request, RegionSources region) {
+        throw new IllegalStateException("the simulation scans regions and computes no pieces");
     }
 
     @Override

@@ -1,0 +1,206 @@
+package terrane.core.scan;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/// A request for the part of a statement that the scan of a region can compute:
+/// `docs/protocols/pushdown.md`.
+///
+/// @param rows the columns of the result, and the times and conditions of the rows that count
+/// @param filters all must hold too
+public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape) {
+    public PieceRequest {
+        filters = List.copyOf(filters);
+    }
+
+    /// Which rows the result has. They are in no order.
+    public sealed interface Shape {
+        /// One row of each group, followed by partial aggregates of the group. A group may come in
+        /// several parts, each with a row of its own.
+        ///
+        /// @param keys have one value in a group
+        /// @param spans a group lies within one of them
+        record Grouped(List<RowExpr> keys, Optional<TimeSpans> spans, List<Partial> partials)
+                implements Shape {
+            public Grouped {
+                keys = List.copyOf(keys);
+                partials = List.copyOf(partials);
+            }
+        }
+
+        /// At least the first so many rows.
+        record Top(List<SortKey> keys, int count) implements Shape {
+            public Top {
+                keys = List.copyOf(keys);
+            }
+        }
+
+        /// All, up to [ScanRequest#limit] or more.
+        record Filtered() implements Shape {}
+    }
+
+    /// Divides time, in the unit of the time index.
+    ///
+    /// @param phase a time at which a span begins, from 0 to before `length`
+    /// @param since each earlier time is a span of its own
+    public record TimeSpans(long length, long phase, long since) {
+        /// A number that only the times of one span have.
+        public long of(long time) {
+            long age = age(time);
+            return time < since
+                    ? time
+                    : Long.compareUnsigned(time - since, age) < 0 ? since : time - age;
+        }
+
+        /// The last time of a time's span.
+        public long last(long time) {
+            long rest = length - 1 - age(time);
+            return time < since ? time : Math.min(time, Long.MAX_VALUE - rest) + rest;
+        }
+
+        private long age(long time) {
+            long age = Math.floorMod(time, length) - phase;
+            return age < 0 ? age + length : age;
+        }
+    }
+
+    /// @param value a column, if it is a text
+    public record SortKey(RowExpr value, boolean isDescending, boolean hasNullsFirst) {}
+
+    /// What is computed of the values that are not null. Their order is part of the form.
+    public enum Reduction {
+        COUNT,
+        SUM,
+        MIN,
+        MAX,
+        /// Of doubles. It has three columns: their number, their mean, and the sum of their squared
+        /// deviations from it.
+        SPREAD,
+        /// The second operand, null or not, of the row in which the first is least.
+        AT_MIN,
+        AT_MAX
+    }
+
+    public record Partial(Reduction reduction, List<RowExpr> operands) {
+        public Partial {
+            operands = List.copyOf(operands);
+        }
+    }
+
+    /// The filters, and what its shape computes.
+    public Stream<RowExpr> expressions() {
+        var own =
+                switch (shape) {
+                    case Shape.Grouped(var keys, var _, var partials) ->
+                            Stream.concat(
+                                    keys.stream(),
+                                    partials.stream().flatMap(each -> each.operands().stream()));
+                    case Shape.Top(var keys, int _) -> keys.stream().map(SortKey::value);
+                    case Shape.Filtered _ -> Stream.<RowExpr>empty();
+                };
+        return Stream.concat(filters.stream(), own);
+    }
+
+    /// A request for all columns that must be read.
+    public ScanRequest columns() {
+        var ids =
+                Stream.concat(rows.columnIds().stream(), expressions().flatMap(RowExpr::columnIds));
+        return new ScanRequest(
+                ids.distinct().toList(), rows.times(), rows.predicates(), ScanRequest.NO_LIMIT);
+    }
+
+    /// A request for all that some pieces read.
+    public static ScanRequest columns(List<PieceRequest> pieces) {
+        var all = pieces.stream().map(PieceRequest::columns).toList();
+        var times =
+                new TimeRange(
+                        all.stream().mapToLong(each -> each.times().from()).min().orElse(1),
+                        all.stream().mapToLong(each -> each.times().to()).max().orElse(0));
+        var conditions =
+                all.stream().flatMap(each -> each.predicates().stream()).distinct().toList();
+        var ids =
+                Stream.concat(
+                        all.stream().flatMap(each -> each.columnIds().stream()),
+                        conditions.stream().map(Predicate::columnId));
+        return new ScanRequest(
+                ids.distinct().toList(),
+                times,
+                conditions.stream()
+                        .filter(one ->
+                                all.stream().allMatch(each -> each.predicates().contains(one)))
+                        .toList(),
+                ScanRequest.NO_LIMIT);
+    }
+
+    /// The same request without rows of earlier times.
+    public PieceRequest from(long time) {
+        return new PieceRequest(rows.from(time), filters, shape);
+    }
+
+    /// The same request with its [RowExpr.Given] constants, and without the times that its filters
+    /// then exclude.
+    public PieceRequest with(List<RowExpr> values, int timeId) {
+        UnaryOperator<List<RowExpr>> all = some -> some.stream().map(e -> e.with(values)).toList();
+        Shape bound =
+                switch (shape) {
+                    case Shape.Grouped(var keys, var spans, var partials) ->
+                            new Shape.Grouped(
+                                    all.apply(keys),
+                                    spans,
+                                    partials.stream()
+                                            .map(p ->
+                                                    new Partial(
+                                                            p.reduction(), all.apply(p.operands())))
+                                            .toList());
+                    case Shape.Top(var keys, int count) ->
+                            new Shape.Top(
+                                    keys.stream()
+                                            .map(k ->
+                                                    new SortKey(
+                                                            k.value().with(values),
+                                                            k.isDescending(),
+                                                            k.hasNullsFirst()))
+                                            .toList(),
+                                    count);
+                    case Shape.Filtered filtered -> filtered;
+                };
+        var conditions = all.apply(filters);
+        var times = rows.times();
+        for (var condition : conditions) {
+            times = narrow(times, condition, new RowExpr.Stored(timeId));
+        }
+        var some = new ScanRequest(rows.columnIds(), times, rows.predicates(), rows.limit());
+        return new PieceRequest(some, conditions, bound);
+    }
+
+    /// The bounds stay inclusive, because the filter still holds.
+    private static TimeRange narrow(TimeRange times, RowExpr condition, RowExpr time) {
+        if (!(condition instanceof RowExpr.Call(var operation, var operands))) {
+            return times;
+        }
+        var first = operands.getFirst();
+        var last = operands.getLast();
+        return switch (operation) {
+            case AND -> narrow(narrow(times, first, time), last, time);
+            case LESS -> ordered(times, first, last, time);
+            case EQUAL -> ordered(ordered(times, first, last, time), last, first, time);
+            case NOT ->
+                    first instanceof RowExpr.Call(var inner, var pair)
+                                    && inner == RowExpr.Operation.LESS
+                            ? ordered(times, pair.getLast(), pair.getFirst(), time)
+                            : times;
+            default -> times;
+        };
+    }
+
+    private static TimeRange ordered(TimeRange times, RowExpr low, RowExpr high, RowExpr time) {
+        if (low.equals(time) && high instanceof RowExpr.WholeValue(long to)) {
+            return new TimeRange(times.from(), Math.min(times.to(), to));
+        }
+        return high.equals(time) && low instanceof RowExpr.WholeValue(long from)
+                ? new TimeRange(Math.max(times.from(), from), times.to())
+                : times;
+    }
+}

@@ -1,0 +1,151 @@
+package terrane.core.scan;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// An expression that a scan computes for each row. Its values are integers or doubles. A condition
+/// is the integer 0 or 1; a time or a decimal is the integer that counts its smallest unit. All
+/// operands of a call, but for a condition, are of one kind. Nulls and NaN behave as in DuckDB.
+public sealed interface RowExpr {
+
+    /// Their order is part of the form in which they are sent.
+    enum Operation {
+        ADD(2),
+        SUBTRACT(2),
+        MULTIPLY(2),
+        /// Of integers it rounds towards zero.
+        DIVIDE(2),
+        /// Has the sign of the first operand.
+        REMAINDER(2),
+        ABS(1),
+        FLOOR(1),
+        CEIL(1),
+        /// Rounds halves away from zero.
+        ROUND(1),
+        TO_REAL(1),
+        /// Rounds halves to even.
+        TO_WHOLE(1),
+        LESS(2),
+        EQUAL(2),
+        AND(2),
+        OR(2),
+        NOT(1),
+        IS_NULL(1),
+        /// The second operand where the first is true, and else the third.
+        IF(3);
+
+        private final int operandCount;
+
+        Operation(int operandCount) {
+            this.operandCount = operandCount;
+        }
+
+        public int operandCount() {
+            return operandCount;
+        }
+
+        /// The call. A product that is compared with a constant becomes its factor, so that times
+        /// of different units are compared without arithmetic.
+        public RowExpr of(RowExpr... operands) {
+            if (this == LESS
+                    && operands[0] instanceof Call product
+                    && product.factor() > 0
+                    && operands[1] instanceof WholeValue(long bound)) {
+                var less = new WholeValue(Math.ceilDiv(bound, product.factor()));
+                return of(product.operands().getFirst(), less);
+            }
+            if (this == LESS
+                    && operands[1] instanceof Call product
+                    && product.factor() > 0
+                    && operands[0] instanceof WholeValue(long bound)) {
+                var less = new WholeValue(Math.floorDiv(bound, product.factor()));
+                return of(less, product.operands().getFirst());
+            }
+            return new Call(this, List.of(operands));
+        }
+    }
+
+    /// What a text must be, compared with one of some others. The order is part of the form.
+    enum TextRelation {
+        EQUAL,
+        LESS,
+        GREATER,
+        /// `%` and `_` match any text and any character; a backslash escapes the next one.
+        LIKE,
+        /// See [Words#hasTerm].
+        HAS_TERM
+    }
+
+    record Call(Operation operation, List<RowExpr> operands) implements RowExpr {
+        public Call {
+            operands = List.copyOf(operands);
+        }
+
+        /// The constant by which this multiplies an integer, or 0.
+        private long factor() {
+            return operation == Operation.MULTIPLY
+                            && operands.getLast() instanceof WholeValue(long factor)
+                    ? factor
+                    : 0;
+        }
+    }
+
+    /// An integer of a type that holds less than 64 bits. A value beyond them ends the scan.
+    record Narrowed(RowExpr value, long least, long most) implements RowExpr {}
+
+    record TextTest(int columnId, TextRelation relation, List<String> texts) implements RowExpr {
+        public TextTest {
+            texts = List.copyOf(texts);
+        }
+    }
+
+    /// A column. Of texts it gives integers that are equal where the texts are.
+    record Stored(int columnId) implements RowExpr {}
+
+    /// A constant that the frontend computes before it sends the request.
+    record Given(int index) implements RowExpr {}
+
+    record NullValue(boolean isReal) implements RowExpr {}
+
+    record RealValue(double value) implements RowExpr {}
+
+    record WholeValue(long value) implements RowExpr {}
+
+    /// This expression and all within it.
+    default Stream<RowExpr> parts() {
+        var inner =
+                switch (this) {
+                    case Call(var _, var operands) -> operands.stream().flatMap(RowExpr::parts);
+                    case Narrowed(var value, long _, long _) -> value.parts();
+                    case TextTest _, Stored _, Given _, NullValue _, RealValue _, WholeValue _ ->
+                            Stream.<RowExpr>empty();
+                };
+        return Stream.concat(Stream.of(this), inner);
+    }
+
+    /// The columns that it reads.
+    default Stream<Integer> columnIds() {
+        return parts().mapMulti((part, ids) -> {
+            if (part instanceof Stored(int id)) {
+                ids.accept(id);
+            } else if (part instanceof TextTest test) {
+                ids.accept(test.columnId());
+            }
+        });
+    }
+
+    /// @param values by [Given#index]
+    default RowExpr with(List<RowExpr> values) {
+        return switch (this) {
+            case Call(var operation, var operands) ->
+                    operation.of(
+                            operands.stream()
+                                    .map(each -> each.with(values))
+                                    .toArray(RowExpr[]::new));
+            case Narrowed(var value, long least, long most) ->
+                    new Narrowed(value.with(values), least, most);
+            case Given(int index) -> values.get(index);
+            case TextTest _, Stored _, NullValue _, RealValue _, WholeValue _ -> this;
+        };
+    }
+}

@@ -1,0 +1,90 @@
+package terrane.duckdb.function;
+
+import static org.duckdb.DuckDBColumnType.DOUBLE;
+import static org.duckdb.DuckDBColumnType.VARCHAR;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+
+import org.jspecify.annotations.Nullable;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/// Combines what regions have computed of a variance or a percentile. As in [SketchFunctions], a
+/// list goes as text.
+public final class PartialFunctions {
+    private static final Splitter NUMBERS =
+            Splitter.on(CharMatcher.anyOf(", []")).omitEmptyStrings();
+
+    private PartialFunctions() {}
+
+    static void register(Connection c) throws SQLException {
+        new Signature("__variance_of_text", DOUBLE, VARCHAR, DOUBLE)
+                .register(c, row -> variance(numbers(row.text(0)), row.real(1)));
+        new Signature("__quantile_of_text", DOUBLE, VARCHAR, DOUBLE)
+                .register(c, row -> quantile(numbers(row.text(0)), row.real(1)));
+    }
+
+    private static double[] numbers(String list) {
+        return NUMBERS.splitToStream(list).mapToDouble(PartialFunctions::parse).toArray();
+    }
+
+    /// Reads a DOUBLE as DuckDB writes it.
+    public static double parse(String text) {
+        return switch (text) {
+            case "inf" -> Double.POSITIVE_INFINITY;
+            case "-inf" -> Double.NEGATIVE_INFINITY;
+            case "nan", "-nan" -> Double.NaN;
+            default -> Double.parseDouble(text);
+        };
+    }
+
+    /// @param parts of each a count above 0, a mean, and the sum of the squared deviations from it
+    /// @param less 1 for a sample, 0 for a population
+    private static @Nullable Double variance(double[] parts, double less) {
+        double count = 0;
+        double mean = 0;
+        double squares = 0;
+        for (int i = 0; i < parts.length; i += 3) {
+            double share = parts[i] / (count + parts[i]);
+            double distance = parts[i + 1] - mean;
+            squares += parts[i + 2] + count * share * distance * distance;
+            mean += share * distance;
+            count += parts[i];
+        }
+        if (!Double.isFinite(squares)) {
+            throw Arguments.refused("a variance is out of range");
+        }
+        return count > less ? squares / (count - less) : null;
+    }
+
+    /// Interpolates as `quantile_cont` does.
+    ///
+    /// @param parts of each a value, and how often it occurs
+    private static double quantile(double[] parts, double fraction) {
+        var counts = new TreeMap<Double, Long>();
+        long total = 0;
+        for (int i = 0; i < parts.length; i += 2) {
+            counts.merge(parts[i], (long) parts[i + 1], Long::sum);
+            total += (long) parts[i + 1];
+        }
+        double rank = (double) (total - 1) * fraction;
+        double low = at(counts, (long) Math.floor(rank));
+        double share = rank - Math.floor(rank);
+        return share == 0 ? low : low * (1 - share) + at(counts, (long) Math.ceil(rank)) * share;
+    }
+
+    private static double at(NavigableMap<Double, Long> counts, long rank) {
+        long before = 0;
+        for (var entry : counts.entrySet()) {
+            before += entry.getValue();
+            if (before > rank) {
+                return entry.getKey();
+            }
+        }
+        return counts.lastKey();
+    }
+}

@@ -1,0 +1,220 @@
+package terrane.engine.compute;
+
+import java.io.IOException;
+import java.util.Objects;
+
+/// Comparisons, logic with three values, and choices, over vectors. Bounds that decide for all rows
+/// save reading them.
+final class ConditionLoops {
+    private ConditionLoops() {}
+
+    static RowVector less(RowVector left, RowVector right, RowVector out, int count) {
+        if (left.most() < right.least() || left.least() >= right.most()) {
+            return ofOperands(
+                    out.constant(count, left.most() < right.least() ? 1 : 0), left, right, count);
+        }
+        long[] into = out.begin(count, 0, 1).longs();
+        if (left.isReal()) {
+            less(left.doubles(), right.doubles(), into, count);
+            return ofOperands(out, left, right, count);
+        }
+        long[] a = left.longs();
+        long[] b = right.longs();
+        if (WholeLoops.canSubtract(left, right)) {
+            for (int i = 0; i < count; i++) {
+                into[i] = (a[i] - b[i]) >>> 63;
+            }
+        } else {
+            for (int i = 0; i < count; i++) {
+                into[i] = a[i] < b[i] ? 1 : 0;
+            }
+        }
+        return ofOperands(out, left, right, count);
+    }
+
+    /// NaN is the greatest number.
+    private static void less(double[] a, double[] b, long[] into, int count) {
+        for (int i = 0; i < count; i++) {
+            into[i] = (a[i] >= b[i] ? 0 : 1) & (Double.isNaN(a[i]) ? 0 : 1);
+        }
+    }
+
+    static RowVector equal(RowVector left, RowVector right, RowVector out, int count) {
+        boolean isApart = left.most() < right.least() || left.least() > right.most();
+        if (isApart || (left.least() == left.most() && right.least() == right.most())) {
+            return ofOperands(out.constant(count, isApart ? 0 : 1), left, right, count);
+        }
+        long[] into = out.begin(count, 0, 1).longs();
+        if (left.isReal()) {
+            double[] a = left.doubles();
+            double[] b = right.doubles();
+            for (int i = 0; i < count; i++) {
+                into[i] = a[i] == b[i] || (Double.isNaN(a[i]) && Double.isNaN(b[i])) ? 1 : 0;
+            }
+        } else {
+            long[] a = left.longs();
+            long[] b = right.longs();
+            for (int i = 0; i < count; i++) {
+                long different = a[i] ^ b[i];
+                into[i] = ((different | -different) >>> 63) ^ 1;
+            }
+        }
+        return ofOperands(out, left, right, count);
+    }
+
+    /// Makes a condition null, and so 0, where an operand is null.
+    private static RowVector ofOperands(RowVector out, RowVector left, RowVector right, int count) {
+        if (left.validity() == null && right.validity() == null) {
+            return out;
+        }
+        if (out.most() == 0) {
+            return out.nullWhere(left, right);
+        }
+        long[] values = out.longs();
+        long[] valid =
+                Objects.requireNonNull(out.begin(count, 0, 1).nullWhere(left, right).validity());
+        for (int i = 0; i < count; i++) {
+            values[i] &= valid[i];
+        }
+        return out;
+    }
+
+    static RowVector and(CompiledExpr first, CompiledExpr second, RowVector out, RowBlock block)
+            throws IOException {
+        var left = first.of(block);
+        if (left.isConstant()) {
+            return left.least() == 0 ? left : second.of(block);
+        }
+        // Where the first is null, the second still counts.
+        var right = left.validity() == null ? guarded(second, left, true, block) : second.of(block);
+        if (right.isConstant()) {
+            return right.least() == 0 ? right : left;
+        }
+        long[] a = left.longs();
+        long[] b = right.longs();
+        long[] into = out.begin(block.count(), 0, 1).longs();
+        for (int i = 0; i < block.count(); i++) {
+            into[i] = a[i] & b[i];
+        }
+        return decidedBy(0, left, right, out, block.count());
+    }
+
+    static RowVector or(CompiledExpr first, CompiledExpr second, RowVector out, RowBlock block)
+            throws IOException {
+        var left = first.of(block);
+        if (left.isConstant()) {
+            return left.least() == 1 ? left : second.of(block);
+        }
+        var right = guarded(second, left, false, block);
+        if (right.isConstant()) {
+            return right.least() == 1 ? right : left;
+        }
+        long[] a = left.longs();
+        long[] b = right.longs();
+        long[] into = out.begin(block.count(), 0, 1).longs();
+        for (int i = 0; i < block.count(); i++) {
+            into[i] = a[i] | b[i];
+        }
+        return decidedBy(1, left, right, out, block.count());
+    }
+
+    /// AND and OR are null where an operand is, unless the other one has the value that decides.
+    private static RowVector decidedBy(
+            long value, RowVector left, RowVector right, RowVector out, int count) {
+        if (left.validity() == null && right.validity() == null) {
+            return out;
+        }
+        long[] a = left.longs();
+        long[] b = right.longs();
+        long[] valid = out.ownValidity();
+        for (int i = 0; i < count; i++) {
+            long hasLeft = left.isNull(i) ? 0 : 1;
+            long hasRight = right.isNull(i) ? 0 : 1;
+            valid[i] =
+                    (hasLeft & hasRight)
+                            | (hasLeft & ~(a[i] ^ value))
+                            | (hasRight & ~(b[i] ^ value));
+        }
+        return out;
+    }
+
+    private static RowVector guarded(
+            CompiledExpr value, RowVector condition, boolean isTrue, RowBlock block)
+            throws IOException {
+        block.guard(condition, isTrue);
+        var result = value.of(block);
+        block.unguard();
+        return result;
+    }
+
+    static RowVector not(RowVector condition, RowVector out, int count) {
+        if (condition.isConstant()) {
+            return out.constant(count, condition.least() ^ 1);
+        }
+        long[] values = condition.longs();
+        long[] into = out.begin(count, 0, 1).longs();
+        for (int i = 0; i < count; i++) {
+            into[i] = values[i] ^ 1;
+        }
+        return ofOperands(out, condition, condition, count);
+    }
+
+    static RowVector isNull(RowVector values, RowVector out, int count) {
+        long[] valid = values.validity();
+        if (valid == null) {
+            return out.constant(count, 0);
+        }
+        long[] into = out.begin(count, 0, 1).longs();
+        for (int i = 0; i < count; i++) {
+            into[i] = valid[i] ^ 1;
+        }
+        return out;
+    }
+
+    static RowVector choose(
+            RowVector condition,
+            CompiledExpr first,
+            CompiledExpr second,
+            RowVector out,
+            RowBlock block)
+            throws IOException {
+        if (condition.least() == condition.most()) {
+            return (condition.least() == 1 ? first : second).of(block);
+        }
+        var left = guarded(first, condition, true, block);
+        var right = guarded(second, condition, false, block);
+        int count = block.count();
+        long[] chosen = condition.longs();
+        var _ =
+                out.begin(
+                        count,
+                        Math.min(left.least(), right.least()),
+                        Math.max(left.most(), right.most()));
+        if (out.isReal()) {
+            choose(chosen, left.doubles(), right.doubles(), out.doubles(), count);
+        } else {
+            choose(chosen, left.longs(), right.longs(), out.longs(), count);
+        }
+        if (left.validity() != null || right.validity() != null) {
+            long[] valid = out.ownValidity();
+            for (int i = 0; i < count; i++) {
+                valid[i] =
+                        (chosen[i] & (left.isNull(i) ? 0 : 1))
+                                | (~chosen[i] & (right.isNull(i) ? 0 : 1));
+            }
+        }
+        return out;
+    }
+
+    private static void choose(long[] chosen, long[] a, long[] b, long[] into, int count) {
+        for (int i = 0; i < count; i++) {
+            into[i] = b[i] ^ ((a[i] ^ b[i]) & -chosen[i]);
+        }
+    }
+
+    private static void choose(long[] chosen, double[] a, double[] b, double[] into, int count) {
+        for (int i = 0; i < count; i++) {
+            into[i] = chosen[i] == 1 ? a[i] : b[i];
+        }
+    }
+}

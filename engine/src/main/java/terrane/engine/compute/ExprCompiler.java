@@ -1,0 +1,179 @@
+package terrane.engine.compute;
+
+import terrane.core.ErrorCode;
+import terrane.core.HeapLimit;
+import terrane.core.TerraneException;
+import terrane.core.rows.Dictionary;
+import terrane.core.rows.TagBytes;
+import terrane.core.scan.RowExpr;
+import terrane.core.scan.RowExpr.Operation;
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.engine.series.SeriesRequest;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+
+/// Makes [CompiledExpr]s. Those of one compiler load each column once.
+final class ExprCompiler {
+    /// Of the distinct texts of a column by which rows are grouped.
+    private static final long TEXT_BYTES_MAX = HeapLimit.of(64L << 20, 64);
+
+    private final SeriesRequest request;
+    private final Map<Integer, CompiledExpr> columns = new HashMap<>();
+
+    ExprCompiler(SeriesRequest request) {
+        this.request = request;
+    }
+
+    Column column(int id) {
+        return request.schema().column(id).orElseThrow();
+    }
+
+    int timeId() {
+        return request.schema().timeIndex().id();
+    }
+
+    /// The place of a column in runs.
+    int place(int id) {
+        return request.place(id);
+    }
+
+    /// Whether an expression has one value for each series.
+    boolean readsOnlyTags(RowExpr expression) {
+        return expression.columnIds().allMatch(id -> column(id).semantic() == Column.Semantic.TAG);
+    }
+
+    /// @throws TerraneException.Rejected if its operands do not fit
+    CompiledExpr compile(RowExpr expression) {
+        return switch (expression) {
+            case RowExpr.Stored(int id) -> columns.computeIfAbsent(id, _ -> stored(column(id)));
+            case RowExpr.TextTest test -> {
+                check(column(test.columnId()).type().isText(), expression);
+                yield load(column(test.columnId()), TextMatcher.of(test));
+            }
+            case RowExpr.WholeValue(long value) -> constant(false, value);
+            case RowExpr.RealValue(double value) ->
+                    constant(true, Double.doubleToRawLongBits(value));
+            case RowExpr.NullValue(boolean isReal) -> {
+                var vector = new RowVector(isReal);
+                yield new CompiledExpr(isReal, block -> vector.nulls(block.count()));
+            }
+            case RowExpr.Narrowed(var value, long least, long most) -> {
+                var operand = compile(value);
+                check(!operand.isReal(), expression);
+                yield new CompiledExpr(
+                        false, block -> WholeLoops.narrowed(operand.of(block), least, most, block));
+            }
+            case RowExpr.Call call -> call(call);
+            case RowExpr.Given _ -> throw refused(expression);
+        };
+    }
+
+    static void check(boolean isValid, Object part) {
+        if (!isValid) {
+            throw refused(part);
+        }
+    }
+
+    private static TerraneException refused(Object part) {
+        return TerraneException.rejected(
+                ErrorCode.UNSUPPORTED, "this does not fit the region's columns: %s", part);
+    }
+
+    private static CompiledExpr constant(boolean isReal, long bits) {
+        var vector = new RowVector(isReal);
+        return new CompiledExpr(isReal, block -> vector.constant(block.count(), bits));
+    }
+
+    private CompiledExpr stored(Column column) {
+        var texts = new Dictionary();
+        return load(
+                column,
+                switch (column.type().physical()) {
+                    case LONG -> bytes -> whole(column.type(), bytes);
+                    case DOUBLE -> bytes -> Double.doubleToRawLongBits(TagBytes.toDouble(bytes));
+                    case BYTES ->
+                            bytes -> {
+                                if (texts.sizeBytes() > TEXT_BYTES_MAX) {
+                                    throw PieceWorker.tooLarge("groups");
+                                }
+                                return texts.code(bytes, 0, bytes.length);
+                            };
+                });
+    }
+
+    private static long whole(ColumnType type, byte[] tag) {
+        long value = TagBytes.toLong(type, tag);
+        if (value < 0 && type == ColumnType.UINT64) {
+            throw new ArithmeticException("an unsigned integer has 64 bits");
+        }
+        return value;
+    }
+
+    /// @param ofBytes converts a tag, or a text
+    private CompiledExpr load(Column column, ToLongFunction<byte[]> ofBytes) {
+        boolean isReal = column.type().physical() == ColumnType.Physical.DOUBLE;
+        if (column.semantic() != Column.Semantic.TAG) {
+            return new CompiledExpr(isReal, new ColumnLoader(column, place(column.id()), ofBytes));
+        }
+        var memo = new TagMemo(column.id(), ofBytes);
+        var vector = new RowVector(isReal);
+        return new CompiledExpr(isReal, block -> memo.apply(block, vector));
+    }
+
+    private CompiledExpr call(RowExpr.Call call) {
+        var operation = call.operation();
+        check(call.operands().size() == operation.operandCount(), call);
+        var operands = call.operands().stream().map(this::compile).toList();
+        var left = operands.get(operation == Operation.IF ? 1 : 0);
+        var right = operands.getLast();
+        boolean isReal = left.isReal();
+        check(isReal == right.isReal() && canTake(operation, operands.getFirst().isReal()), call);
+        var out = new RowVector(givesReals(operation, isReal));
+        return new CompiledExpr(
+                out.isReal(),
+                switch (operation) {
+                    case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER ->
+                            isReal
+                                    ? b ->
+                                            RealLoops.combine(
+                                                    operation, left.of(b), right.of(b), out, b)
+                                    : b ->
+                                            WholeLoops.combine(
+                                                    operation, left.of(b), right.of(b), out, b);
+                    case ABS, FLOOR, CEIL, ROUND, TO_REAL, TO_WHOLE ->
+                            isReal
+                                    ? b -> RealLoops.convert(operation, left.of(b), out, b)
+                                    : b -> WholeLoops.convert(operation, left.of(b), out, b);
+                    case LESS -> b -> ConditionLoops.less(left.of(b), right.of(b), out, b.count());
+                    case EQUAL ->
+                            b -> ConditionLoops.equal(left.of(b), right.of(b), out, b.count());
+                    case AND -> b -> ConditionLoops.and(left, right, out, b);
+                    case OR -> b -> ConditionLoops.or(left, right, out, b);
+                    case NOT -> b -> ConditionLoops.not(left.of(b), out, b.count());
+                    case IS_NULL -> b -> ConditionLoops.isNull(left.of(b), out, b.count());
+                    case IF ->
+                            b ->
+                                    ConditionLoops.choose(
+                                            operands.getFirst().of(b), left, right, out, b);
+                });
+    }
+
+    private static boolean canTake(Operation operation, boolean isReal) {
+        return switch (operation) {
+            case FLOOR, CEIL, ROUND, TO_WHOLE -> isReal;
+            case TO_REAL, AND, OR, NOT, IF -> !isReal;
+            case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER, ABS, LESS, EQUAL, IS_NULL -> true;
+        };
+    }
+
+    private static boolean givesReals(Operation operation, boolean takesReals) {
+        return switch (operation) {
+            case TO_REAL, FLOOR, CEIL, ROUND -> true;
+            case TO_WHOLE, LESS, EQUAL, AND, OR, NOT, IS_NULL -> false;
+            case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER, ABS, IF -> takesReals;
+        };
+    }
+}

@@ -1,0 +1,254 @@
+package terrane.engine.compute;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.PieceRequest.TimeSpans;
+import terrane.core.scan.RowExpr;
+import terrane.engine.series.RowCollector;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Keeps the first row and the partial aggregates of each group. Groups by tags and spans of time
+/// are stretches of a block, which are reduced at once. Only other keys need a look at each row.
+final class GroupOutput implements PieceOutput {
+    /// If the spans of a block are shorter on average, its rows are grouped one by one.
+    private static final int STRETCH_ROWS_MIN = 4;
+
+    /// More groups than these must have so many rows on average, or they save nothing.
+    private static final int GROUPS_MIN = 1 << 15;
+
+    private static final int GROUP_ROWS_MIN = 8;
+
+    /// Small integers of one key have a place of their own in [#recent].
+    private static final int RECENT_COUNT = 1_024;
+
+    /// The places in [#key]: the tags' number, the span, a bit for each null, then the other keys.
+    private static final int SPAN = 1;
+
+    private static final int NULLS = 2;
+    private static final int VALUES = 3;
+
+    private final List<CompiledExpr> tagKeys;
+    private final List<CompiledExpr> rowKeys;
+    private final Optional<TimeSpans> spans;
+    private final CompiledExpr times;
+    private final List<PartialStates> partials;
+    private final RowCollector rows;
+    private final long groupsMax;
+    private final KeyTable tagGroups;
+    private final KeyTable groups;
+    private final long[] tags;
+    private final long[] key;
+    private final RowVector[] values;
+
+    /// The rows of a block that count, their groups, and the places of those that begin a group.
+    private final int[] selected = new int[RowBlock.ROWS_MAX];
+
+    private final int[] groupOf = new int[RowBlock.ROWS_MAX];
+    private final int[] firsts = new int[RowBlock.ROWS_MAX];
+    private int firstCount;
+
+    /// By a value's distance from the least one of a block: 1 more than its group, or 0.
+    private final int[] recent = new int[RECENT_COUNT];
+
+    private int capacity;
+    private long rowCount;
+
+    GroupOutput(
+            PieceRequest.Shape.Grouped shape,
+            ExprCompiler compiler,
+            RowCollector rows,
+            int rowBytes) {
+        var keys =
+                shape.keys().stream().collect(Collectors.partitioningBy(compiler::readsOnlyTags));
+        this.tagKeys = keys.getOrDefault(true, List.of()).stream().map(compiler::compile).toList();
+        this.rowKeys = keys.getOrDefault(false, List.of()).stream().map(compiler::compile).toList();
+        this.spans = shape.spans();
+        ExprCompiler.check(
+                shape.keys().size() <= Long.SIZE && spans.stream().allMatch(s -> s.length() > 0),
+                shape);
+        this.times = compiler.compile(new RowExpr.Stored(compiler.timeId()));
+        this.partials =
+                shape.partials().stream().map(each -> PartialStates.of(each, compiler)).toList();
+        this.rows = rows;
+        this.groupsMax = PieceWorker.BYTES_MAX / (rowBytes + 32L * (1 + partials.size()));
+        this.tags = new long[1 + tagKeys.size()];
+        this.key = new long[VALUES + rowKeys.size()];
+        this.tagGroups = new KeyTable(tags.length);
+        this.groups = new KeyTable(key.length);
+        this.values = new RowVector[rowKeys.size()];
+    }
+
+    /// Also finds the number of the series' tags, for the blocks that follow.
+    @Override
+    public boolean wants(RowBlock series) throws IOException {
+        tags[0] = 0;
+        for (int i = 0; i < tagKeys.size(); i++) {
+            var tag = tagKeys.get(i).of(series);
+            tags[0] |= tag.isNull(0) ? 1L << i : 0;
+            tags[1 + i] = tag.isNull(0) ? 0 : tag.bits(0);
+        }
+        key[0] = tagGroups.number(tags);
+        if (tagGroups.size() > groupsMax) {
+            throw PieceWorker.tooLarge("groups");
+        }
+        // DISTINCT of tags needs one row of each group.
+        return !partials.isEmpty()
+                || !rowKeys.isEmpty()
+                || spans.isPresent()
+                || groups.find(key) < 0;
+    }
+
+    @Override
+    public void add(RowBlock block, long @Nullable [] passed) throws IOException {
+        rowCount += block.count();
+        for (var partial : partials) {
+            partial.load(block, passed);
+        }
+        for (int i = 0; i < values.length; i++) {
+            values[i] = rowKeys.get(i).of(block);
+        }
+        if (hasShortSpans(block)) {
+            addRows(block, passed, 0, block.count(), times.of(block).longs());
+        } else {
+            addSpans(block, passed);
+        }
+        if (firstCount > 0) {
+            rows.add(block.run(), firsts, firstCount);
+            firstCount = 0;
+        }
+    }
+
+    private boolean hasShortSpans(RowBlock block) throws IOException {
+        if (spans.isEmpty()) {
+            return false;
+        }
+        double length = (double) block.time(block.count() - 1) - (double) block.time(0);
+        return length / (double) spans.get().length() * STRETCH_ROWS_MIN > block.count();
+    }
+
+    private void addSpans(RowBlock block, long @Nullable [] passed) throws IOException {
+        int from = 0;
+        while (from < block.count()) {
+            int to = block.count();
+            if (spans.isPresent()) {
+                long time = block.time(from);
+                key[SPAN] = spans.get().of(time);
+                to = block.firstAfter(from, spans.get().last(time));
+            }
+            if (values.length == 0) {
+                addStretch(block, passed, from, to);
+            } else {
+                addRows(block, passed, from, to, null);
+            }
+            from = to;
+        }
+    }
+
+    private void addStretch(RowBlock block, long @Nullable [] passed, int from, int to) {
+        int first = from;
+        while (passed != null && first < to && passed[first] == 0) {
+            first++;
+        }
+        if (first < to) {
+            int group = group(block, first);
+            for (var partial : partials) {
+                partial.addStretch(group, first, to);
+            }
+        }
+    }
+
+    /// @param rowTimes null if all rows lie in the span of [#key]
+    private void addRows(
+            RowBlock block,
+            long @Nullable [] passed,
+            int from,
+            int to,
+            long @Nullable [] rowTimes) {
+        int count = 0;
+        for (int row = from; row < to; row++) {
+            selected[count] = row;
+            count += passed == null ? 1 : (int) passed[row];
+        }
+        if (rowTimes == null && hasFewValues(count)) {
+            findRecent(block, count);
+        } else {
+            for (int i = 0; i < count; i++) {
+                key[SPAN] =
+                        rowTimes == null
+                                ? key[SPAN]
+                                : spans.orElseThrow().of(rowTimes[selected[i]]);
+                groupOf[i] = groupOfRow(block, selected[i]);
+            }
+        }
+        for (var partial : partials) {
+            partial.addRows(selected, groupOf, count);
+        }
+    }
+
+    private boolean hasFewValues(int rowCount) {
+        if (values.length != 1 || values[0].isReal() || values[0].validity() != null) {
+            return false;
+        }
+        long width = values[0].most() - values[0].least();
+        return width >= 0 && width < Math.min(RECENT_COUNT, 8L * rowCount);
+    }
+
+    /// Looks each value up once.
+    private void findRecent(RowBlock block, int count) {
+        long[] all = values[0].longs();
+        long least = values[0].least();
+        Arrays.fill(recent, 0, (int) (values[0].most() - least) + 1, 0);
+        for (int i = 0; i < count; i++) {
+            int at = (int) (all[selected[i]] - least);
+            if (recent[at] == 0) {
+                recent[at] = 1 + groupOfRow(block, selected[i]);
+            }
+            groupOf[i] = recent[at] - 1;
+        }
+    }
+
+    private int groupOfRow(RowBlock block, int row) {
+        long nulls = 0;
+        for (int i = 0; i < values.length; i++) {
+            boolean isNull = values[i].isNull(row);
+            nulls |= isNull ? 1L << i : 0;
+            key[VALUES + i] = isNull ? 0 : values[i].bits(row);
+        }
+        key[NULLS] = nulls;
+        return group(block, row);
+    }
+
+    /// The group of [#key].
+    ///
+    /// @param row stands for the group if that is new
+    private int group(RowBlock block, int row) {
+        int known = groups.size();
+        int group = groups.number(key);
+        if (group < known) {
+            return group;
+        }
+        if (group >= groupsMax || (group > GROUPS_MIN && group > rowCount / GROUP_ROWS_MIN)) {
+            throw PieceWorker.tooLarge("groups");
+        }
+        firsts[firstCount++] = block.from() + row;
+        if (group == capacity) {
+            capacity = Math.max(64, 2 * capacity);
+            partials.forEach(partial -> partial.resize(capacity));
+        }
+        return group;
+    }
+
+    @Override
+    public PieceWorker.Found result() {
+        var columns = new ArrayList<>(rows.values());
+        partials.forEach(partial -> columns.addAll(partial.columns()));
+        return new PieceWorker.Found(groups.size(), columns);
+    }
+}

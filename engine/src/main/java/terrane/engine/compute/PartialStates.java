@@ -1,0 +1,282 @@
+package terrane.engine.compute;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.rows.ColumnValues;
+import terrane.core.scan.AggregateRequest;
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.PieceRequest.Reduction;
+import terrane.core.table.ColumnType;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/// One partial aggregate of all groups.
+final class PartialStates {
+    /// A block of smaller integers has a sum that fits.
+    private static final long SUMMAND_BOUND = Long.MAX_VALUE / RowBlock.ROWS_MAX;
+
+    private final Reduction reduction;
+    private final CompiledExpr first;
+    private final CompiledExpr last;
+
+    /// Of the block: both operands, and 1 for each row that counts, or null if all do.
+    private RowVector values = new RowVector(false);
+
+    private RowVector companions = values;
+    private long @Nullable [] counted;
+    private final long[] mask = new long[RowBlock.ROWS_MAX];
+    private final double[] gathered;
+
+    /// By group: how many values it has. For AT_MIN and AT_MAX, 1 if its value is null and else 2.
+    private long[] counts = new long[0];
+
+    /// By group: an integer, or the bits of a double. The mean for SPREAD.
+    private long[] results = new long[0];
+
+    /// By group: the sort key of an extreme, or the bits of the squared deviations.
+    private long[] seconds = new long[0];
+
+    private PartialStates(Reduction reduction, CompiledExpr first, CompiledExpr last) {
+        this.reduction = reduction;
+        this.first = first;
+        this.last = last;
+        this.gathered = new double[first.isReal() ? RowBlock.ROWS_MAX : 0];
+    }
+
+    static PartialStates of(PieceRequest.Partial partial, ExprCompiler compiler) {
+        var reduction = partial.reduction();
+        var operands = partial.operands().stream().map(compiler::compile).toList();
+        ExprCompiler.check(operands.size() == (isAt(reduction) ? 2 : 1), partial);
+        ExprCompiler.check(reduction != Reduction.SPREAD || operands.getFirst().isReal(), partial);
+        return new PartialStates(reduction, operands.getFirst(), operands.getLast());
+    }
+
+    private static boolean isAt(Reduction reduction) {
+        return reduction == Reduction.AT_MIN || reduction == Reduction.AT_MAX;
+    }
+
+    void resize(int groups) {
+        counts = Arrays.copyOf(counts, groups);
+        results = reduction == Reduction.COUNT ? counts : Arrays.copyOf(results, groups);
+        seconds =
+                reduction == Reduction.COUNT || reduction == Reduction.SUM
+                        ? seconds
+                        : Arrays.copyOf(seconds, groups);
+    }
+
+    /// Computes the operands for the calls that follow.
+    void load(RowBlock block, long @Nullable [] passed) throws IOException {
+        values = first.of(block);
+        companions = isAt(reduction) ? last.of(block) : values;
+        long[] valid = values.validity();
+        if (valid == null || passed == null) {
+            counted = valid == null ? passed : valid;
+            return;
+        }
+        for (int i = 0; i < block.count(); i++) {
+            mask[i] = valid[i] & passed[i];
+        }
+        counted = mask;
+    }
+
+    /// Adds neighbouring rows of one group.
+    void addStretch(int group, int from, int to) {
+        int count = counted == null ? to - from : (int) Sums.of(counted, from, to);
+        if (count == 0) {
+            return;
+        }
+        switch (reduction) {
+            case COUNT -> counts[group] += count;
+            case SUM -> {
+                if (values.isReal()) {
+                    addSum(
+                            group,
+                            count == to - from
+                                    ? Sums.of(values.doubles(), from, to)
+                                    : Sums.of(gather(from, to), 0, count),
+                            count);
+                } else {
+                    addSum(group, wholeSum(from, to, count), count);
+                }
+            }
+            case SPREAD -> {
+                boolean isAll = count == to - from;
+                addSpread(
+                        group,
+                        isAll ? values.doubles() : gather(from, to),
+                        isAll ? from : 0,
+                        count);
+            }
+            case MIN, MAX, AT_MIN, AT_MAX -> addExtreme(group, from, to, count);
+        }
+    }
+
+    /// Adds rows of any groups.
+    ///
+    /// @param groups by the places in `rows`
+    void addRows(int[] rows, int[] groups, int count) {
+        long[] valid = values.validity();
+        if (reduction == Reduction.COUNT) {
+            for (int i = 0; i < count; i++) {
+                counts[groups[i]] += valid == null ? 1 : valid[rows[i]];
+            }
+            return;
+        }
+        for (int i = 0; i < count; i++) {
+            if (valid == null || valid[rows[i]] == 1) {
+                addRow(groups[i], rows[i]);
+            }
+        }
+    }
+
+    private void addRow(int group, int row) {
+        if (reduction == Reduction.SPREAD) {
+            merge(group, 1, values.doubles()[row], 0);
+        } else if (reduction != Reduction.SUM) {
+            offer(group, values.sortKey(row), companions.bits(row), companions.isNull(row));
+        } else if (values.isReal()) {
+            addSum(group, values.doubles()[row], 1);
+        } else {
+            addSum(group, values.longs()[row], 1);
+        }
+    }
+
+    private void addSum(int group, long sum, int count) {
+        results[group] = Math.addExact(results[group], sum);
+        counts[group] += count;
+    }
+
+    private void addSum(int group, double sum, int count) {
+        results[group] = Double.doubleToRawLongBits(Double.longBitsToDouble(results[group]) + sum);
+        counts[group] += count;
+    }
+
+    private long wholeSum(int from, int to, int count) {
+        var page = values.page();
+        if (count == to - from && page != null) {
+            return page.result(
+                    AggregateRequest.Function.SUM,
+                    values.firstRow() + from,
+                    values.firstRow() + to);
+        }
+        if (!WholeLoops.isWithin(values, SUMMAND_BOUND)) {
+            return Sums.exact(values.longs(), counted, from, to);
+        }
+        return counted == null
+                ? Sums.of(values.longs(), from, to)
+                : Sums.of(values.longs(), counted, from, to);
+    }
+
+    /// The doubles that count, from place 0 on.
+    private double[] gather(int from, int to) {
+        long[] counting = Objects.requireNonNull(counted);
+        double[] all = values.doubles();
+        int count = 0;
+        for (int i = from; i < to; i++) {
+            gathered[count] = all[i];
+            count += (int) counting[i];
+        }
+        return gathered;
+    }
+
+    /// Equal values have exactly themselves as their mean, and no deviation.
+    private void addSpread(int group, double[] some, int from, int count) {
+        double mean = some[from] + Sums.ofDeviations(some, from, from + count, some[from]) / count;
+        merge(group, count, mean, Sums.ofSquaredDeviations(some, from, from + count, mean));
+    }
+
+    /// Chan, Golub and LeVeque's formula for the squared deviations of two sets.
+    private void merge(int group, long count, double mean, double squares) {
+        double known = (double) counts[group];
+        double share = count / (known + count);
+        double before = Double.longBitsToDouble(results[group]);
+        double distance = mean - before;
+        double sum =
+                Double.longBitsToDouble(seconds[group])
+                        + squares
+                        + known * share * distance * distance;
+        if (!Double.isFinite(sum)) {
+            throw new ArithmeticException("a variance is out of range");
+        }
+        results[group] = Double.doubleToRawLongBits(before + share * distance);
+        seconds[group] = Double.doubleToRawLongBits(sum);
+        counts[group] += count;
+    }
+
+    private boolean wantsLeast() {
+        return reduction == Reduction.MIN || reduction == Reduction.AT_MIN;
+    }
+
+    private void addExtreme(int group, int from, int to, int count) {
+        boolean wantsLeast = wantsLeast();
+        if (counts[group] > 0
+                && (wantsLeast
+                        ? values.least() > seconds[group]
+                        : values.most() < seconds[group])) {
+            return;
+        }
+        var page = values.page();
+        if (!isAt(reduction) && count == to - from && page != null && !values.isReal()) {
+            var function =
+                    wantsLeast ? AggregateRequest.Function.MIN : AggregateRequest.Function.MAX;
+            long extreme = page.result(function, values.firstRow() + from, values.firstRow() + to);
+            offer(group, extreme, extreme, false);
+            return;
+        }
+        int row =
+                values.isAscending() && count == to - from
+                        ? (wantsLeast ? from : to - 1)
+                        : extremeRow(from, to);
+        offer(group, values.sortKey(row), companions.bits(row), companions.isNull(row));
+    }
+
+    private int extremeRow(int from, int to) {
+        long flip = wantsLeast() ? 0 : -1;
+        long[] counting = counted;
+        long best = Long.MAX_VALUE;
+        int found = -1;
+        for (int row = from; row < to; row++) {
+            long key = values.sortKey(row) ^ flip;
+            if ((key < best || found < 0) && (counting == null || counting[row] == 1)) {
+                best = key;
+                found = row;
+            }
+        }
+        return found;
+    }
+
+    private void offer(int group, long key, long value, boolean isNull) {
+        if (counts[group] == 0 || (wantsLeast() ? key < seconds[group] : key > seconds[group])) {
+            seconds[group] = key;
+            results[group] = value;
+            counts[group] = isNull ? 1 : 2;
+        }
+    }
+
+    /// The results by group; null for a group without a value.
+    List<ColumnValues> columns() {
+        var numbers = new ColumnValues.Longs(0, ColumnType.INT64, Optional.empty(), counts);
+        return switch (reduction) {
+            case COUNT -> List.of(numbers);
+            case SUM -> List.of(column(results, 1));
+            case SPREAD -> List.of(numbers, column(results, 1), column(seconds, 1));
+            case MIN, MAX, AT_MIN, AT_MAX -> List.of(column(results, 2));
+        };
+    }
+
+    private ColumnValues column(long[] bits, int countMin) {
+        long[] valid = new long[Math.ceilDiv(counts.length, Long.SIZE)];
+        for (int group = 0; group < counts.length; group++) {
+            valid[group >> 6] |= counts[group] >= countMin ? 1L << group : 0;
+        }
+        if (!last.isReal()) {
+            return new ColumnValues.Longs(0, ColumnType.INT64, Optional.of(valid), bits);
+        }
+        double[] doubles = Arrays.stream(bits).mapToDouble(Double::longBitsToDouble).toArray();
+        return new ColumnValues.Doubles(0, ColumnType.FLOAT64, Optional.of(valid), doubles);
+    }
+}

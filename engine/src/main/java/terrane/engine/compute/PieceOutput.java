@@ -1,0 +1,27 @@
+package terrane.engine.compute;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.scan.TimeRange;
+
+import java.io.IOException;
+
+/// Keeps what a piece wants of the rows that pass its filters.
+interface PieceOutput {
+    /// @param passed 1 for each row that counts and 0 for the others; null if all do
+    void add(RowBlock block, long @Nullable [] passed) throws IOException;
+
+    /// Whether a row of some times could change the result.
+    default boolean wants(TimeRange times) {
+        return true;
+    }
+
+    /// Whether a row of a series could change the result.
+    ///
+    /// @param series has only its tags
+    default boolean wants(RowBlock series) throws IOException {
+        return true;
+    }
+
+    PieceWorker.Found result();
+}

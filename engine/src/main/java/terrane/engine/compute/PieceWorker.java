@@ -1,0 +1,153 @@
+package terrane.engine.compute;
+
+import terrane.core.ErrorCode;
+import terrane.core.HeapLimit;
+import terrane.core.TerraneException;
+import terrane.core.rows.ColumnValues;
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.PieceRequest.Shape;
+import terrane.core.scan.RowExpr;
+import terrane.core.scan.TimeRange;
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.engine.memtable.SeriesTable;
+import terrane.engine.series.RowCollector;
+import terrane.engine.series.SeriesRequest;
+import terrane.engine.series.SeriesRun;
+import terrane.engine.series.SortedSource;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// One thread's share of a [PieceRequest]: filters the rows that it gets, and passes them to a
+/// [PieceOutput].
+public final class PieceWorker {
+    /// One thread on each processor computes at a time, and together they take an eighth of the
+    /// heap.
+    static final long BYTES_MAX =
+            HeapLimit.of(64L << 20, 8 * Runtime.getRuntime().availableProcessors());
+
+    private final SeriesRequest series;
+    private final RowBlock block = new RowBlock();
+    private final Optional<CompiledExpr> onTags;
+    private final Optional<CompiledExpr> onRows;
+    private final PieceOutput output;
+    private long rowsRead;
+
+    /// The columns of the request, followed by those of its partial aggregates.
+    public record Found(int rowCount, List<ColumnValues> columns) {}
+
+    /// @param series has all columns that the request reads. Its conditions on fields may be
+    ///   ignored unless the request is for filtered rows
+    /// @param columns of the result
+    public PieceWorker(PieceRequest request, SeriesRequest series, List<Column> columns) {
+        this.series = series;
+        var compiler = new ExprCompiler(series);
+        this.onTags = all(request.filters().stream().filter(compiler::readsOnlyTags), compiler);
+        this.onRows =
+                all(
+                        request.filters().stream().filter(each -> !compiler.readsOnlyTags(each)),
+                        compiler);
+        var rows = new RowCollector(series, columns);
+        this.output =
+                switch (request.shape()) {
+                    case Shape.Grouped shape ->
+                            new GroupOutput(shape, compiler, rows, rowBytes(columns));
+                    case Shape.Top shape -> new TopOutput(shape, compiler, rows, rowBytes(columns));
+                    case Shape.Filtered _ ->
+                            new FilteredOutput(
+                                    series, request.rows().limit(), rows, rowBytes(columns));
+                };
+    }
+
+    private static Optional<CompiledExpr> all(Stream<RowExpr> conditions, ExprCompiler compiler) {
+        return conditions.reduce(RowExpr.Operation.AND::of).map(compiler::compile);
+    }
+
+    /// About what a row of the result takes while it is collected and sent.
+    private static int rowBytes(List<Column> columns) {
+        return 32
+                + columns.stream()
+                        .mapToInt(column ->
+                                column.semantic() == Column.Semantic.FIELD
+                                                && column.type().physical()
+                                                        == ColumnType.Physical.BYTES
+                                        ? 1_024
+                                        : 32)
+                        .sum();
+    }
+
+    static TerraneException tooLarge(String what) {
+        return TerraneException.rejected(
+                ErrorCode.UNSUPPORTED, "a piece has so many %s that DuckDB is faster", what);
+    }
+
+    /// Whether a row of some times could change the result.
+    public boolean wants(TimeRange times) {
+        return output.wants(times);
+    }
+
+    /// Adds rows that have no other versions.
+    ///
+    /// @param numbers of series
+    public void read(SortedSource source, int[] numbers, TimeRange times) throws IOException {
+        var run = new PageRun(source, series.columns());
+        for (int number : numbers) {
+            int row = source.firstRow(number);
+            int end = source.endRow(number);
+            if (row == end || !wants(run.series(), number)) {
+                continue;
+            }
+            if (times.from() > Long.MIN_VALUE) {
+                row = source.firstAtOrAfter(row, end, times.from());
+            }
+            if (times.to() < Long.MAX_VALUE) {
+                end = source.firstAtOrAfter(row, end, times.to() + 1);
+            }
+            while (row < end && output.wants(times)) {
+                row = run.moveTo(number, row, end);
+                add(run, 0);
+            }
+        }
+    }
+
+    /// Adds rows whose versions are merged.
+    public void add(SeriesRun run) throws IOException {
+        if (wants(run.series(), run.number())) {
+            for (int from = run.from(); from < run.to(); from += RowBlock.ROWS_MAX) {
+                add(run, from);
+            }
+        }
+    }
+
+    private boolean wants(SeriesTable.View view, int number) throws IOException {
+        block.moveTo(view, number);
+        return (onTags.isEmpty() || onTags.get().of(block).longs()[0] == 1) && output.wants(block);
+    }
+
+    private void add(SeriesRun run, int from) throws IOException {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("the query was cancelled");
+        }
+        block.moveTo(run, from);
+        rowsRead += block.count();
+        var passed = onRows.isEmpty() ? null : onRows.get().of(block);
+        if (passed == null || passed.least() == 1) {
+            output.add(block, null);
+        } else if (passed.most() == 1) {
+            block.guard(passed, true);
+            output.add(block, passed.longs());
+        }
+    }
+
+    public long rowsRead() {
+        return rowsRead;
+    }
+
+    public Found result() {
+        return output.result();
+    }
+}

@@ -1,0 +1,121 @@
+package terrane.engine.compute;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.rows.ColumnValues;
+import terrane.engine.memtable.SeriesTable;
+import terrane.engine.series.SeriesRequest;
+import terrane.engine.series.SeriesRun;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+
+/// The rows for which expressions are computed at once: a part of a run, numbered from 0.
+final class RowBlock {
+    /// The vectors of an expression then fit into the processor's nearest caches.
+    static final int ROWS_MAX = 1_024;
+
+    private @Nullable SeriesRun run;
+    private int from;
+    private int count;
+    private long serial;
+    private SeriesTable.View series = SeriesTable.View.selection(0, List.of());
+    private int number;
+
+    /// Only the rows count in which each of these vectors has the value at its place in `wanted`.
+    private final List<RowVector> guards = new ArrayList<>();
+
+    private final BitSet wanted = new BitSet();
+
+    /// Goes to a series, of which only the tags may be read.
+    void moveTo(SeriesTable.View view, int seriesNumber) {
+        series = view;
+        number = seriesNumber;
+        run = null;
+        count = 1;
+        serial++;
+        guards.clear();
+    }
+
+    /// @param first a place in the run's values
+    void moveTo(SeriesRun rows, int first) {
+        moveTo(rows.series(), rows.number());
+        run = rows;
+        from = first;
+        count = Math.min(ROWS_MAX, rows.to() - first);
+    }
+
+    SeriesTable.View series() {
+        return series;
+    }
+
+    int number() {
+        return number;
+    }
+
+    SeriesRun run() {
+        return Objects.requireNonNull(run);
+    }
+
+    /// The place of the first row in the run's values.
+    int from() {
+        return from;
+    }
+
+    int count() {
+        return count;
+    }
+
+    /// Changes with each move.
+    long serial() {
+        return serial;
+    }
+
+    long time(int row) throws IOException {
+        return run instanceof PageRun page
+                ? page.times().time(page.firstRow() + row)
+                : ((ColumnValues.Longs) run().values(SeriesRequest.TIME)).values()[from + row];
+    }
+
+    /// The first row from `row` on that is later than a time.
+    int firstAfter(int row, long time) throws IOException {
+        if (time == Long.MAX_VALUE) {
+            return count;
+        }
+        if (run instanceof PageRun page) {
+            int first = page.firstRow();
+            return page.times().firstAtOrAfter(first + row, first + count, time + 1) - first;
+        }
+        long[] times = ((ColumnValues.Longs) run().values(SeriesRequest.TIME)).values();
+        int end = row;
+        while (end < count && times[from + end] <= time) {
+            end++;
+        }
+        return end;
+    }
+
+    /// Until [#unguard], only the rows count in which a condition is true, or is not.
+    void guard(RowVector condition, boolean isTrue) {
+        wanted.set(guards.size(), isTrue);
+        guards.add(condition);
+    }
+
+    void unguard() {
+        guards.removeLast();
+    }
+
+    /// Ends the scan, unless the row does not count: a filter or a CASE may leave it out.
+    ///
+    /// @return a value for a row that does not count
+    long fail(int row) {
+        for (int i = 0; i < guards.size(); i++) {
+            if (guards.get(i).longs()[row] != (wanted.get(i) ? 1 : 0)) {
+                return 0;
+            }
+        }
+        throw new ArithmeticException("undefined or out of range");
+    }
+}

@@ -1,0 +1,236 @@
+package terrane.engine.compute;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.engine.series.TimePage;
+import terrane.engine.series.ValuePage;
+
+import java.util.Arrays;
+import java.util.Objects;
+
+/// The values of an expression in a [RowBlock]. It knows bounds of them, and fills its array only
+/// when that is asked for: bounds often decide a comparison, and prove that a sum fits.
+///
+/// The place of a null has some value within the bounds; in a condition it has 0.
+final class RowVector {
+    private final boolean isReal;
+    private final long[] longs;
+    private final double[] doubles;
+    private long[] ownValidity = new long[0];
+    private long @Nullable [] validity;
+    private int count;
+    private long least;
+    private long most;
+    private Pending pending = Pending.NOTHING;
+    private @Nullable ValuePage page;
+    private @Nullable TimePage times;
+    private int firstRow;
+
+    /// An integer or the bits of a double, and at how many places the array has it.
+    private long constant;
+
+    private int constantCount;
+
+    /// What has yet to be copied into the array.
+    private enum Pending {
+        NOTHING,
+        CONSTANT,
+        VALUES,
+        TIMES
+    }
+
+    RowVector(boolean isReal) {
+        this.isReal = isReal;
+        this.longs = new long[isReal ? 0 : RowBlock.ROWS_MAX];
+        this.doubles = new double[isReal ? RowBlock.ROWS_MAX : 0];
+    }
+
+    boolean isReal() {
+        return isReal;
+    }
+
+    /// Of doubles it is a [ValuePage#sortKey].
+    long least() {
+        return least;
+    }
+
+    long most() {
+        return most;
+    }
+
+    /// 1 for each row with a value and 0 for the others; null if all have one.
+    long @Nullable [] validity() {
+        return validity;
+    }
+
+    boolean isNull(int row) {
+        return validity != null && validity[row] == 0;
+    }
+
+    /// Whether all rows have one value, which is not null.
+    boolean isConstant() {
+        return least == most && validity == null;
+    }
+
+    /// Whether these are the times of the rows.
+    boolean isAscending() {
+        return times != null;
+    }
+
+    /// The page that has the values, if they are those of a column.
+    @Nullable ValuePage page() {
+        return page;
+    }
+
+    /// In [#page].
+    int firstRow() {
+        return firstRow;
+    }
+
+    long[] longs() {
+        if (pending != Pending.NOTHING) {
+            fill();
+        }
+        return longs;
+    }
+
+    double[] doubles() {
+        if (pending != Pending.NOTHING) {
+            fill();
+        }
+        return doubles;
+    }
+
+    /// An integer, or the bits of a double.
+    long bits(int row) {
+        if (pending == Pending.CONSTANT) {
+            return constant;
+        }
+        if (pending == Pending.TIMES) {
+            return Objects.requireNonNull(times).time(firstRow + row);
+        }
+        return isReal ? Double.doubleToRawLongBits(doubles()[row]) : longs()[row];
+    }
+
+    /// An integer in the order of the values.
+    long sortKey(int row) {
+        return isReal ? ValuePage.sortKey(doubles()[row]) : bits(row);
+    }
+
+    private void fill() {
+        if (pending == Pending.CONSTANT) {
+            fillConstant();
+        } else if (pending == Pending.TIMES) {
+            Objects.requireNonNull(times).read(firstRow, firstRow + count, longs);
+        } else if (isReal) {
+            var source = Objects.requireNonNull(page);
+            System.arraycopy(source.doubles(), firstRow - source.firstRow(), doubles, 0, count);
+        } else {
+            Objects.requireNonNull(page).read(firstRow, firstRow + count, longs);
+        }
+        pending = Pending.NOTHING;
+    }
+
+    private void fillConstant() {
+        if (constantCount < count && isReal) {
+            Arrays.fill(doubles, constantCount, count, Double.longBitsToDouble(constant));
+        } else if (constantCount < count) {
+            Arrays.fill(longs, constantCount, count, constant);
+        }
+        constantCount = Math.max(constantCount, count);
+    }
+
+    /// Begins new values without nulls, which the caller writes into the array.
+    RowVector begin(int rows, long lower, long upper) {
+        count = rows;
+        least = lower;
+        most = upper;
+        validity = null;
+        page = null;
+        times = null;
+        pending = Pending.NOTHING;
+        constantCount = 0;
+        return this;
+    }
+
+    /// As [#begin(int, long, long)], for values that may be anything.
+    RowVector begin(int rows) {
+        return begin(rows, Long.MIN_VALUE, Long.MAX_VALUE);
+    }
+
+    /// Finds the bounds of the integers in the array.
+    RowVector measure() {
+        long lower = Long.MAX_VALUE;
+        long upper = Long.MIN_VALUE;
+        for (int i = 0; i < count; i++) {
+            lower = Math.min(lower, longs[i]);
+            upper = Math.max(upper, longs[i]);
+        }
+        least = lower;
+        most = upper;
+        return this;
+    }
+
+    /// @param bits an integer, or the bits of a double
+    RowVector constant(int rows, long bits) {
+        int filled = bits == constant ? constantCount : 0;
+        long key = isReal ? ValuePage.sortKey(Double.longBitsToDouble(bits)) : bits;
+        begin(rows, key, key).pending = Pending.CONSTANT;
+        constant = bits;
+        constantCount = filled;
+        return this;
+    }
+
+    RowVector nulls(int rows) {
+        Arrays.fill(constant(rows, 0).ownValidity(), 0, rows, 0);
+        return this;
+    }
+
+    RowVector of(ValuePage values, int row, int rows) {
+        begin(rows, values.lowerBound(row, row + rows), values.upperBound(row, row + rows))
+                        .pending =
+                Pending.VALUES;
+        page = values;
+        firstRow = row;
+        if (values.hasNulls()) {
+            long[] valid = ownValidity();
+            for (int i = 0; i < rows; i++) {
+                valid[i] = values.isNull(row + i) ? 0 : 1;
+            }
+        }
+        return this;
+    }
+
+    /// @param row the first of some rows of one series
+    RowVector of(TimePage values, int row, int rows) {
+        begin(rows, values.time(row), values.time(row + rows - 1)).pending = Pending.TIMES;
+        times = values;
+        firstRow = row;
+        return this;
+    }
+
+    /// Gives it a [#validity], which the caller writes.
+    long[] ownValidity() {
+        if (ownValidity.length == 0) {
+            ownValidity = new long[RowBlock.ROWS_MAX];
+        }
+        validity = ownValidity;
+        return ownValidity;
+    }
+
+    /// Makes the rows null that are null in one of two others.
+    RowVector nullWhere(RowVector one, RowVector other) {
+        long[] first = one.validity;
+        long[] second = other.validity;
+        if (first == null && second == null) {
+            return this;
+        }
+        long[] left = Objects.requireNonNullElse(first, second);
+        long[] right = Objects.requireNonNullElse(second, first);
+        long[] valid = ownValidity();
+        for (int i = 0; i < count; i++) {
+            valid[i] = left[i] & right[i];
+        }
+        return this;
+    }
+}

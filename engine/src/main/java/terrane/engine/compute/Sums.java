@@ -1,0 +1,79 @@
+package terrane.engine.compute;
+
+import org.jspecify.annotations.Nullable;
+
+/// Adds up parts of arrays. Doubles go into four sums, because the processor adds these at once.
+final class Sums {
+    private Sums() {}
+
+    /// The caller knows that the sum fits.
+    static long of(long[] values, int from, int to) {
+        long sum = 0;
+        for (int i = from; i < to; i++) {
+            sum += values[i];
+        }
+        return sum;
+    }
+
+    /// @param counted 1 for each value that counts, and else 0
+    static long of(long[] values, long[] counted, int from, int to) {
+        long sum = 0;
+        for (int i = from; i < to; i++) {
+            sum += values[i] & -counted[i];
+        }
+        return sum;
+    }
+
+    /// @throws ArithmeticException if the sum does not fit
+    static long exact(long[] values, long @Nullable [] counted, int from, int to) {
+        long sum = 0;
+        for (int i = from; i < to; i++) {
+            sum = Math.addExact(sum, counted == null ? values[i] : values[i] & -counted[i]);
+        }
+        return sum;
+    }
+
+    static double of(double[] values, int from, int to) {
+        return ofDeviations(values, from, to, 0);
+    }
+
+    static double ofDeviations(double[] values, int from, int to, double origin) {
+        double a = 0;
+        double b = 0;
+        double c = 0;
+        double d = 0;
+        int i = from;
+        for (; i < to - 3; i += 4) {
+            a += values[i] - origin;
+            b += values[i + 1] - origin;
+            c += values[i + 2] - origin;
+            d += values[i + 3] - origin;
+        }
+        for (; i < to; i++) {
+            a += values[i] - origin;
+        }
+        return (a + b) + (c + d);
+    }
+
+    static double ofSquaredDeviations(double[] values, int from, int to, double origin) {
+        double a = 0;
+        double b = 0;
+        double c = 0;
+        double d = 0;
+        int i = from;
+        for (; i < to - 3; i += 4) {
+            a += square(values[i] - origin);
+            b += square(values[i + 1] - origin);
+            c += square(values[i + 2] - origin);
+            d += square(values[i + 3] - origin);
+        }
+        for (; i < to; i++) {
+            a += square(values[i] - origin);
+        }
+        return (a + b) + (c + d);
+    }
+
+    private static double square(double value) {
+        return value * value;
+    }
+}

@@ -1,0 +1,251 @@
+package terrane.engine.compute;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.rows.ColumnValues;
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.PieceRequest.SortKey;
+import terrane.core.scan.RowExpr;
+import terrane.core.scan.TimeRange;
+import terrane.engine.series.RowCollector;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.PriorityQueue;
+
+/// Keeps the first rows of an order. The last of them is a threshold: a block whose bounds cannot
+/// beat it is not read, and the other columns are read only for rows that have beaten it.
+final class TopOutput implements PieceOutput {
+    private static final byte[] NO_TEXT = new byte[0];
+
+    private final List<Key> keys;
+    private final int limit;
+    private final RowCollector rows;
+    private final int timeId;
+
+    /// Whether later rows of a run tend to be the better ones.
+    private final boolean isBackward;
+
+    /// The last one of the order comes first.
+    private final PriorityQueue<Candidate> best = new PriorityQueue<>((a, b) -> compare(b, a));
+
+    private final List<Candidate> entered = new ArrayList<>();
+    private Candidate next;
+
+    /// @param numbers empty for a text
+    /// @param tag present for a text that is a tag
+    /// @param place of a text that is a field
+    private record Key(
+            SortKey order, Optional<CompiledExpr> numbers, Optional<TagMemo> tag, int place) {
+        /// Makes the better value the less one.
+        long directed(long sortKey) {
+            return order.isDescending() ? ~sortKey : sortKey;
+        }
+    }
+
+    private static final class Candidate {
+        /// By key: 0 for a value, and -1 or 1 for a null that comes first or last.
+        final int[] ranks;
+
+        final long[] numbers;
+        final byte[][] texts;
+
+        /// In its block at first, and then in the collector; -1 once it is beaten.
+        int row;
+
+        Candidate(int keyCount) {
+            ranks = new int[keyCount];
+            numbers = new long[keyCount];
+            texts = new byte[keyCount][];
+            Arrays.fill(texts, NO_TEXT);
+        }
+    }
+
+    TopOutput(
+            PieceRequest.Shape.Top shape, ExprCompiler compiler, RowCollector rows, int rowBytes) {
+        if (2L * shape.count() * rowBytes > PieceWorker.BYTES_MAX) {
+            throw PieceWorker.tooLarge("rows");
+        }
+        this.keys = shape.keys().stream().map(key -> key(key, compiler)).toList();
+        this.limit = shape.count();
+        this.rows = rows;
+        this.timeId = compiler.timeId();
+        this.isBackward = shape.keys().stream().anyMatch(key -> isTime(key) && key.isDescending());
+        this.next = new Candidate(keys.size());
+    }
+
+    private static Key key(SortKey key, ExprCompiler compiler) {
+        if (key.value() instanceof RowExpr.Stored(int id) && compiler.column(id).type().isText()) {
+            int place = compiler.place(id);
+            var tag = Optional.of(new TagMemo(id, _ -> 0)).filter(_ -> place < 0);
+            return new Key(key, Optional.empty(), tag, place);
+        }
+        return new Key(key, Optional.of(compiler.compile(key.value())), Optional.empty(), -1);
+    }
+
+    private boolean isTime(SortKey key) {
+        return key.value() instanceof RowExpr.Stored(int id) && id == timeId;
+    }
+
+    private int compare(Candidate one, Candidate other) {
+        int order = 0;
+        for (int i = 0; order == 0 && i < keys.size(); i++) {
+            if (one.ranks[i] != 0 || other.ranks[i] != 0) {
+                order = one.ranks[i] - other.ranks[i];
+            } else if (keys.get(i).numbers().isPresent()) {
+                order = Long.compare(one.numbers[i], other.numbers[i]);
+            } else {
+                order = Arrays.compareUnsigned(one.texts[i], other.texts[i]);
+                order = keys.get(i).order().isDescending() ? -order : order;
+            }
+        }
+        return order;
+    }
+
+    @Override
+    public boolean wants(TimeRange times) {
+        if (best.size() < limit) {
+            return true;
+        }
+        return limit > 0
+                && !keys.isEmpty()
+                && (!isTime(keys.getFirst().order()) || canEnter(times.from(), times.to()));
+    }
+
+    /// The directed value of the first key that a row needs at least.
+    private long threshold() {
+        var last = best.size() < limit ? null : best.element();
+        if (last == null || last.ranks[0] > 0) {
+            return Long.MAX_VALUE;
+        }
+        return last.ranks[0] < 0 ? Long.MIN_VALUE : last.numbers[0];
+    }
+
+    /// Whether a first key between two bounds could be good enough.
+    private boolean canEnter(long least, long most) {
+        var first = keys.getFirst();
+        return Math.min(first.directed(least), first.directed(most)) <= threshold();
+    }
+
+    @Override
+    public void add(RowBlock block, long @Nullable [] passed) throws IOException {
+        var first = keys.isEmpty() ? Optional.<CompiledExpr>empty() : keys.getFirst().numbers();
+        var leading = first.isPresent() ? first.get().of(block) : null;
+        if (leading != null
+                && leading.validity() == null
+                && !canEnter(leading.least(), leading.most())) {
+            return;
+        }
+        var values = new RowVector[keys.size()];
+        for (int i = 0; i < values.length; i++) {
+            var numbers = keys.get(i).numbers();
+            values[i] = i == 0 || numbers.isEmpty() ? leading : numbers.get().of(block);
+        }
+        int step = isBackward ? -1 : 1;
+        int end = isBackward ? -1 : block.count();
+        int row = skip(leading, isBackward ? block.count() - 1 : 0, step, end);
+        while (row != end) {
+            if (passed == null || passed[row] == 1) {
+                offer(block, values, row);
+            }
+            row = skip(leading, row + step, step, end);
+        }
+        collect(block);
+    }
+
+    /// Passes over rows whose first key is worse than the threshold.
+    private int skip(@Nullable RowVector leading, int from, int step, int end) {
+        if (leading == null) {
+            return from;
+        }
+        long threshold = threshold();
+        long flip = keys.getFirst().directed(0);
+        int row = from;
+        if (!leading.isReal() && leading.validity() == null) {
+            long[] values = leading.longs();
+            while (row != end && (values[row] ^ flip) > threshold) {
+                row += step;
+            }
+            return row;
+        }
+        while (row != end && !leading.isNull(row) && (leading.sortKey(row) ^ flip) > threshold) {
+            row += step;
+        }
+        return row;
+    }
+
+    private void offer(RowBlock block, @Nullable RowVector[] values, int row) throws IOException {
+        for (int i = 0; i < values.length; i++) {
+            var key = keys.get(i);
+            boolean isNull;
+            if (key.numbers().isPresent()) {
+                var vector = Objects.requireNonNull(values[i]);
+                isNull = vector.isNull(row);
+                next.numbers[i] = key.directed(vector.sortKey(row));
+            } else {
+                byte[] text = text(key, block, row);
+                isNull = text == null;
+                next.texts[i] = text == null ? NO_TEXT : text;
+            }
+            next.ranks[i] = !isNull ? 0 : key.order().hasNullsFirst() ? -1 : 1;
+        }
+        if (best.size() == limit) {
+            if (compare(next, best.element()) >= 0) {
+                return;
+            }
+            best.remove().row = -1;
+        }
+        next.row = row;
+        best.add(next);
+        entered.add(next);
+        next = new Candidate(values.length);
+    }
+
+    private static byte @Nullable [] text(Key key, RowBlock block, int row) throws IOException {
+        if (key.tag().isPresent()) {
+            return key.tag().get().value(block);
+        }
+        var texts = (ColumnValues.Bytes) block.run().values(key.place());
+        int at = block.from() + row;
+        return texts.isNull(at) ? null : texts.dictionary()[texts.codes()[at]];
+    }
+
+    /// Reads the columns of the block's rows that are still among the best.
+    private void collect(RowBlock block) throws IOException {
+        int[] places = new int[entered.size()];
+        int count = 0;
+        for (var candidate : entered) {
+            if (candidate.row >= 0) {
+                places[count] = block.from() + candidate.row;
+                candidate.row = rows.count() + count++;
+            }
+        }
+        entered.clear();
+        if (count > 0) {
+            rows.add(block.run(), places, count);
+        }
+        if (rows.count() > 2 * limit + RowBlock.ROWS_MAX) {
+            forgetBeaten();
+        }
+    }
+
+    private void forgetBeaten() {
+        int[] order = new int[best.size()];
+        int count = 0;
+        for (var candidate : best) {
+            order[count] = candidate.row;
+            candidate.row = count++;
+        }
+        rows.keep(order);
+    }
+
+    @Override
+    public PieceWorker.Found result() {
+        forgetBeaten();
+        return new PieceWorker.Found(rows.count(), rows.values());
+    }
+}

@@ -1,0 +1,152 @@
+package terrane.engine.compute;
+
+import terrane.core.scan.RowExpr.Operation;
+import terrane.engine.series.ValuePage;
+
+/// Arithmetic over vectors of integers. Where their bounds rule an overflow out, the loops have no
+/// branch, and the JVM computes several rows with one instruction.
+final class WholeLoops {
+    /// The sum or difference of two smaller numbers fits.
+    private static final long HALF = 1L << 62;
+
+    /// The product of two smaller numbers fits.
+    private static final long ROOT = 1L << 31;
+
+    private WholeLoops() {}
+
+    /// Whether all values lie between two bounds of this size.
+    static boolean isWithin(RowVector values, long bound) {
+        return values.least() > -bound && values.most() < bound;
+    }
+
+    /// Whether the difference of any two values fits.
+    static boolean canSubtract(RowVector left, RowVector right) {
+        return isWithin(left, HALF) && isWithin(right, HALF);
+    }
+
+    static RowVector combine(
+            Operation operation, RowVector left, RowVector right, RowVector out, RowBlock block) {
+        int count = block.count();
+        long[] a = left.longs();
+        long[] b = right.longs();
+        if (operation == Operation.ADD && canSubtract(left, right)) {
+            add(
+                    a,
+                    b,
+                    out.begin(count, left.least() + right.least(), left.most() + right.most())
+                            .longs(),
+                    count);
+        } else if (operation == Operation.SUBTRACT && canSubtract(left, right)) {
+            subtract(
+                    a,
+                    b,
+                    out.begin(count, left.least() - right.most(), left.most() - right.least())
+                            .longs(),
+                    count);
+        } else if (operation == Operation.MULTIPLY
+                && isWithin(left, ROOT)
+                && isWithin(right, ROOT)) {
+            long bound = magnitude(left) * magnitude(right);
+            multiply(a, b, out.begin(count, -bound, bound).longs(), count);
+        } else if (operation == Operation.DIVIDE && right.least() > 0) {
+            divide(
+                    a,
+                    b,
+                    out.begin(count, Math.min(0, left.least()), Math.max(0, left.most())).longs(),
+                    count);
+        } else {
+            return checked(operation, a, b, out.begin(count).nullWhere(left, right), block);
+        }
+        return out.nullWhere(left, right);
+    }
+
+    private static long magnitude(RowVector values) {
+        return Math.max(-values.least(), values.most());
+    }
+
+    private static void add(long[] a, long[] b, long[] into, int count) {
+        for (int i = 0; i < count; i++) {
+            into[i] = a[i] + b[i];
+        }
+    }
+
+    private static void subtract(long[] a, long[] b, long[] into, int count) {
+        for (int i = 0; i < count; i++) {
+            into[i] = a[i] - b[i];
+        }
+    }
+
+    private static void multiply(long[] a, long[] b, long[] into, int count) {
+        for (int i = 0; i < count; i++) {
+            into[i] = a[i] * b[i];
+        }
+    }
+
+    private static void divide(long[] a, long[] b, long[] into, int count) {
+        for (int i = 0; i < count; i++) {
+            into[i] = a[i] / b[i];
+        }
+    }
+
+    private static RowVector checked(
+            Operation operation, long[] a, long[] b, RowVector out, RowBlock block) {
+        long[] into = out.longs();
+        for (int i = 0; i < block.count(); i++) {
+            long x = a[i];
+            long y = b[i];
+            if (out.isNull(i)) {
+                into[i] = 0;
+                continue;
+            }
+            into[i] =
+                    switch (operation) {
+                        case ADD -> ((x ^ (x + y)) & (y ^ (x + y))) < 0 ? block.fail(i) : x + y;
+                        case SUBTRACT -> ((x ^ y) & (x ^ (x - y))) < 0 ? block.fail(i) : x - y;
+                        case MULTIPLY ->
+                                Math.multiplyHigh(x, y) != (x * y) >> 63 ? block.fail(i) : x * y;
+                        case DIVIDE ->
+                                y == 0 || (y == -1 && x == Long.MIN_VALUE) ? block.fail(i) : x / y;
+                        // DuckDB refuses the least value of each type with -1.
+                        case REMAINDER -> y == 0 || (y == -1 && x < 0) ? block.fail(i) : x % y;
+                        default -> throw new IllegalArgumentException(operation.name());
+                    };
+        }
+        return out.measure();
+    }
+
+    /// @param operation ABS or TO_REAL
+    static RowVector convert(Operation operation, RowVector values, RowVector out, RowBlock block) {
+        int count = block.count();
+        long[] from = values.longs();
+        if (operation == Operation.TO_REAL) {
+            long least = ValuePage.sortKey((double) values.least());
+            double[] into =
+                    out.begin(count, least, ValuePage.sortKey((double) values.most())).doubles();
+            for (int i = 0; i < count; i++) {
+                into[i] = (double) from[i];
+            }
+            return out.nullWhere(values, values);
+        }
+        long[] into = out.begin(count).longs();
+        for (int i = 0; i < count; i++) {
+            into[i] =
+                    from[i] == Long.MIN_VALUE && !values.isNull(i)
+                            ? block.fail(i)
+                            : Math.abs(from[i]);
+        }
+        return out.measure().nullWhere(values, values);
+    }
+
+    static RowVector narrowed(RowVector values, long least, long most, RowBlock block) {
+        if (values.least() >= least && values.most() <= most) {
+            return values;
+        }
+        long[] all = values.longs();
+        for (int i = 0; i < block.count(); i++) {
+            if ((all[i] < least || all[i] > most) && !values.isNull(i)) {
+                var _ = block.fail(i);
+            }
+        }
+        return values;
+    }
+}

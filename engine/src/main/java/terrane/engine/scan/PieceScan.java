@@ -1,0 +1,280 @@
+package terrane.engine.scan;
+
+import org.apache.arrow.memory.BufferAllocator;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.TimeRange;
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.core.table.MergeMode;
+import terrane.engine.aggregate.SourceSeparation;
+import terrane.engine.compute.PieceWorker;
+import terrane.engine.index.SeriesFilter;
+import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.region.RegionEngine;
+import terrane.engine.region.SourceFile;
+import terrane.engine.series.DataFileIndexCache.DataFileIndex;
+import terrane.engine.series.DataFileRows;
+import terrane.engine.series.FileCaches;
+import terrane.engine.series.MemtableRows;
+import terrane.engine.series.SeriesRequest;
+import terrane.engine.series.SeriesSelector;
+import terrane.engine.series.SeriesSlice;
+import terrane.engine.series.SliceReader;
+import terrane.engine.series.WantedSeries;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Answers one [PieceRequest]: divides the region into tasks, which several threads take one by
+/// one. Sources with one version of each row are read from their pages, and the others are merged.
+final class PieceScan {
+    /// About so many rows make a task: few enough that all threads end at about the same time.
+    private static final int TASK_ROWS = 1 << 17;
+
+    private static final int PART_ROWS = 1 << 15;
+
+    private final PieceRequest request;
+    private final RegionEngine.RegionSources region;
+    private final FileCaches files;
+    private final BufferAllocator allocator;
+    private final List<Column> columns;
+    private final SeriesRequest series;
+    private final WantedSeries wanted;
+    private final List<Task> tasks = new ArrayList<>();
+    private final AtomicInteger next = new AtomicInteger();
+
+    /// About how many rows the tasks have.
+    private long rowCount;
+
+    private interface Reading {
+        void read(PieceWorker worker) throws IOException;
+    }
+
+    private record Task(TimeRange times, Reading reading) {}
+
+    PieceScan(
+            PieceRequest request,
+            RegionEngine.RegionSources region,
+            FileCaches files,
+            BufferAllocator allocator) {
+        this.request = request;
+        this.region = region;
+        this.files = files;
+        this.allocator = allocator;
+        var read = request.columns();
+        var _ = RowScanner.columns(read, region.schema());
+        this.columns = RowScanner.columns(request.rows(), region.schema());
+        this.series = SeriesRequest.of(read, region.schema());
+        this.wanted = new WantedSeries(SeriesSelector.of(series, files));
+    }
+
+    /// Makes the tasks.
+    ///
+    /// @return [#threadCount]
+    int plan() throws IOException {
+        var direct = new DirectParts(this::addDirect);
+        for (var part :
+                Overlap.groups(request.rows().times(), region.files(), region.memtables())) {
+            if (isDirect(part)) {
+                direct.add(part);
+            } else {
+                RowScanner.slices(part, region.memtables(), RowScanner.MEMTABLE_ROWS)
+                        .forEach(this::addMerged);
+            }
+        }
+        direct.end();
+        if (request.shape() instanceof PieceRequest.Shape.Top(var keys, int _)
+                && keys.stream().findFirst().filter(key -> key.isDescending()).isPresent()) {
+            tasks.sort(Comparator.comparingLong((Task task) -> task.times().to()).reversed());
+        } else {
+            tasks.sort(Comparator.comparingLong(task -> task.times().from()));
+        }
+        return threadCount();
+    }
+
+    /// How many threads should call [#work].
+    int threadCount() {
+        int processors = Runtime.getRuntime().availableProcessors();
+        return Math.clamp(Math.min(tasks.size(), rowCount / TASK_ROWS), 1, processors);
+    }
+
+    private boolean isDirect(Overlap.Group part) throws IOException {
+        var memtables = part.memtables().stream().sorted().map(region.memtables()::get).toList();
+        boolean hasTexts =
+                series.columns().stream()
+                        .anyMatch(c -> c.type().physical() == ColumnType.Physical.BYTES);
+        // Memtables of metrics are not sorted into blocks.
+        boolean hasRecords = !memtables.isEmpty() && SeriesFilter.hasLabels(region.schema());
+        if (hasTexts
+                || hasRecords
+                || part.hasDeletes(region.memtables())
+                || !memtables.stream().allMatch(MemtableSnapshot::isUnique)) {
+            return false;
+        }
+        for (var file : part.files()) {
+            var footer = index(file).footer();
+            if (!series.columns().stream().allMatch(c -> DataFileRows.hasAsItIs(footer, c))) {
+                return false;
+            }
+        }
+        var dataFiles = part.files().stream().map(AggregateScanner::local).toList();
+        return region.schema().mergeMode() == MergeMode.APPEND
+                || part.isUnique(region.memtables())
+                || new SourceSeparation(region.schema(), files.pages())
+                        .holds(dataFiles, memtables, wanted.selector());
+    }
+
+    private DataFileIndex index(SourceFile file) throws IOException {
+        return wanted.selector().index(file.file().name(), file.path());
+    }
+
+    private void addDirect(Object source, TimeRange times) throws IOException {
+        if (source instanceof SourceFile file) {
+            addFile(file, times);
+            return;
+        }
+        var memtable = region.memtables().get((int) source);
+        int[] numbers = wanted.of(memtable.series()).stream().toArray();
+        if (numbers.length == 0) {
+            return;
+        }
+        for (var part : MemtableRows.parts(memtable, times)) {
+            var own = intersection(times, part.records().times());
+            if (!part.isBlock()) {
+                addMerged(new SeriesSlice(own, List.of(), List.of(part.records()), false));
+                continue;
+            }
+            rowCount += part.records().rowCount() * numbers.length / memtable.series().count();
+            tasks.add(
+                    new Task(
+                            own,
+                            worker -> {
+                                try (var rows = part.rows(region.schema(), files.pages())) {
+                                    worker.read(rows, numbers, times);
+                                }
+                            }));
+        }
+    }
+
+    private static TimeRange intersection(TimeRange one, TimeRange other) {
+        return new TimeRange(Math.max(one.from(), other.from()), Math.min(one.to(), other.to()));
+    }
+
+    private void addFile(SourceFile file, TimeRange times) throws IOException {
+        var index = index(file);
+        int[] numbers = wanted.of(index.series()).stream().toArray();
+        int timeId = region.schema().timeIndex().id();
+        var all = file.file().times();
+        var range = intersection(times, all).equals(all) ? TimeRange.ALL : times;
+        int from = 0;
+        while (from < numbers.length) {
+            int to = from;
+            long rows = 0;
+            for (; to < numbers.length && rows < TASK_ROWS; to++) {
+                rows += index.index().endRow(numbers[to]) - index.index().firstRow(numbers[to]);
+            }
+            int[] some = Arrays.copyOfRange(numbers, from, to);
+            tasks.add(
+                    new Task(
+                            times,
+                            worker -> {
+                                try (var source =
+                                        new DataFileRows(
+                                                file.file().name(),
+                                                file.path(),
+                                                index,
+                                                timeId,
+                                                files.pages())) {
+                                    worker.read(source, some, range);
+                                }
+                            }));
+            rowCount += rows;
+            from = to;
+        }
+    }
+
+    /// Each task opens the slice anew, so it has one for each processor at most.
+    private void addMerged(SeriesSlice slice) {
+        long rows =
+                slice.files().stream().mapToLong(file -> file.file().rowCount()).sum()
+                        + slice.memtables().stream().mapToLong(MemtableSnapshot::rowCount).sum();
+        boolean hasAllSeries = series.tagConditions().isEmpty();
+        int processors = Runtime.getRuntime().availableProcessors();
+        int shares =
+                slice.hasBlocks() && hasAllSeries ? Math.clamp(rows / TASK_ROWS, 1, processors) : 1;
+        rowCount += rows;
+        for (int i = 0; i < shares; i++) {
+            int share = i;
+            tasks.add(new Task(slice.times(), worker -> merge(slice, share, shares, worker)));
+        }
+    }
+
+    private void merge(SeriesSlice slice, long share, int shares, PieceWorker worker)
+            throws IOException {
+        var own = new WantedSeries(SeriesSelector.of(series, files));
+        try (var reader = SliceReader.open(series, slice, own, files)) {
+            if (shares > 1) {
+                int count = reader.part(0, Long.MAX_VALUE / 2).map(SliceReader.Part::to).orElse(0);
+                int from = (int) (count * share / shares);
+                reader.select(
+                        new SliceReader.Part(slice, from, (int) (count * (share + 1) / shares), 0));
+            }
+            for (var run = reader.next();
+                    run.isPresent() && worker.wants(slice.times());
+                    run = reader.next()) {
+                worker.add(run.get());
+            }
+        }
+    }
+
+    /// Takes tasks until none is left. An interrupt ends it.
+    ///
+    /// @return what this thread has found
+    List<ScanPart> work() throws IOException {
+        try {
+            var worker = new PieceWorker(request, series, columns);
+            for (int i = next.getAndIncrement(); i < tasks.size(); i = next.getAndIncrement()) {
+                if (worker.wants(tasks.get(i).times())) {
+                    tasks.get(i).reading().read(worker);
+                }
+            }
+            region.rowsRead().add(worker.rowsRead());
+            return parts(worker.result());
+        } catch (ArithmeticException e) {
+            throw new TerraneException.Rejected(
+                    ErrorCode.UNSUPPORTED, "a value is undefined, or too large for its type", e);
+        } finally {
+            next.set(tasks.size()); // if this thread has failed, the others stop too
+        }
+    }
+
+    private List<ScanPart> parts(PieceWorker.Found found) throws IOException {
+        // As fields, tags have no dictionary, so that the frontend can put parts together.
+        var all = new ArrayList<Column>();
+        for (var values : found.columns()) {
+            int id = all.size();
+            all.add(new Column(id, "c" + id, values.type(), Column.Semantic.FIELD, true));
+        }
+        var parts = new ArrayList<ScanPart>();
+        int rows = PART_ROWS;
+        int from = 0;
+        while (from < found.rowCount()) {
+            int count = Math.min(rows, found.rowCount() - from);
+            byte[] arrow = ArrowRows.encode(allocator, all, found.columns(), from, count);
+            if (arrow.length > 2 * ScanParts.PART_BYTES_MAX && count > 1) {
+                rows = count / 2;
+            } else {
+                parts.add(new ScanPart(count, arrow));
+                from += count;
+            }
+        }
+        return parts;
+    }
+}

@@ -1,0 +1,26 @@
+package terrane.query.execute;
+
+import terrane.query.plan.CutSelect;
+
+import java.util.List;
+import java.util.Optional;
+
+/// Has the regions compute pieces. Those of one call share a snapshot in each region.
+public interface PieceSource {
+    /// Sends the first requests, and does not wait for them.
+    ///
+    /// @param pieces whose requests need no more constants
+    Parts compute(List<CutSelect.Piece> pieces) throws InterruptedException;
+
+    /// @param piece its place in the list
+    /// @param arrow an Arrow IPC stream without dictionaries
+    record Part(int piece, byte[] arrow) {}
+
+    interface Parts extends AutoCloseable {
+        /// @return empty at the end
+        Optional<Part> next() throws InterruptedException;
+
+        @Override
+        void close();
+    }
+}

@@ -1,0 +1,114 @@
+package terrane.query.plan;
+
+import terrane.core.Quoting;
+import terrane.core.scan.PieceRequest.Shape;
+import terrane.core.scan.RowExpr;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Describes a piece for EXPLAIN. Times and decimals appear as the integers that the scan compares.
+public record PieceText(CutSelect.Piece piece) {
+    @Override
+    public String toString() {
+        var request = piece.request();
+        String shape =
+                switch (request.shape()) {
+                    case Shape.Grouped grouped -> groups(grouped);
+                    case Shape.Top(var keys, int count) ->
+                            "the first %d rows%s"
+                                    .formatted(
+                                            count,
+                                            list(
+                                                    " by ",
+                                                    keys.stream()
+                                                            .map(key ->
+                                                                    text(key.value())
+                                                                            + (key.isDescending()
+                                                                                    ? " DESC"
+                                                                                    : ""))));
+                    case Shape.Filtered _ -> "rows";
+                };
+        var filters =
+                request.filters().stream().map(this::text).collect(Collectors.joining(" AND "));
+        return "%s: %s of %s%s"
+                .formatted(
+                        piece.relation(),
+                        shape,
+                        piece.table().name().table(),
+                        filters.isEmpty() ? "" : " where " + filters);
+    }
+
+    private String groups(Shape.Grouped shape) {
+        long units = piece.table().schema().timeIndex().type().unitsPerSecond();
+        var spans =
+                shape.spans().stream()
+                        .map(each -> Duration.ofSeconds(each.length()).dividedBy(units))
+                        .map(length ->
+                                "spans of "
+                                        + length.toString().substring(2).toLowerCase(Locale.ROOT));
+        var partials =
+                shape.partials().stream()
+                        .map(each -> call(each.reduction().name(), each.operands()));
+        return "groups"
+                + list(" by ", Stream.concat(shape.keys().stream().map(this::text), spans))
+                + list(" with ", partials);
+    }
+
+    private static String list(String before, Stream<String> items) {
+        String text = items.collect(Collectors.joining(", "));
+        return text.isEmpty() ? "" : before + text;
+    }
+
+    private String call(String name, List<RowExpr> operands) {
+        return name.toLowerCase(Locale.ROOT) + list("(", operands.stream().map(this::text)) + ")";
+    }
+
+    private String text(RowExpr expression) {
+        return switch (expression) {
+            case RowExpr.Call(var operation, var operands) ->
+                    symbol(operation)
+                            .map(symbol ->
+                                    "(%s %s %s)"
+                                            .formatted(
+                                                    text(operands.getFirst()),
+                                                    symbol,
+                                                    text(operands.getLast())))
+                            .orElseGet(() -> call(operation.name(), operands));
+            case RowExpr.Narrowed narrowed -> text(narrowed.value());
+            case RowExpr.TextTest(int id, var relation, var texts) ->
+                    "(%s %s%s)"
+                            .formatted(
+                                    name(id),
+                                    relation,
+                                    list(" ", texts.stream().map(Quoting::text)));
+            case RowExpr.Stored(int id) -> name(id);
+            case RowExpr.Given(int index) -> "$" + (index + 1);
+            case RowExpr.NullValue _ -> "NULL";
+            case RowExpr.RealValue(double value) -> Double.toString(value);
+            case RowExpr.WholeValue(long value) -> Long.toString(value);
+        };
+    }
+
+    private static Optional<String> symbol(RowExpr.Operation operation) {
+        return switch (operation) {
+            case ADD -> Optional.of("+");
+            case SUBTRACT -> Optional.of("-");
+            case MULTIPLY -> Optional.of("*");
+            case DIVIDE -> Optional.of("/");
+            case REMAINDER -> Optional.of("%");
+            case LESS -> Optional.of("<");
+            case EQUAL -> Optional.of("=");
+            case AND, OR -> Optional.of(operation.name());
+            case ABS, FLOOR, CEIL, ROUND, TO_REAL, TO_WHOLE, NOT, IS_NULL, IF -> Optional.empty();
+        };
+    }
+
+    private String name(int columnId) {
+        return piece.table().schema().column(columnId).orElseThrow().name();
+    }
+}

@@ -1,0 +1,368 @@
+package terrane.query.sql.cut;
+
+import static terrane.query.plan.OtherQueryException.unless;
+
+import terrane.core.scan.PieceRequest.Partial;
+import terrane.core.scan.PieceRequest.Reduction;
+import terrane.core.scan.RowExpr;
+import terrane.core.scan.RowExpr.Operation;
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.duckdb.function.PartialFunctions;
+import terrane.query.plan.CutSelect;
+import terrane.query.plan.OtherQueryException;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+import terrane.query.sql.tree.SqlNodes;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/// Divides the aggregates of one SELECT into partial ones of the scan, and expressions by which
+/// DuckDB combines these.
+final class AggregateCut {
+    /// Their result is the same if a row is repeated, so one row of each group is enough.
+    private static final Set<String> IDEMPOTENT =
+            Set.of(
+                    "min",
+                    "max",
+                    "bool_and",
+                    "bool_or",
+                    "bit_and",
+                    "bit_or",
+                    "approx_count_distinct");
+
+    /// Stands in SQL for an operand that DuckDB computes from the row of a group.
+    private static final String VALUE = "__value";
+
+    private final FlatRelation relation;
+    private final CutScope scope;
+    private final RowExprBuilder builder;
+    private final GroupKeys keys;
+    private final UnaryOperator<Expr> resolve;
+    private final SequencedMap<Partial, Integer> firstColumns = new LinkedHashMap<>();
+    private final List<ColumnType> types = new ArrayList<>();
+
+    /// @param resolve makes a resolved expression of one in the SELECT
+    AggregateCut(
+            FlatRelation relation,
+            CutScope scope,
+            RowExprBuilder builder,
+            GroupKeys keys,
+            UnaryOperator<Expr> resolve) {
+        this.relation = relation;
+        this.scope = scope;
+        this.builder = builder;
+        this.keys = keys;
+        this.resolve = resolve;
+    }
+
+    List<Partial> partials() {
+        return List.copyOf(firstColumns.keySet());
+    }
+
+    /// Of the columns of the partial aggregates.
+    List<ColumnType> types() {
+        return types;
+    }
+
+    /// @return what takes the place of a call; empty if it stays
+    Optional<Expr> cut(Expr written) {
+        var call = resolve.apply(written);
+        call.operands().forEach(scope::checkPure);
+        unless(!call.node().has("export_state"), "it exports a state");
+        boolean isDistinct = call.node().path("distinct").asBoolean(false);
+        if (isDistinct || (IDEMPOTENT.contains(call.function()) && !isExtremeOfRows(call))) {
+            call.operands().forEach(keys::require);
+            return Optional.empty();
+        }
+        return Optional.of(new Division(written, call).combined());
+    }
+
+    private boolean isExtremeOfRows(Expr call) {
+        return call.function().matches("min|max")
+                && call.arguments().size() == 1
+                && !keys.hasOnlyTags(call.argument(0))
+                && canCompute(call.argument(0));
+    }
+
+    private boolean canCompute(Expr value) {
+        return builder.attempt(() -> builder.build(value), _ -> {}).isPresent();
+    }
+
+    /// Of one call.
+    private final class Division {
+        private final Expr written;
+        private final Expr call;
+        private final Optional<RowExpr> filter;
+
+        /// What stands for [#VALUE].
+        private Optional<Expr> kept = Optional.empty();
+
+        Division(Expr written, Expr call) {
+            this.written = written;
+            this.call = call;
+            var condition =
+                    Optional.of(call.node().path("filter"))
+                            .filter(JsonNode::isObject)
+                            .map(Expr::of);
+            this.filter =
+                    condition.flatMap(each ->
+                            builder.attempt(() -> builder.build(each, ScanType.BOOLEAN), _ -> {}));
+            condition.filter(_ -> filter.isEmpty()).ifPresent(keys::require);
+        }
+
+        Expr combined() {
+            var combined = scope.binder().parse(sql());
+            for (var part : Trees.parts(combined).toList()) {
+                if (part.is(Kind.COLUMN_REF) && part.path().equals(List.of(VALUE))) {
+                    part.become(Trees.copy(kept.orElseThrow()));
+                } else if (Trees.isAggregate(part, scope.functions())
+                        && filter.isEmpty()
+                        && written.node().has("filter")) {
+                    var conditions =
+                            Stream.of(part, written)
+                                    .map(each -> each.node().path("filter"))
+                                    .filter(JsonNode::isObject);
+                    part.node().set("filter", SqlNodes.and(conditions.toList()));
+                }
+            }
+            return Trees.copy(combined);
+        }
+
+        private String sql() {
+            String name = call.function();
+            var all = call.arguments();
+            var orders = call.node().path("order_bys").path("orders").valueStream().toList();
+            if (!orders.isEmpty()) {
+                return ordered(orders);
+            }
+            return switch (name + ":" + all.size()) {
+                case "count_star:0", "count:0" ->
+                        "CAST(coalesce(sum(%s), 0) AS BIGINT)"
+                                .formatted(count(new RowExpr.WholeValue(1)));
+                case "count:1" -> count(all.getFirst());
+                case "sum:1", "count_if:1", "countif:1" ->
+                        result().restored("sum(%s)".formatted(sum(all.getFirst())));
+                case "avg:1", "mean:1" -> average(all.getFirst());
+                case "min:1", "max:1" -> extreme(all.getFirst());
+                case "var_samp:1", "variance:1" -> variance(all.getFirst(), 1);
+                case "var_pop:1" -> variance(all.getFirst(), 0);
+                case "stddev:1", "stddev_samp:1" ->
+                        "sqrt(%s)".formatted(variance(all.getFirst(), 1));
+                case "stddev_pop:1" -> "sqrt(%s)".formatted(variance(all.getFirst(), 0));
+                case "median:1" -> quantile(written.argument(0), Expr.ofNumber("0.5"));
+                case "quantile_cont:2" -> quantile(written.argument(0), all.getLast());
+                case "arg_min:2", "argmin:2", "min_by:2" -> at(true, all.getLast(), false);
+                case "arg_max:2", "argmax:2", "max_by:2" -> at(false, all.getLast(), false);
+                case "arg_min_null:2" -> at(true, all.getLast(), true);
+                case "arg_max_null:2" -> at(false, all.getLast(), true);
+                default -> throw new OtherQueryException(name + " needs all rows");
+            };
+        }
+
+        private String ordered(List<JsonNode> orders) {
+            String name = call.function();
+            boolean isDescending = Trees.isDescending(orders.getFirst());
+            unless(call.arguments().size() == 1, name + " needs all rows in order");
+            if (name.equals("quantile_cont") && orders.size() == 1 && !isDescending) {
+                var value =
+                        written.node().path("order_bys").path("orders").path(0).path("expression");
+                return quantile(Expr.of(value), call.argument(0));
+            }
+            var by = orders.stream().map(order -> Expr.of(order.path("expression"))).toList();
+            unless(
+                    name.matches("first|last") && by.stream().allMatch(this::isTime),
+                    name + " needs all rows in order");
+            return at(name.equals("first") != isDescending, by.getFirst(), true);
+        }
+
+        private boolean isTime(Expr value) {
+            return relation.stored(value)
+                    .filter(column -> column.semantic() == Column.Semantic.TIMESTAMP)
+                    .isPresent();
+        }
+
+        private ScanType result() {
+            return builder.type(call);
+        }
+
+        /// @return the number of its first column
+        private int partial(
+                Reduction reduction,
+                boolean isFirstReal,
+                RowExpr first,
+                List<RowExpr> more,
+                List<ColumnType> columns) {
+            var counted =
+                    filter.map(each ->
+                                    Operation.IF.of(
+                                            each, first, new RowExpr.NullValue(isFirstReal)))
+                            .orElse(first);
+            var partial =
+                    new Partial(
+                            reduction, Stream.concat(Stream.of(counted), more.stream()).toList());
+            return firstColumns.computeIfAbsent(
+                    partial,
+                    _ -> {
+                        types.addAll(columns);
+                        return types.size() - columns.size();
+                    });
+        }
+
+        private String partial(Reduction reduction, RowExpr value, ScanType type) {
+            var held = reduction == Reduction.COUNT ? ColumnType.INT64 : held(type);
+            return CutSelect.partName(
+                    partial(reduction, type.isReal(), value, List.of(), List.of(held)));
+        }
+
+        private static ColumnType held(ScanType type) {
+            return type.isReal() ? ColumnType.FLOAT64 : ColumnType.INT64;
+        }
+
+        private String count(RowExpr whole) {
+            return partial(Reduction.COUNT, whole, ScanType.BIGINT);
+        }
+
+        private String count(Expr value) {
+            var text = relation.stored(value).filter(column -> column.type().isText());
+            if (text.isPresent() || canCompute(value)) {
+                String part =
+                        text.map(column ->
+                                        count(
+                                                new RowExpr.TextTest(
+                                                        column.id(),
+                                                        RowExpr.TextRelation.EQUAL,
+                                                        List.of())))
+                                .orElseGet(() ->
+                                        partial(
+                                                Reduction.COUNT,
+                                                builder.build(value),
+                                                builder.type(value)));
+                return "CAST(coalesce(sum(%s), 0) AS BIGINT)".formatted(part);
+            }
+            keep(written.argument(0));
+            return "CAST(coalesce(sum(%s) FILTER (%s IS NOT NULL), 0) AS BIGINT)"
+                    .formatted(count(new RowExpr.WholeValue(1)), VALUE);
+        }
+
+        private void keep(Expr value) {
+            keys.require(resolve.apply(value));
+            kept = Optional.of(value);
+        }
+
+        private String sum(Expr value) {
+            var type = builder.type(value);
+            unless(type.isNumber() || type.equals(ScanType.BOOLEAN), "the scan adds only numbers");
+            return partial(Reduction.SUM, builder.build(value), type);
+        }
+
+        private String average(Expr value) {
+            var type = builder.type(value);
+            unless(
+                    type.isNumber() && result().equals(ScanType.DOUBLE),
+                    "the scan averages only numbers");
+            return "sum(%s)::DOUBLE / (sum(%s)::DOUBLE * 1e%d)"
+                    .formatted(
+                            sum(value),
+                            partial(Reduction.COUNT, builder.build(value), type),
+                            type.scale());
+        }
+
+        private String extreme(Expr value) {
+            var reduction = call.function().equals("min") ? Reduction.MIN : Reduction.MAX;
+            var type = builder.type(value);
+            return type.restored(
+                    "%s(%s)"
+                            .formatted(
+                                    call.function(),
+                                    partial(reduction, builder.build(value), type)));
+        }
+
+        /// @param less than the number of values, by which the squared deviations are divided
+        private String variance(Expr value, int less) {
+            unless(
+                    builder.type(value).isNumber(),
+                    "the scan computes the variance only of numbers");
+            var columns = List.of(ColumnType.INT64, ColumnType.FLOAT64, ColumnType.FLOAT64);
+            int first =
+                    partial(
+                            Reduction.SPREAD,
+                            true,
+                            builder.build(value, ScanType.DOUBLE),
+                            List.of(),
+                            columns);
+            return "__variance(list([%1$s::DOUBLE, %2$s, %3$s]) FILTER (%1$s > 0), %4$d)"
+                    .formatted(
+                            CutSelect.partName(first),
+                            CutSelect.partName(first + 1),
+                            CutSelect.partName(first + 2),
+                            less);
+        }
+
+        /// Exact: the scan counts each value.
+        ///
+        /// @param value as it is written
+        private String quantile(Expr value, Expr fraction) {
+            var type = builder.type(resolve.apply(value));
+            var number = scope.binder().value(fraction.cast("DOUBLE")).map(PartialFunctions::parse);
+            unless(
+                    (type.sql().isInteger() || type.equals(ScanType.DOUBLE))
+                            && number.filter(each -> each >= 0 && each <= 1).isPresent(),
+                    call.function() + " needs all rows");
+            keep(value);
+            return ("__quantile(list([%1$s::DOUBLE, %2$s::DOUBLE]) FILTER"
+                            + " (%1$s IS NOT NULL AND %2$s > 0), '%3$s'::DOUBLE)")
+                    .formatted(VALUE, count(new RowExpr.WholeValue(1)), number.orElseThrow());
+        }
+
+        /// The first argument in the row where another value is least or greatest.
+        ///
+        /// @param mayBeNull whether rows count in which the argument is null
+        private String at(boolean isLeast, Expr by, boolean mayBeNull) {
+            unless(!mayBeNull || isTime(by), call.function() + " needs all rows");
+            var order = builder.type(by);
+            var key = builder.build(by);
+            var value = call.argument(0);
+            var extreme = isLeast ? Reduction.MIN : Reduction.MAX;
+            String sql =
+                    (isLeast ? "arg_min" : "arg_max")
+                            + (mayBeNull ? "_null" : "")
+                            + "(%1$s, %2$s) FILTER (%2$s IS NOT NULL)";
+            if (keys.hasOnlyTags(value) || !canCompute(value)) {
+                keep(written.argument(0));
+                return sql.formatted(VALUE, partial(extreme, key, order));
+            }
+            var type = builder.type(value);
+            var own = builder.build(value);
+            var counted =
+                    mayBeNull
+                            ? key
+                            : Operation.IF.of(
+                                    Operation.IS_NULL.of(own),
+                                    new RowExpr.NullValue(order.isReal()),
+                                    key);
+            int at =
+                    partial(
+                            isLeast ? Reduction.AT_MIN : Reduction.AT_MAX,
+                            order.isReal(),
+                            counted,
+                            List.of(own),
+                            List.of(held(type)));
+            return type.restored(
+                    "(%s)"
+                            .formatted(
+                                    sql.formatted(
+                                            CutSelect.partName(at),
+                                            partial(extreme, counted, order))));
+        }
+    }
+}

@@ -1,0 +1,213 @@
+package terrane.query.sql.cut;
+
+import static terrane.query.plan.OtherQueryException.unless;
+
+import terrane.core.scan.RowExpr;
+import terrane.core.scan.RowExpr.Operation;
+import terrane.core.scan.RowExpr.TextRelation;
+import terrane.core.table.Column;
+import terrane.query.plan.OtherQueryException;
+import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The part of a [RowExprBuilder] for comparisons, tests of texts, and logic.
+final class ConditionBuilder {
+    private static final Set<String> TESTS =
+            Set.of(
+                    "~~",
+                    "!~~",
+                    "like_escape",
+                    "not_like_escape",
+                    "starts_with",
+                    "prefix",
+                    "^@",
+                    "ends_with",
+                    "suffix",
+                    "contains",
+                    "matches_term");
+
+    private final RowExprBuilder values;
+    private final FlatRelation relation;
+    private final ScanConstants constants;
+
+    ConditionBuilder(RowExprBuilder values, FlatRelation relation, ScanConstants constants) {
+        this.values = values;
+        this.relation = relation;
+        this.constants = constants;
+    }
+
+    static boolean isCondition(Expr expression) {
+        return expression.isComparison()
+                || expression.is(Kind.CONJUNCTION)
+                || Stream.of("OPERATOR_NOT", "OPERATOR_IS_NULL", "OPERATOR_IS_NOT_NULL")
+                        .anyMatch(expression::isForm)
+                || (expression.is(Kind.FUNCTION) && TESTS.contains(expression.function()));
+    }
+
+    RowExpr build(Expr condition) {
+        if (condition.is(Kind.FUNCTION)) {
+            return test(condition);
+        }
+        var operands = condition.operands();
+        var first = operands.getFirst();
+        String form = condition.node().path("type").asString("");
+        return switch (form) {
+            case "CONJUNCTION_AND" -> join(Operation.AND, operands.stream().map(this::truth));
+            case "CONJUNCTION_OR" -> join(Operation.OR, operands.stream().map(this::truth));
+            case "OPERATOR_NOT" -> Operation.NOT.of(truth(first));
+            case "OPERATOR_IS_NULL" -> isNull(first);
+            case "OPERATOR_IS_NOT_NULL" -> Operation.NOT.of(isNull(first));
+            case "COMPARE_IN" -> in(first, operands.subList(1, operands.size()));
+            case "COMPARE_NOT_IN" ->
+                    Operation.NOT.of(in(first, operands.subList(1, operands.size())));
+            case "COMPARE_BETWEEN" -> between(condition);
+            default -> comparison(form, condition);
+        };
+    }
+
+    private RowExpr comparison(String form, Expr condition) {
+        unless(condition.is(Kind.COMPARISON), "the scan does not compute " + form);
+        var left = Expr.of(condition.node().path("left"));
+        var right = Expr.of(condition.node().path("right"));
+        var both = List.of(left, right);
+        return switch (form) {
+            case "COMPARE_EQUAL" -> equal(left, right);
+            case "COMPARE_NOTEQUAL" -> Operation.NOT.of(equal(left, right));
+            case "COMPARE_LESSTHAN" -> less(left, right, both);
+            case "COMPARE_GREATERTHAN" -> less(right, left, both);
+            case "COMPARE_LESSTHANOREQUALTO" -> Operation.NOT.of(less(right, left, both));
+            case "COMPARE_GREATERTHANOREQUALTO" -> Operation.NOT.of(less(left, right, both));
+            case "COMPARE_NOT_DISTINCT_FROM" -> isSame(left, right);
+            case "COMPARE_DISTINCT_FROM" -> Operation.NOT.of(isSame(left, right));
+            default -> throw new OtherQueryException("the scan does not compute " + form);
+        };
+    }
+
+    private RowExpr truth(Expr condition) {
+        return values.build(condition, ScanType.BOOLEAN);
+    }
+
+    private static RowExpr join(Operation operation, Stream<RowExpr> conditions) {
+        return conditions.reduce((a, b) -> RowExprBuilder.small(operation.of(a, b))).orElseThrow();
+    }
+
+    /// A column of texts.
+    private Optional<Column> text(Expr operand) {
+        return relation.stored(operand).filter(column -> column.type().isText());
+    }
+
+    RowExpr isNull(Expr operand) {
+        if (ScanConstants.isNull(operand) || operand.text().isPresent()) {
+            return new RowExpr.WholeValue(ScanConstants.isNull(operand) ? 1 : 0);
+        }
+        return Operation.IS_NULL.of(
+                text(operand)
+                        .<RowExpr>map(column ->
+                                new RowExpr.TextTest(column.id(), TextRelation.EQUAL, List.of()))
+                        .orElseGet(() -> values.build(operand)));
+    }
+
+    private RowExpr isSame(Expr left, Expr right) {
+        var areNull = Operation.AND.of(isNull(left), isNull(right));
+        return Operation.IF.of(equal(left, right), new RowExpr.WholeValue(1), areNull);
+    }
+
+    RowExpr equal(Expr left, Expr right) {
+        return text(right).isPresent() ? in(right, List.of(left)) : in(left, List.of(right));
+    }
+
+    private RowExpr in(Expr value, List<Expr> choices) {
+        var column = text(value);
+        if (column.isPresent()) {
+            return test(column.get(), TextRelation.EQUAL, choices);
+        }
+        var type = common(Stream.concat(Stream.of(value), choices.stream()).toList());
+        var own = values.build(value, type);
+        return join(
+                Operation.OR,
+                choices.stream().map(each -> Operation.EQUAL.of(own, values.build(each, type))));
+    }
+
+    private RowExpr between(Expr condition) {
+        var value = Expr.of(condition.node().path("input"));
+        var lower = Expr.of(condition.node().path("lower"));
+        var upper = Expr.of(condition.node().path("upper"));
+        var all = List.of(value, lower, upper);
+        return Operation.AND.of(
+                Operation.NOT.of(less(value, lower, all)),
+                Operation.NOT.of(less(upper, value, all)));
+    }
+
+    /// @param all operands that DuckDB casts to one type
+    private RowExpr less(Expr left, Expr right, List<Expr> all) {
+        if (text(left).isPresent()) {
+            return test(text(left).orElseThrow(), TextRelation.LESS, List.of(right));
+        }
+        if (text(right).isPresent()) {
+            return test(text(right).orElseThrow(), TextRelation.GREATER, List.of(left));
+        }
+        var type = common(all);
+        return Operation.LESS.of(values.build(left, type), values.build(right, type));
+    }
+
+    private ScanType common(List<Expr> operands) {
+        var types =
+                operands.stream()
+                        .filter(each -> !ScanConstants.isNull(each))
+                        .map(each ->
+                                each.digits().isPresent() ? ScanType.BIGINT : values.type(each))
+                        .toList();
+        unless(!types.isEmpty(), "nulls are compared");
+        return types.stream().reduce(types.getFirst(), ScanType::comparedWith);
+    }
+
+    private RowExpr test(Column column, TextRelation relationTo, List<Expr> others) {
+        return new RowExpr.TextTest(
+                column.id(), relationTo, others.stream().map(this::constantText).toList());
+    }
+
+    private String constantText(Expr operand) {
+        unless(
+                operand.text().isPresent()
+                        || (!operand.has(Kind.COLLATE)
+                                && values.sqlType(operand).equals(SqlType.TEXT)),
+                "a text is compared with something else");
+        return constants.text(operand);
+    }
+
+    private RowExpr test(Expr call) {
+        var arguments = call.arguments();
+        String function = call.function();
+        boolean hasEscape = function.endsWith("like_escape");
+        unless(
+                arguments.size() == (hasEscape ? 3 : 2) && text(arguments.getFirst()).isPresent(),
+                "the scan computes %s only of a column".formatted(function));
+        int id = text(arguments.getFirst()).orElseThrow().id();
+        String text = constantText(arguments.get(1));
+        if (function.equals("matches_term")) {
+            return new RowExpr.TextTest(id, TextRelation.HAS_TERM, List.of(text));
+        }
+        // DuckDB refuses a pattern that ends with its escape.
+        unless(
+                !hasEscape || (constantText(arguments.get(2)).equals("\\") && !text.endsWith("\\")),
+                "LIKE has an unusual escape");
+        String literal = text.replaceAll("[\\\\%_]", "\\\\$0");
+        String pattern =
+                switch (function) {
+                    case "starts_with", "prefix", "^@" -> literal + "%";
+                    case "ends_with", "suffix" -> "%" + literal;
+                    case "contains" -> "%" + literal + "%";
+                    default -> hasEscape ? text : text.replace("\\", "\\\\");
+                };
+        var test = new RowExpr.TextTest(id, TextRelation.LIKE, List.of(pattern));
+        return function.equals("!~~") || function.startsWith("not_")
+                ? Operation.NOT.of(test)
+                : test;
+    }
+}

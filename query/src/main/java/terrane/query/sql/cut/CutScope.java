@@ -1,0 +1,62 @@
+package terrane.query.sql.cut;
+
+import terrane.query.plan.OtherQueryException;
+import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+import terrane.query.sql.tree.FunctionKinds;
+import terrane.query.sql.tree.QueryNode;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.Optional;
+
+/// What is known at one SELECT of a statement that is being cut.
+///
+/// @param subqueries says what DuckDB makes of a query that stands alone
+record CutScope(Binder binder, CommonTables commonTables, Subqueries subqueries) {
+    interface Subqueries {
+        /// @return the type of its first column; empty if it needs a query around it
+        Optional<SqlType> type(QueryNode query);
+    }
+
+    FunctionKinds functions() {
+        return binder.functions();
+    }
+
+    CutScope with(JsonNode commonTable) {
+        return new CutScope(binder, commonTables.with(commonTable), subqueries);
+    }
+
+    /// The type of a subquery's first column, if it uses no column of a query around it.
+    Optional<SqlType> typeAlone(QueryNode subquery) {
+        return subqueries.type(commonTables.around(subquery.copy()));
+    }
+
+    /// Whether a part, but for its operands, has one value that depends on nothing but the names in
+    /// these.
+    boolean isPure(Expr part) {
+        return part.is(Kind.SUBQUERY)
+                ? typeAlone(part.subquery()).isPresent()
+                : Trees.isPure(part, functions());
+    }
+
+    /// Ends the cut unless all parts of an expression are pure.
+    void checkPure(Expr expression) {
+        Trees.parts(expression).forEach(this::checkPart);
+    }
+
+    void checkPart(Expr part) {
+        if (!isPure(part)) {
+            throw new OtherQueryException(
+                    part.is(Kind.SUBQUERY)
+                            ? "a subquery uses a column of the query around it"
+                            : "%s needs all rows"
+                                    .formatted(
+                                            part.function().isEmpty()
+                                                    ? "a star or parameter"
+                                                    : part.function()));
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package terrane.query.sql.cut;
+
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Recognizes the functions that put the time index into buckets, as the rules have written them.
+final class GrainFinder {
+    private static final long MICRO = 1_000;
+
+    /// DuckDB's `time_bucket` counts from Monday, 3 January 2000.
+    private static final long MONDAY = 946_857_600_000_000_000L;
+
+    /// Parts of a time, which are also the names of functions.
+    private static final Map<Pattern, ChronoUnit> PARTS =
+            Map.of(
+                    Pattern.compile("seconds?|secs?|s"),
+                    ChronoUnit.SECONDS,
+                    Pattern.compile("minutes?|mins?|m"),
+                    ChronoUnit.MINUTES,
+                    Pattern.compile("hours?|hrs?|h"),
+                    ChronoUnit.HOURS,
+                    Pattern.compile(
+                            "(day|week|month|quarter|year|decade)s?|d|w|y|dow|doy|isodow"
+                                    + "|isoyear|dayof(week|month|year)|week(day|ofyear)"
+                                    + "|yearweek|(day|month)name|last_day|century|millennium"),
+                    ChronoUnit.DAYS);
+
+    /// Patterns of `strftime` that show no part below a unit; the longest unit first.
+    private static final String DATE_PATTERN = "[^%]|%-?[aAbBdjmuUVwWyYG%]";
+
+    private static final List<Map.Entry<Pattern, ChronoUnit>> FORMATS =
+            List.of(
+                    Map.entry(Pattern.compile("(" + DATE_PATTERN + "){0,99}"), ChronoUnit.DAYS),
+                    Map.entry(
+                            Pattern.compile("(" + DATE_PATTERN + "|%-?[HIp]){0,99}"),
+                            ChronoUnit.HOURS),
+                    Map.entry(
+                            Pattern.compile("(" + DATE_PATTERN + "|%-?[HIpM]){0,99}"),
+                            ChronoUnit.MINUTES));
+
+    private final FlatRelation relation;
+    private final Binder binder;
+    private final RowExprBuilder types;
+
+    /// The time index in another form.
+    ///
+    /// @param zone if it is a local time
+    private record View(Optional<ZoneId> zone, boolean hasNanos) {
+        TimeGrain of(TimeGrain local) {
+            return zone.map(local::in).orElse(local);
+        }
+    }
+
+    GrainFinder(FlatRelation relation, Binder binder, RowExprBuilder types) {
+        this.relation = relation;
+        this.binder = binder;
+        this.types = types;
+    }
+
+    /// @return empty if the outermost function of a resolved expression is no such function
+    Optional<TimeGrain> find(Expr expression) {
+        try {
+            if (expression.is(Kind.CAST) && expression.typeName().equalsIgnoreCase("DATE")) {
+                return of(expression.child(), Optional.of(TimeGrain.of(ChronoUnit.DAYS)));
+            }
+            return expression.is(Kind.FUNCTION) ? call(expression) : Optional.empty();
+        } catch (ArithmeticException | DateTimeException | NumberFormatException e) {
+            return Optional.empty(); // too long, or wrong, which DuckDB will say
+        }
+    }
+
+    private Optional<TimeGrain> call(Expr call) {
+        var all = call.arguments();
+        return switch (call.function() + ":" + all.size()) {
+            case "date_trunc:2", "datetrunc:2", "date_part:2", "datepart:2" ->
+                    of(all.get(1), binder.value(all.get(0)).flatMap(GrainFinder::part));
+            case "date_bin:2" -> of(all.get(1), buckets(all.get(0), 0));
+            case "time_bucket:2" -> of(all.get(1), buckets(all.get(0), MONDAY));
+            case "date_bin:3", "__date_bin:3", "time_bucket:3" ->
+                    of(
+                            all.get(1),
+                            origin(all.get(2)).flatMap(origin -> buckets(all.get(0), origin)));
+            case "strftime:2" ->
+                    of(all.get(0), binder.value(all.get(1)).flatMap(GrainFinder::format));
+            case "__offset:2" -> of(all.get(0), offsets(all.get(1)));
+            case "__window_start:3" ->
+                    find(all.get(0))
+                            .flatMap(start -> of(all.get(1), offsets(all.get(2))).map(start::and));
+            case "__span:3" -> span(all.get(0), all.get(1), all.get(2));
+            default -> all.size() == 1 ? of(all.get(0), part(call.function())) : Optional.empty();
+        };
+    }
+
+    /// DuckDB would round nanoseconds.
+    private Optional<TimeGrain> of(Expr time, Optional<TimeGrain> grain) {
+        return grain.flatMap(
+                own -> view(time).filter(view -> !view.hasNanos()).map(view -> view.of(own)));
+    }
+
+    private static Optional<TimeGrain> part(String name) {
+        return PARTS.entrySet().stream()
+                .filter(part -> part.getKey().matcher(TableReference.lower(name)).matches())
+                .map(part -> TimeGrain.of(part.getValue()))
+                .findFirst();
+    }
+
+    private static Optional<TimeGrain> format(String pattern) {
+        return FORMATS.stream()
+                .filter(format -> format.getKey().matcher(pattern).matches())
+                .map(format -> TimeGrain.of(format.getValue()))
+                .findFirst();
+    }
+
+    /// Within which a zone has one offset.
+    private Optional<TimeGrain> offsets(Expr zone) {
+        return zone(zone).map(TimeGrain.of(ChronoUnit.DAYS)::in);
+    }
+
+    private Optional<ZoneId> zone(Expr name) {
+        return binder.value(name).map(ZoneId::of);
+    }
+
+    private Optional<Long> number(Expr constant) {
+        return constant.digits().or(() -> binder.value(constant)).map(Long::parseLong);
+    }
+
+    private Optional<Long> origin(Expr time) {
+        return Optional.of(time)
+                .filter(_ -> !relation.hasForeignName(time) && types.sqlType(time).isTimestamp())
+                .flatMap(_ -> number(Expr.call("epoch_us", time.cast("TIMESTAMP"))))
+                .map(micros -> Math.multiplyExact(micros, MICRO));
+    }
+
+    /// Months begin at midnight, or at the origin's time of day.
+    private Optional<TimeGrain> buckets(Expr width, long origin) {
+        var interval = width.cast("INTERVAL");
+        var months = number(Expr.call("__months", interval));
+        if (months.filter(count -> count != 0).isPresent()) {
+            var days = TimeGrain.of(ChronoUnit.DAYS);
+            return Optional.of(days.and(TimeGrain.of(days.length(), origin)));
+        }
+        return months.flatMap(_ -> number(Expr.call("epoch_us", interval)))
+                .filter(micros -> micros > 0)
+                .map(micros -> TimeGrain.of(Math.multiplyExact(micros, MICRO), origin));
+    }
+
+    private Optional<TimeGrain> span(Expr count, Expr length, Expr phase) {
+        var all = count.arguments();
+        long unit = count.function().equals("epoch_us") ? MICRO : 1;
+        var grain =
+                number(length)
+                        .filter(each -> each > 0)
+                        .flatMap(each ->
+                                number(phase)
+                                        .map(begin ->
+                                                TimeGrain.of(
+                                                        Math.multiplyExact(each, unit),
+                                                        Math.multiplyExact(begin, unit))));
+        return switch (count.function() + ":" + all.size()) {
+            case "epoch_us:1" -> of(all.getFirst(), grain);
+            case "epoch_ns:1" -> view(all.getFirst()).flatMap(view -> grain.map(view::of));
+            case "__local_nanos:2" ->
+                    view(all.getFirst())
+                            .flatMap(view ->
+                                    zone(all.getLast())
+                                            .flatMap(zone ->
+                                                    grain.map(each -> view.of(each.in(zone)))));
+            default -> Optional.empty();
+        };
+    }
+
+    private Optional<View> view(Expr time) {
+        var stored =
+                relation.stored(time)
+                        .filter(column -> column.semantic() == Column.Semantic.TIMESTAMP);
+        if (stored.isPresent()) {
+            return Optional.of(
+                    new View(
+                            Optional.empty(),
+                            stored.get().type() == ColumnType.TIMESTAMP_NANOSECOND));
+        }
+        if (time.is(Kind.CAST)) {
+            boolean isMicros =
+                    time.typeName().matches("(?i)TIMESTAMP(TZ| WITH TIME ZONE)?")
+                            && !time.node().path("type_expr").has("children");
+            return view(time.child()).filter(view -> isMicros && !view.hasNanos());
+        }
+        var all = time.arguments();
+        return switch (time.function() + ":" + all.size()) {
+            case "__cut_nanos:1" -> view(all.getFirst()).map(view -> new View(view.zone(), false));
+            case "__to_local:2" ->
+                    view(all.getFirst())
+                            .filter(view -> view.zone().isEmpty() && !view.hasNanos())
+                            .flatMap(_ -> zone(all.getLast()))
+                            .map(zone -> new View(Optional.of(zone), false));
+            default -> Optional.empty();
+        };
+    }
+}

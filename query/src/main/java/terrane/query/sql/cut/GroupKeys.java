@@ -1,0 +1,97 @@
+package terrane.query.sql.cut;
+
+import static terrane.query.plan.OtherQueryException.unless;
+
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.RowExpr;
+import terrane.core.table.Column;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Chooses the keys of a piece's groups, so that some expressions have one value in each. DuckDB
+/// then computes them from the one row that stands for the group.
+final class GroupKeys {
+    /// The scan has a bit for each.
+    private static final int KEYS_MAX = Long.SIZE;
+
+    private final FlatRelation relation;
+    private final CutScope scope;
+    private final RowExprBuilder builder;
+    private final GrainFinder grains;
+    private final Set<RowExpr> keys = new LinkedHashSet<>();
+    private final Set<Integer> columnIds = new TreeSet<>();
+    private Optional<TimeGrain> grain = Optional.empty();
+
+    GroupKeys(FlatRelation relation, CutScope scope, RowExprBuilder builder) {
+        this.relation = relation;
+        this.scope = scope;
+        this.builder = builder;
+        this.grains = new GrainFinder(relation, scope.binder(), builder);
+    }
+
+    /// Gives a resolved expression one value in each group.
+    void require(Expr expression) {
+        scope.checkPure(expression);
+        relation.storedIn(expression).forEach(column -> columnIds.add(column.id()));
+        divide(expression);
+        unless(keys.size() <= KEYS_MAX, "it has too many keys");
+    }
+
+    private void divide(Expr expression) {
+        var columns = relation.storedIn(expression);
+        if (hasOnlyTags(expression)
+                || relation.stored(expression).isPresent()
+                || expression.is(Kind.LAMBDA)) {
+            columns.forEach(this::add); // the parameters of a lambda may look like columns
+            return;
+        }
+        var found = grains.find(expression);
+        if (found.isPresent()) {
+            add(found.get());
+            return;
+        }
+        // A constant of the clock or of a subquery would be computed twice, with two results.
+        boolean isFixed =
+                Trees.parts(expression)
+                        .noneMatch(part -> part.is(Kind.SUBQUERY) || Trees.isClock(part));
+        var key =
+                isFixed
+                        ? builder.attempt(() -> builder.build(expression), _ -> {})
+                        : Optional.<RowExpr>empty();
+        key.ifPresentOrElse(keys::add, () -> expression.operands().forEach(this::divide));
+    }
+
+    boolean hasOnlyTags(Expr expression) {
+        return relation.storedIn(expression).stream()
+                .allMatch(column -> column.semantic() == Column.Semantic.TAG);
+    }
+
+    private void add(Column column) {
+        if (column.semantic() == Column.Semantic.TIMESTAMP) {
+            add(TimeGrain.EXACT);
+        } else {
+            keys.add(new RowExpr.Stored(column.id()));
+        }
+    }
+
+    private void add(TimeGrain other) {
+        grain = Optional.of(grain.map(other::and).orElse(other));
+    }
+
+    /// The columns that the expressions read.
+    List<Integer> columnIds() {
+        return List.copyOf(columnIds);
+    }
+
+    PieceRequest.Shape shape(List<PieceRequest.Partial> partials) {
+        var type = relation.scan().table().schema().timeIndex().type();
+        return new PieceRequest.Shape.Grouped(
+                List.copyOf(keys), grain.map(each -> each.spans(type)), partials);
+    }
+}

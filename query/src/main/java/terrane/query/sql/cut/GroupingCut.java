@@ -1,0 +1,153 @@
+package terrane.query.sql.cut;
+
+import static terrane.query.plan.OtherQueryException.unless;
+
+import terrane.query.plan.CutSelect;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+import terrane.query.sql.tree.FunctionKinds;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.SelectNames;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Cuts below a GROUP BY, aggregates or DISTINCT. The scan returns one real row of each of its
+/// groups, with partial aggregates. So the SELECT stays as it is written, but for its aggregates.
+final class GroupingCut {
+    private final SelectSource source;
+    private final QueryNode select;
+    private final CutScope scope;
+    private final RowExprBuilder builder;
+    private final GroupKeys keys;
+    private final AggregateCut aggregates;
+    private final List<Runnable> changes = new ArrayList<>();
+
+    GroupingCut(SelectSource source, CutScope scope) {
+        this.source = source;
+        this.select = source.select();
+        this.scope = scope;
+        this.builder = new RowExprBuilder(source.relation(), scope);
+        this.keys = new GroupKeys(source.relation(), scope, builder);
+        this.aggregates =
+                new AggregateCut(source.relation(), scope, builder, keys, source::resolve);
+    }
+
+    /// Whether a SELECT makes one row of several.
+    static boolean isGrouping(QueryNode select, FunctionKinds functions) {
+        return select.hasGroups() || hasAggregates(select, functions);
+    }
+
+    private static boolean hasAggregates(QueryNode select, FunctionKinds functions) {
+        return Trees.results(select).stream().anyMatch(each -> Trees.hasAggregate(each, functions));
+    }
+
+    /// @throws OtherQueryException if the scan cannot make such groups
+    Cut cut() {
+        unless(
+                select.items().stream().noneMatch(item -> item.has(Kind.STAR)),
+                "it selects columns by a star");
+        var relation = source.relation();
+        var filter = new ScanFilter(relation, source.conditions(), scope, builder);
+        filter.others().forEach(keys::require);
+        source.joinKeys(scope).forEach(keys::require);
+        if (hasAggregates(select, scope.functions())
+                || select.isGroupedByAll()
+                || Stream.of("group_expressions", "group_sets", "having")
+                        .anyMatch(select.node()::has)) {
+            cutGroups();
+        } else {
+            cutDistinct();
+        }
+        changes.addAll(filter.changes());
+        for (int i = 0; i < aggregates.types().size(); i++) {
+            String name = CutSelect.partName(i);
+            changes.add(() -> relation.passOn(name));
+        }
+        return new Cut(
+                relation.scan(),
+                relation.mention(),
+                filter.request(
+                        RowsCut.atLeastOne(keys.columnIds(), relation.scan()),
+                        keys.shape(aggregates.partials())),
+                aggregates.types(),
+                builder.lateConstants(),
+                changes,
+                filter.reason()
+                        .map(reason -> "DuckDB tests a condition for each group: " + reason)
+                        .orElse("DuckDB combines its groups"));
+    }
+
+    private void cutGroups() {
+        for (var group : select.groups()) {
+            var named =
+                    Trees.itemAt(select, group)
+                            .or(() ->
+                                    source.isAlias(group)
+                                            ? Trees.itemCalled(select, group)
+                                            : Optional.empty());
+            keys.require(source.resolve(named.orElse(group)));
+        }
+        for (var item : select.items()) {
+            if (select.isGroupedByAll()) {
+                requireBesideAggregates(item);
+            }
+            if (item.alias().isEmpty() && Trees.hasAggregate(item, scope.functions())) {
+                String heading = scope.binder().heading(item);
+                changes.add(() -> item.nameAs(heading));
+            }
+        }
+        Trees.results(select).stream()
+                .filter(each -> !SelectNames.isAll(each.node()))
+                .forEach(this::cutAggregates);
+    }
+
+    private void requireBesideAggregates(Expr part) {
+        if (!Trees.hasAggregate(part, scope.functions())) {
+            keys.require(source.resolve(part));
+        } else if (!Trees.isAggregate(part, scope.functions())) {
+            // DuckDB groups by the columns here.
+            part.operands().stream()
+                    .flatMap(this::columnsBesideAggregates)
+                    .forEach(column -> keys.require(source.resolve(column)));
+        }
+    }
+
+    private Stream<Expr> columnsBesideAggregates(Expr part) {
+        if (part.is(Kind.COLUMN_REF)) {
+            return Stream.of(part);
+        }
+        return Trees.isAggregate(part, scope.functions())
+                ? Stream.empty()
+                : part.operands().stream().flatMap(this::columnsBesideAggregates);
+    }
+
+    /// A macro or a subquery could hide an aggregate of these rows, so they must be pure too.
+    private void cutAggregates(Expr part) {
+        if (Trees.isAggregate(part, scope.functions())) {
+            aggregates.cut(part).ifPresent(combined -> changes.add(() -> part.become(combined)));
+            return;
+        }
+        if (!part.is(Kind.WINDOW)) {
+            scope.checkPart(part);
+        }
+        part.operands().forEach(this::cutAggregates);
+    }
+
+    private void cutDistinct() {
+        unless(
+                !select.node().has("qualify")
+                        && Trees.modifier(select, "DISTINCT_MODIFIER")
+                                .filter(each -> !each.has("distinct_on_targets"))
+                                .isPresent(),
+                "DISTINCT ON and QUALIFY need all rows");
+        Trees.results(select).stream()
+                .filter(each ->
+                        !SelectNames.isAll(each.node())
+                                && (select.items().stream().anyMatch(each::isAt)
+                                        || Trees.itemCalled(select, each).isEmpty()))
+                .forEach(each -> keys.require(source.resolve(each)));
+    }
+}

@@ -1,0 +1,233 @@
+package terrane.query.sql.cut;
+
+import static terrane.query.plan.OtherQueryException.unless;
+
+import terrane.core.scan.RowExpr;
+import terrane.core.scan.RowExpr.Operation;
+import terrane.query.plan.OtherQueryException;
+import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Turns resolved expressions into [RowExpr]s with the same values. It knows a closed list of
+/// operators, and takes each type from DuckDB's binder.
+final class RowExprBuilder {
+    /// `coalesce` and its kin repeat their operands, and each part needs a vector in each thread.
+    private static final int PARTS_MAX = 400;
+
+    private final FlatRelation relation;
+    private final CutScope scope;
+    private final ScanConstants constants;
+    private final ConditionBuilder conditions;
+
+    RowExprBuilder(FlatRelation relation, CutScope scope) {
+        this.relation = relation;
+        this.scope = scope;
+        this.constants = new ScanConstants(scope);
+        this.conditions = new ConditionBuilder(this, relation, constants);
+    }
+
+    List<ScanConstants.Late> lateConstants() {
+        return constants.late();
+    }
+
+    /// @param refused gets the reason if the scan cannot compute it
+    <T> Optional<T> attempt(Supplier<T> build, Consumer<String> refused) {
+        int known = constants.late().size();
+        try {
+            return Optional.of(build.get());
+        } catch (OtherQueryException e) {
+            constants.late().subList(known, constants.late().size()).clear();
+            refused.accept(e.reason());
+            return Optional.empty();
+        }
+    }
+
+    /// The type that DuckDB gives to a resolved expression.
+    SqlType sqlType(Expr expression) {
+        var stored = relation.stored(expression);
+        if (stored.isPresent()) {
+            return SqlType.of(stored.get().type());
+        }
+        var types = new ArrayList<SqlType>();
+        return scope.binder().type(standIn(expression, types), types);
+    }
+
+    private Expr standIn(Expr part, List<SqlType> types) {
+        Optional<SqlType> type = relation.stored(part).map(column -> SqlType.of(column.type()));
+        if (part.is(Kind.SUBQUERY)) {
+            type =
+                    part.isScalarSubquery()
+                            ? scope.typeAlone(part.subquery())
+                            : Optional.of(SqlType.BOOLEAN);
+            unless(type.isPresent(), "a subquery uses a column of the query around it");
+        }
+        if (type.isPresent()) {
+            types.add(type.get());
+            return Expr.column(List.of("a" + (types.size() - 1)));
+        }
+        if (part.is(Kind.CAST)
+                && part.child().text().isPresent()) { // the same question for each text
+            return part.withChild(Expr.ofText("")).shape(Trees::copy);
+        }
+        return part.shape(operand -> standIn(operand, types));
+    }
+
+    ScanType type(Expr expression) {
+        return ScanType.of(sqlType(expression));
+    }
+
+    /// In its own type.
+    RowExpr build(Expr expression) {
+        return build(expression, type(expression));
+    }
+
+    /// After a cast.
+    RowExpr build(Expr expression, ScanType type) {
+        unless(
+                !relation.hasForeignName(expression),
+                "an expression uses a column of another relation");
+        if (constants.isConstant(expression)) {
+            return constants.value(expression, type);
+        }
+        if (ConditionBuilder.isCondition(expression)) {
+            return small(ScanType.BOOLEAN.convert(conditions.build(expression), type));
+        }
+        var own = type(expression);
+        return small(own.convert(compute(expression, own), type));
+    }
+
+    static RowExpr small(RowExpr expression) {
+        unless(expression.parts().count() <= PARTS_MAX, "an expression is too large");
+        return expression;
+    }
+
+    private RowExpr compute(Expr expression, ScanType type) {
+        var stored = relation.stored(expression);
+        if (stored.isPresent()) {
+            unless(!stored.get().type().isWideDecimal(), "a decimal has too many digits");
+            var value = new RowExpr.Stored(stored.get().id());
+            return type.family() == ScanType.Family.BOOLEAN
+                    ? Operation.LESS.of(new RowExpr.WholeValue(0), value)
+                    : value;
+        }
+        if (expression.is(Kind.CAST) && !expression.isTryCast()) {
+            return build(expression.child(), type);
+        }
+        if (expression.is(Kind.CASE)) {
+            var result = build(Expr.of(expression.node().path("else_expr")), type);
+            for (var check :
+                    expression.node().path("case_checks").valueStream().toList().reversed()) {
+                var condition = build(Expr.of(check.path("when_expr")), ScanType.BOOLEAN);
+                result =
+                        small(
+                                Operation.IF.of(
+                                        condition,
+                                        build(Expr.of(check.path("then_expr")), type),
+                                        result));
+            }
+            return result;
+        }
+        if (expression.isForm("OPERATOR_COALESCE")) {
+            return fold(
+                    expression.operands(),
+                    type,
+                    (a, b) -> Operation.IF.of(Operation.IS_NULL.of(a), b, a));
+        }
+        unless(
+                expression.is(Kind.FUNCTION),
+                "the scan does not compute " + expression.node().path("type").asString(""));
+        return call(expression, type);
+    }
+
+    private RowExpr fold(List<Expr> operands, ScanType type, BinaryOperator<RowExpr> join) {
+        return operands.stream()
+                .map(each -> build(each, type))
+                .reduce((a, b) -> small(join.apply(a, b)))
+                .orElseThrow();
+    }
+
+    private RowExpr call(Expr call, ScanType type) {
+        var arguments = call.arguments();
+        return switch (call.function()
+                + ":"
+                + (call.function().matches("least|greatest") ? "" : arguments.size())) {
+            case "least:" ->
+                    fold(arguments, type, (a, b) -> extreme(Operation.LESS.of(a, b), a, b));
+            case "greatest:" ->
+                    fold(arguments, type, (a, b) -> extreme(Operation.LESS.of(b, a), a, b));
+            case "if:3" ->
+                    Operation.IF.of(
+                            build(arguments.get(0), ScanType.BOOLEAN),
+                            build(arguments.get(1), type),
+                            build(arguments.get(2), type));
+            case "nullif:2" ->
+                    Operation.IF.of(
+                            conditions.equal(arguments.getFirst(), arguments.getLast()),
+                            new RowExpr.NullValue(type.isReal()),
+                            build(arguments.getFirst(), type));
+            case "epoch_ns:1" -> build(arguments.getFirst(), ScanType.of(SqlType.NANOS));
+            case "epoch_us:1" -> build(arguments.getFirst(), ScanType.of(SqlType.MICROS));
+            case "epoch_ms:1" -> build(arguments.getFirst(), ScanType.of(SqlType.MILLIS));
+            default -> arithmetic(call, type);
+        };
+    }
+
+    /// Both ignore a null.
+    private static RowExpr extreme(RowExpr isFirstBetter, RowExpr first, RowExpr second) {
+        return Operation.IF.of(
+                Operation.OR.of(Operation.IS_NULL.of(second), isFirstBetter), first, second);
+    }
+
+    private RowExpr arithmetic(Expr call, ScanType type) {
+        var arguments = call.arguments();
+        boolean isDouble = type.family() == ScanType.Family.DOUBLE;
+        boolean isInteger = type.sql().isInteger();
+        var operation =
+                switch (call.function() + ":" + arguments.size()) {
+                    case "+:2" -> Operation.ADD;
+                    case "-:2" -> Operation.SUBTRACT;
+                    case "*:2", "-:1" -> Operation.MULTIPLY;
+                    case "/:2" -> isDouble ? Operation.DIVIDE : null;
+                    case "//:2" -> isInteger ? Operation.DIVIDE : null;
+                    case "%:2" -> isDouble || isInteger ? Operation.REMAINDER : null;
+                    case "abs:1" -> Operation.ABS;
+                    case "floor:1" -> isDouble ? Operation.FLOOR : null;
+                    case "ceil:1", "ceiling:1" -> isDouble ? Operation.CEIL : null;
+                    case "round:1" -> isDouble ? Operation.ROUND : null;
+                    default -> null;
+                };
+        if (operation == null || !(isDouble || type.family() == ScanType.Family.EXACT)) {
+            throw new OtherQueryException(
+                    "the scan does not compute %s as %s"
+                            .formatted(call.function(), type.sql().name()));
+        }
+        if (operation == Operation.MULTIPLY) {
+            return type.narrowed(product(arguments, type));
+        }
+        return type.narrowed(
+                operation.of(
+                        arguments.stream().map(each -> build(each, type)).toArray(RowExpr[]::new)));
+    }
+
+    /// @param factors one, for its negation
+    private RowExpr product(List<Expr> factors, ScanType type) {
+        if (factors.size() == 1) {
+            unless(type.range().lowest() < 0, "an unsigned integer is negated");
+            var minus = type.isReal() ? new RowExpr.RealValue(-1) : new RowExpr.WholeValue(-1);
+            return Operation.MULTIPLY.of(build(factors.getFirst(), type), minus);
+        }
+        var left = type.sql().isDecimal() ? type(factors.getFirst()) : type;
+        var right = type.sql().isDecimal() ? type(factors.getLast()) : type;
+        unless(left.scale() + right.scale() == type.scale(), "a product is rounded");
+        return Operation.MULTIPLY.of(
+                build(factors.getFirst(), left), build(factors.getLast(), right));
+    }
+}

@@ -1,0 +1,115 @@
+package terrane.query.sql.cut;
+
+import static terrane.query.plan.OtherQueryException.unless;
+
+import terrane.core.scan.RowExpr;
+import terrane.query.plan.CutSelect;
+import terrane.query.plan.OtherQueryException;
+import terrane.query.sql.analyze.ConstantEvaluator;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
+import terrane.query.value.TypeCoercion;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/// Turns the constants of one piece into values. Those of the clock or of a subquery become
+/// [RowExpr.Given], and are computed when the statement runs.
+final class ScanConstants {
+    private static final String VALUE = "__value";
+
+    private final CutScope scope;
+    private final List<Late> late = new ArrayList<>();
+
+    /// @param query stands alone, and is not cut yet
+    record Late(QueryNode query, OptionalInt scale) {}
+
+    ScanConstants(CutScope scope) {
+        this.scope = scope;
+    }
+
+    /// By [RowExpr.Given#index]. The caller may remove the last ones.
+    List<Late> late() {
+        return late;
+    }
+
+    /// Whether a resolved expression has one value for all rows of the statement.
+    boolean isConstant(Expr expression) {
+        return Trees.parts(expression)
+                        .noneMatch(part -> part.is(Kind.COLUMN_REF) && !Trees.isClock(part))
+                && Trees.parts(expression).allMatch(scope::isPure);
+    }
+
+    static boolean isNull(Expr constant) {
+        return constant.is(Kind.CONSTANT)
+                && constant.node().path("literal").path("kind").asString("").startsWith("NULL");
+    }
+
+    /// The value of a constant after a cast.
+    RowExpr value(Expr constant, ScanType type) {
+        if (isNull(constant)) {
+            return new RowExpr.NullValue(type.isReal());
+        }
+        try {
+            return literal(constant, type).orElseGet(() -> computed(constant, type));
+        } catch (ArithmeticException e) {
+            throw new OtherQueryException("a constant has more than 64 bits");
+        }
+    }
+
+    /// Saves a call of DuckDB for each new number and time.
+    private static Optional<RowExpr> literal(Expr constant, ScanType type) {
+        if (type.family() == ScanType.Family.EXACT) {
+            return constant.digits()
+                    .map(digits -> CutSelect.constant(digits, type.countedScale()))
+                    .filter(value ->
+                            value instanceof RowExpr.WholeValue(long whole)
+                                    && type.range().contains(whole));
+        }
+        return type.sql()
+                .timestamp()
+                .flatMap(unit ->
+                        ConstantEvaluator.exactTime(constant.node())
+                                .flatMap(time ->
+                                        TypeCoercion.inUnit(time, unit)
+                                                .filter(count -> unit.instant(count).equals(time))))
+                .map(RowExpr.WholeValue::new);
+    }
+
+    private RowExpr computed(Expr constant, ScanType type) {
+        var number = inTemplate(type.counted(VALUE), constant);
+        if (Trees.parts(constant)
+                .noneMatch(part -> part.is(Kind.SUBQUERY) || Trees.isClock(part))) {
+            var text = scope.binder().value(number);
+            unless(text.isPresent(), "a constant is null or fails");
+            return CutSelect.constant(text.orElseThrow(), type.countedScale());
+        }
+        var select = QueryNode.select(List.of(number.cast("VARCHAR")), RelationNode.none());
+        var query = new Late(scope.commonTables().around(select), type.countedScale());
+        if (!late.contains(query)) {
+            late.add(query);
+        }
+        return new RowExpr.Given(late.indexOf(query));
+    }
+
+    /// @param sql has [#VALUE] in the place of the value
+    private Expr inTemplate(String sql, Expr value) {
+        var template = scope.binder().parse(sql);
+        Trees.parts(template)
+                .filter(part -> part.is(Kind.COLUMN_REF))
+                .toList()
+                .forEach(part -> part.become(Trees.copy(value)));
+        return template;
+    }
+
+    /// The value of a text that is known now.
+    String text(Expr constant) {
+        return scope.binder()
+                .value(constant)
+                .orElseThrow(() -> new OtherQueryException("a text is compared with no constant"));
+    }
+}

@@ -1,0 +1,77 @@
+package terrane.query.sql.cut;
+
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.Predicate;
+import terrane.core.scan.RowExpr;
+import terrane.core.scan.ScanRequest;
+import terrane.core.table.Column;
+import terrane.query.sql.tree.Expr;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The conditions of a SELECT and of the subqueries below it: those that the scan computes, and the
+/// others.
+final class ScanFilter {
+    private final FlatRelation relation;
+    private final List<RowExpr> filters = new ArrayList<>();
+    private final List<Runnable> changes = new ArrayList<>();
+    private final List<Expr> others = new ArrayList<>();
+    private final List<String> reasons = new ArrayList<>();
+
+    /// @param own the conditions of the SELECT
+    ScanFilter(
+            FlatRelation relation,
+            List<FlatRelation.Condition> own,
+            CutScope scope,
+            RowExprBuilder builder) {
+        this.relation = relation;
+        for (var condition : Stream.concat(relation.conditions().stream(), own.stream()).toList()) {
+            var filter =
+                    builder.attempt(
+                            () -> builder.build(condition.resolved(), ScanType.BOOLEAN),
+                            reasons::add);
+            if (filter.isPresent()) {
+                filters.add(filter.get());
+                changes.add(() -> condition.written().become(scope.binder().parse("true")));
+            } else {
+                others.add(condition.resolved());
+            }
+        }
+    }
+
+    /// They remove what the scan computes.
+    List<Runnable> changes() {
+        return changes;
+    }
+
+    /// Resolved.
+    List<Expr> others() {
+        return others;
+    }
+
+    /// Why the first of the others stays with DuckDB.
+    Optional<String> reason() {
+        return reasons.stream().findFirst();
+    }
+
+    /// Of the planner's conditions on fields only those stay that can use an index, because the
+    /// filters imply the others.
+    PieceRequest request(List<Integer> columnIds, PieceRequest.Shape shape) {
+        var spec = relation.scan().spec();
+        var schema = relation.scan().table().schema();
+        var conditions =
+                spec.predicates().stream()
+                        .filter(each ->
+                                each instanceof Predicate.HasTerm
+                                        || (shape instanceof PieceRequest.Shape.Filtered
+                                                && (filters.isEmpty() || !others.isEmpty()))
+                                        || schema.column(each.columnId()).orElseThrow().semantic()
+                                                == Column.Semantic.TAG)
+                        .toList();
+        return new PieceRequest(
+                new ScanRequest(columnIds, spec.times(), conditions, spec.limit()), filters, shape);
+    }
+}

@@ -1,0 +1,250 @@
+package terrane.query.sql.cut;
+
+import static terrane.query.plan.OtherQueryException.unless;
+
+import terrane.core.TerraneException;
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.TimeRange;
+import terrane.duckdb.DuckSession;
+import terrane.query.execute.SelectExecutor;
+import terrane.query.plan.CutSelect;
+import terrane.query.plan.OtherQueryException;
+import terrane.query.plan.SelectPlan;
+import terrane.query.plan.TableScan;
+import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
+import terrane.query.sql.tree.SqlAst;
+import terrane.query.sql.tree.SqlNodes;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Cuts one planned SELECT at each mention of a table, from the outside in.
+public final class SelectCutter {
+    /// Each needs a relation in DuckDB and a scan in each region.
+    private static final int PIECES_MAX = 32;
+
+    private final DuckSession session;
+    private final Binder binder;
+    private final SelectPlan plan;
+    private final Map<String, TableScan> scans;
+    private final List<CutSelect.Piece> pieces = new ArrayList<>();
+
+    /// What DuckDB has said of subqueries that stand alone.
+    private final Map<JsonNode, Optional<SqlType>> subqueries = new HashMap<>();
+
+    /// @param plan reads only stored tables
+    public SelectCutter(DuckSession session, Binder binder, SelectPlan plan) {
+        this.session = session;
+        this.binder = binder;
+        this.plan = plan;
+        this.scans =
+                plan.scans().stream().collect(Collectors.toMap(TableScan::relation, scan -> scan));
+    }
+
+    /// @throws OtherQueryException if no piece would be smaller than its table
+    /// @throws Binder.Interrupted if this thread is interrupted
+    public CutSelect cut() throws InterruptedException {
+        var tree = SqlAst.parse(session, plan.sql());
+        SqlNodes.removePositions(tree);
+        unless(!QueryNode.hasParameters(tree), "it has parameters");
+        unless(tree.findValue("cte_name") == null, "it is recursive");
+        var root = QueryNode.root(tree);
+        inline(root.node(), CommonTables.NONE);
+        cutQuery(root, newScope());
+        unless(!pieces.isEmpty(), "it reads no table");
+        unless(
+                pieces.stream().map(CutSelect.Piece::request).anyMatch(SelectCutter::isSelective),
+                pieces.getFirst().reason());
+        return new CutSelect(SqlAst.print(session, tree), pieces);
+    }
+
+    private CutScope newScope() {
+        return new CutScope(binder, CommonTables.NONE, this::typeAlone);
+    }
+
+    private static boolean isSelective(PieceRequest request) {
+        return !(request.shape() instanceof PieceRequest.Shape.Filtered)
+                || !request.filters().isEmpty()
+                || !request.rows().predicates().isEmpty()
+                || !request.rows().times().equals(TimeRange.ALL);
+    }
+
+    /// Puts each common table expression that is a [FlatRelation] where it is read.
+    private void inline(JsonNode part, CommonTables outer) {
+        var visible = outer;
+        if (part.has("cte_map")) {
+            for (var entry : CommonTables.of(QueryNode.of(part))) {
+                inline(CommonTables.query(entry).node(), visible);
+                visible = visible.with(entry);
+            }
+        } else if (isTable(part)) {
+            var table = RelationNode.of(part);
+            outer.find(table)
+                    .filter(entry -> !entry.path("value").has("aliases"))
+                    .map(entry -> CommonTables.query(entry).copy())
+                    .filter(query ->
+                            FlatRelation.of(RelationNode.subquery(query, "__query"), scans, binder)
+                                    .filter(FlatRelation::isClosed)
+                                    .isPresent())
+                    .ifPresent(table::become);
+            return;
+        }
+        for (var child : withoutCommonTables(part)) {
+            inline(child, visible);
+        }
+    }
+
+    private static boolean isTable(JsonNode part) {
+        return part.has("table_name") && part.path("type").asString("").equals("BASE_TABLE");
+    }
+
+    private static List<JsonNode> withoutCommonTables(JsonNode part) {
+        return part.has("cte_map")
+                ? part.propertyStream()
+                        .filter(field -> !field.getKey().equals("cte_map"))
+                        .map(Map.Entry::getValue)
+                        .toList()
+                : part.valueStream().toList();
+    }
+
+    /// Its common table expressions come last: one that nothing reads any more is dropped.
+    private void cutQuery(QueryNode query, CutScope outer) {
+        var entries = CommonTables.of(query);
+        var scopes = new ArrayList<>(List.of(outer));
+        entries.forEach(entry -> scopes.add(scopes.getLast().with(entry)));
+        if (query.kind() == QueryNode.Kind.SELECT_NODE) {
+            // The heading of a subquery has the names of its relations.
+            query.items().stream()
+                    .filter(item ->
+                            item.alias().isEmpty()
+                                    && item.has(Expr.Kind.SUBQUERY)
+                                    && !item.has(Expr.Kind.STAR))
+                    .forEach(item -> item.nameAs(binder.heading(item)));
+            cutSelect(query, scopes.getLast());
+        }
+        var readers = new ArrayList<>(withoutCommonTables(query.node()));
+        readers.forEach(child -> cutWithin(child, scopes.getLast()));
+        for (int i = entries.size() - 1; i >= 0; i--) {
+            var entry = entries.get(i);
+            if (readers.stream().anyMatch(reader -> CommonTables.isRead(entry, reader))) {
+                cutQuery(CommonTables.query(entry), scopes.get(i));
+                readers.add(entry);
+            } else {
+                query.node().withObject("cte_map").withArray("map").remove(i);
+            }
+        }
+    }
+
+    private void cutWithin(JsonNode part, CutScope scope) {
+        if (part.has("cte_map")) {
+            cutQuery(QueryNode.of(part), scope);
+        } else if (isTable(part)) {
+            var mention = RelationNode.of(part);
+            FlatRelation.scanOf(mention, scans)
+                    .ifPresent(scan -> apply(RowsCut.whole(scan, mention)));
+        } else {
+            part.forEach(child -> cutWithin(child, scope));
+        }
+    }
+
+    /// At most one relation of a join gets groups: the others then count once for each of its rows.
+    private void cutSelect(QueryNode select, CutScope scope) {
+        var sources = new ArrayList<>(SelectSource.of(select, scans, binder));
+        var reasons = new ArrayList<String>();
+        if (GroupingCut.isGrouping(select, binder.functions())) {
+            for (var source : sources) {
+                var cut = attempt(() -> new GroupingCut(source, scope).cut(), reasons);
+                if (cut.isPresent()) {
+                    apply(cut.get());
+                    return;
+                }
+            }
+        }
+        var noGroups = reasons.stream().findFirst();
+        for (var source : sources) {
+            attempt(() -> new RowsCut(source, scope).cut(noGroups), reasons).ifPresent(this::apply);
+        }
+    }
+
+    private static Optional<Cut> attempt(Supplier<Cut> cut, List<String> reasons) {
+        try {
+            return Optional.of(cut.get());
+        } catch (OtherQueryException e) {
+            reasons.add(e.reason());
+            return Optional.empty();
+        }
+    }
+
+    private void apply(Cut cut) {
+        var givens = new ArrayList<CutSelect.ConstantQuery>();
+        for (var late : cut.late()) {
+            var query = late.query().copy();
+            cutQuery(query, newScope());
+            givens.add(new CutSelect.ConstantQuery(print(query), late.scale()));
+        }
+        unless(pieces.size() < PIECES_MAX, "it mentions more than %d tables".formatted(PIECES_MAX));
+        cut.changes().forEach(Runnable::run);
+        String relation = "__piece_" + pieces.size();
+        cut.mention()
+                .node()
+                .putObject("qualified_name")
+                .putArray("path")
+                .add("temp")
+                .add("main")
+                .add(relation);
+        pieces.add(
+                new CutSelect.Piece(
+                        relation,
+                        cut.scan().table(),
+                        cut.request(),
+                        cut.partTypes(),
+                        givens,
+                        cut.reason()));
+    }
+
+    private String print(QueryNode query) {
+        try {
+            return SqlAst.print(session, SqlNodes.statement(query.node()));
+        } catch (InterruptedException e) {
+            throw new Binder.Interrupted(e);
+        }
+    }
+
+    private Optional<SqlType> typeAlone(QueryNode query) {
+        var known = subqueries.get(query.node());
+        if (known == null) {
+            known = describe(print(query), subqueries.isEmpty());
+            subqueries.put(query.node(), known);
+        }
+        return known;
+    }
+
+    private Optional<SqlType> describe(String sql, boolean isFirst) {
+        try {
+            return session.run(() -> {
+                var _ = isFirst && SelectExecutor.makeEmpty(session, plan);
+                try (var statement = session.statement();
+                        var rows = statement.executeQuery("DESCRIBE " + sql)) {
+                    return rows.next()
+                            ? Optional.of(new SqlType(rows.getString(2)))
+                            : Optional.<SqlType>empty();
+                }
+            });
+        } catch (TerraneException.Rejected e) {
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            throw new Binder.Interrupted(e);
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package terrane.query.sql.cut;
+
+import static terrane.query.plan.OtherQueryException.unless;
+
+import terrane.query.sql.analyze.ConstantEvaluator;
+import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+import terrane.query.sql.tree.FunctionKinds;
+import terrane.query.sql.tree.QueryNode;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Questions about parts of a syntax tree.
+final class Trees {
+    /// They have one value in a statement, but not the same in the next. The last ones are parsed
+    /// as columns.
+    private static final Set<String> CLOCKS =
+            Set.of(
+                    "now",
+                    "get_current_timestamp",
+                    "transaction_timestamp",
+                    "current_timestamp",
+                    "localtimestamp");
+
+    private Trees() {}
+
+    /// An expression and all within it, without those of subqueries.
+    static Stream<Expr> parts(Expr expression) {
+        return Stream.concat(
+                Stream.of(expression), expression.operands().stream().flatMap(Trees::parts));
+    }
+
+    static Expr copy(Expr expression) {
+        return Expr.of(expression.unnamed().deepCopy());
+    }
+
+    static boolean isClock(Expr part) {
+        return part.is(Kind.COLUMN_REF)
+                ? part.path().size() == 1
+                        && CLOCKS.contains(TableReference.lower(part.path().getFirst()))
+                : part.is(Kind.FUNCTION) && CLOCKS.contains(part.function());
+    }
+
+    static boolean isAggregate(Expr part, FunctionKinds functions) {
+        return part.is(Kind.FUNCTION) && functions.aggregates().contains(part.function());
+    }
+
+    static boolean hasAggregate(Expr expression, FunctionKinds functions) {
+        return parts(expression).anyMatch(part -> isAggregate(part, functions));
+    }
+
+    /// Whether a part, but for its operands, has one value that depends on nothing but the row.
+    static boolean isPure(Expr part, FunctionKinds functions) {
+        return switch (part.kind()) {
+            case FUNCTION ->
+                    isClock(part)
+                            || (functions.pure().contains(part.function())
+                                    && part.receiver().size() < 2);
+            case BETWEEN,
+                    CASE,
+                    CAST,
+                    COLLATE,
+                    COLUMN_REF,
+                    COMPARISON,
+                    CONJUNCTION,
+                    CONSTANT,
+                    LAMBDA,
+                    OPERATOR ->
+                    true;
+            case DEFAULT, PARAMETER, POSITIONAL_REFERENCE, STAR, SUBQUERY, WINDOW -> false;
+        };
+    }
+
+    /// The conditions of a WHERE that must all hold.
+    static List<Expr> conjuncts(QueryNode select) {
+        return clause(select, "where_clause").flatMap(Trees::conjuncts).toList();
+    }
+
+    private static Stream<Expr> conjuncts(Expr condition) {
+        return condition.isForm("CONJUNCTION_AND")
+                ? condition.operands().stream().flatMap(Trees::conjuncts)
+                : Stream.of(condition);
+    }
+
+    /// The expressions that are computed after the grouping, if there is one.
+    static List<Expr> results(QueryNode select) {
+        return Stream.of(
+                        select.items().stream(),
+                        select.having().stream(),
+                        clause(select, "qualify"),
+                        select.modifiers().stream())
+                .flatMap(each -> each)
+                .toList();
+    }
+
+    private static Stream<Expr> clause(QueryNode select, String name) {
+        return select.node().has(name)
+                ? Stream.of(Expr.of(select.node().path(name)))
+                : Stream.empty();
+    }
+
+    static Optional<JsonNode> modifier(QueryNode select, String type) {
+        return select.node()
+                .path("modifiers")
+                .valueStream()
+                .filter(modifier -> modifier.path("type").asString("").equals(type))
+                .findFirst();
+    }
+
+    /// The item that a position in GROUP BY or ORDER BY stands for.
+    static Optional<Expr> itemAt(QueryNode select, Expr position) {
+        var items = select.items();
+        return ConstantEvaluator.count(position.node())
+                .map(number -> {
+                    unless(
+                            number >= 1
+                                    && number <= items.size()
+                                    && items.stream()
+                                            .limit(number)
+                                            .noneMatch(item -> item.has(Kind.STAR)),
+                            "a position stands for one of several columns");
+                    return items.get(number.intValue() - 1);
+                });
+    }
+
+    /// The item whose alias a name may mean.
+    static Optional<Expr> itemCalled(QueryNode select, Expr name) {
+        if (!name.is(Kind.COLUMN_REF) || name.path().size() != 1) {
+            return Optional.empty();
+        }
+        var found =
+                select.items().stream()
+                        .filter(item ->
+                                item.alias()
+                                        .filter(name.path().getFirst()::equalsIgnoreCase)
+                                        .isPresent())
+                        .toList();
+        unless(found.size() < 2, "two columns are called " + name.path().getFirst());
+        return found.stream().findFirst();
+    }
+
+    static boolean isDescending(JsonNode order) {
+        return order.path("type").asString("").equals("DESCENDING");
+    }
+}

@@ -1,0 +1,151 @@
+package terrane.wire.message;
+
+import terrane.core.bytes.ByteReader;
+import terrane.core.bytes.ByteWriter;
+import terrane.core.bytes.CoreTypeCodec;
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.PieceRequest.Partial;
+import terrane.core.scan.PieceRequest.Shape;
+import terrane.core.scan.PieceRequest.SortKey;
+import terrane.core.scan.PieceRequest.TimeSpans;
+import terrane.core.scan.RowExpr;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Encodes and decodes [RegionRequest.Compute]: tag 200.
+final class PieceCodec {
+    /// More than a frontend makes, and little enough for the stack.
+    private static final int DEPTH_MAX = 1_000;
+
+    private PieceCodec() {}
+
+    static Stream<MessageType<?>> all() {
+        return Stream.of(
+                MessageType.request(
+                        200,
+                        RegionRequest.Compute.class,
+                        RegionRequest.ScanChunk.class,
+                        (out, m) -> {
+                            CoreTypeCodec.region(out, m.region());
+                            CoreTypeCodec.epoch(out, m.epoch());
+                            CoreTypeCodec.incarnation(out, m.leader());
+                            out.list(m.pieces(), PieceCodec::piece);
+                        },
+                        in ->
+                                new RegionRequest.Compute(
+                                        CoreTypeCodec.region(in),
+                                        CoreTypeCodec.epoch(in),
+                                        CoreTypeCodec.incarnation(in),
+                                        in.list(PieceCodec::piece))));
+    }
+
+    private static void piece(ByteWriter out, PieceRequest piece) {
+        RegionRequestCodec.spec(out, piece.rows());
+        out.list(piece.filters(), PieceCodec::expression);
+        switch (piece.shape()) {
+            case Shape.Grouped(var keys, var spans, var partials) -> {
+                out.u8(1).list(keys, PieceCodec::expression);
+                out.optional(
+                        spans, (o, s) -> o.signed(s.length()).signed(s.phase()).signed(s.since()));
+                out.list(
+                        partials,
+                        (o, p) ->
+                                constant(o, p.reduction())
+                                        .list(p.operands(), PieceCodec::expression));
+            }
+            case Shape.Top(var keys, int count) ->
+                    out.u8(2).list(keys, PieceCodec::sortKey).varint(count);
+            case Shape.Filtered _ -> out.u8(3);
+        }
+    }
+
+    private static PieceRequest piece(ByteReader in) {
+        return new PieceRequest(RegionRequestCodec.spec(in), expressions(in, 0), shape(in));
+    }
+
+    private static Shape shape(ByteReader in) {
+        int tag = in.u8();
+        return switch (tag) {
+            case 1 ->
+                    new Shape.Grouped(
+                            expressions(in, 0),
+                            in.optional(s -> new TimeSpans(s.signed(), s.signed(), s.signed())),
+                            in.list(p ->
+                                    new Partial(
+                                            constant(p, PieceRequest.Reduction.values()),
+                                            expressions(p, 0))));
+            case 2 ->
+                    new Shape.Top(
+                            in.list(k -> new SortKey(expression(k, 0), k.bool(), k.bool())),
+                            in.varint32());
+            case 3 -> new Shape.Filtered();
+            default -> throw in.corrupt("unknown shape " + tag);
+        };
+    }
+
+    private static void sortKey(ByteWriter out, SortKey key) {
+        expression(out, key.value());
+        out.bool(key.isDescending()).bool(key.hasNullsFirst());
+    }
+
+    private static void expression(ByteWriter out, RowExpr expression) {
+        switch (expression) {
+            case RowExpr.Call(var operation, var operands) ->
+                    constant(out.u8(1), operation).list(operands, PieceCodec::expression);
+            case RowExpr.Narrowed(var value, long least, long most) -> {
+                expression(out.u8(2), value);
+                out.signed(least).signed(most);
+            }
+            case RowExpr.TextTest(int id, var relation, var texts) ->
+                    constant(out.u8(3).varint(id), relation).list(texts, ByteWriter::string);
+            case RowExpr.Stored(int id) -> out.u8(4).varint(id);
+            case RowExpr.Given(int index) -> out.u8(5).varint(index);
+            case RowExpr.NullValue(boolean isReal) -> out.u8(6).bool(isReal);
+            case RowExpr.RealValue(double value) ->
+                    out.u8(7).i64(Double.doubleToRawLongBits(value));
+            case RowExpr.WholeValue(long value) -> out.u8(8).signed(value);
+        }
+    }
+
+    private static RowExpr expression(ByteReader in, int depth) {
+        if (depth > DEPTH_MAX) {
+            throw in.corrupt("an expression is deeper than " + DEPTH_MAX);
+        }
+        int tag = in.u8();
+        return switch (tag) {
+            case 1 ->
+                    new RowExpr.Call(
+                            constant(in, RowExpr.Operation.values()), expressions(in, depth + 1));
+            case 2 -> new RowExpr.Narrowed(expression(in, depth + 1), in.signed(), in.signed());
+            case 3 ->
+                    new RowExpr.TextTest(
+                            in.varint32(),
+                            constant(in, RowExpr.TextRelation.values()),
+                            in.list(ByteReader::string));
+            case 4 -> new RowExpr.Stored(in.varint32());
+            case 5 -> new RowExpr.Given(in.varint32());
+            case 6 -> new RowExpr.NullValue(in.bool());
+            case 7 -> new RowExpr.RealValue(Double.longBitsToDouble(in.i64()));
+            case 8 -> new RowExpr.WholeValue(in.signed());
+            default -> throw in.corrupt("unknown expression " + tag);
+        };
+    }
+
+    private static List<RowExpr> expressions(ByteReader in, int depth) {
+        return in.list(each -> expression(each, depth));
+    }
+
+    @SuppressWarnings("EnumOrdinal") // PieceCodecTest fixes the order of each enum
+    private static ByteWriter constant(ByteWriter out, Enum<?> constant) {
+        return out.u8(constant.ordinal());
+    }
+
+    private static <E> E constant(ByteReader in, E[] all) {
+        int number = in.u8();
+        if (number >= all.length) {
+            throw in.corrupt("unknown constant " + number);
+        }
+        return all[number];
+    }
+}
