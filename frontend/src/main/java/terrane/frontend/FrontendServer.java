@@ -155,7 +155,11 @@ public final class FrontendServer implements AutoCloseable {
         services = services(catalog, queries, writes, randomness);
         requestGate = new RequestGate(clock);
         var monitoring = new MonitoringServices(services, clock);
-        var endpoints = endpoints(monitoring.endpoints(), budget, randomness);
+        var endpoints =
+                endpoints(
+                        monitoring.endpoints(config.database().folder().resolve("upload")),
+                        budget,
+                        randomness);
         var authenticator = new Authenticator(clock, randomness);
         var ports = new PortOpener(authenticator, endpoints, registry, monitoring.otlp());
         try {

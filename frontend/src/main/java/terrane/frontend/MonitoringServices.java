@@ -12,6 +12,7 @@ import terrane.frontend.pipeline.PipelineStore;
 import terrane.frontend.protocol.elasticsearch.ElasticsearchApi;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.protocol.importing.ImportApi;
+import terrane.frontend.protocol.importing.UploadApi;
 import terrane.frontend.protocol.influxql.InfluxQueryApi;
 import terrane.frontend.protocol.jaeger.JaegerApi;
 import terrane.frontend.protocol.logs.PipelineApi;
@@ -30,6 +31,7 @@ import terrane.frontend.write.WriteService;
 import terrane.frontend.write.log.LogWriter;
 import terrane.wire.tls.NodeTls;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -62,7 +64,8 @@ final class MonitoringServices {
         return new OtlpWriter(writes, logs, pipelines);
     }
 
-    List<ApiEndpoint> endpoints() {
+    /// @param uploads a folder for temporary files
+    List<ApiEndpoint> endpoints(Path uploads) {
         return Stream.of(
                         new PrometheusApi(queries, catalog.cache(), FrontendServer.VERSION)
                                 .endpoints(),
@@ -73,6 +76,7 @@ final class MonitoringServices {
                         new InfluxQueryApi(queries, writes, catalog.cache()).endpoints(),
                         new RulesApi(sql, rules).endpoints(),
                         new ImportApi(writes).endpoints(),
+                        new UploadApi(writes, uploads, clock).endpoints(),
                         otlp().endpoints(),
                         new JaegerApi(queries, catalog.cache()).endpoints(),
                         new PipelineApi(sql, pipelines, logs).endpoints(),

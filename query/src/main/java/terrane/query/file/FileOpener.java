@@ -58,6 +58,15 @@ public final class FileOpener implements AutoCloseable {
         }
     }
 
+    /// Returns the format as which [#open] would read the file.
+    public static FileFormat formatOf(UserFile source, FileOptions options) {
+        try {
+            return format(source, options);
+        } catch (IOException e) {
+            throw source.unreadable(e);
+        }
+    }
+
     /// The option decides, then the first bytes of Parquet or ORC, then the name, then the first
     /// character. Earlier releases wrote Parquet under any name that they did not know.
     private static FileFormat format(UserFile source, FileOptions options) throws IOException {

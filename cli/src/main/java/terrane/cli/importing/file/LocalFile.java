@@ -9,6 +9,8 @@ import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.query.file.BatchReader;
 import terrane.query.file.FileOptions;
+import terrane.query.propose.ProfiledFile;
+import terrane.query.propose.TableWishes;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,7 +33,7 @@ public record LocalFile(
         Map<String, String> folderValues,
         FileOptions options,
         List<String> columns)
-        implements RowFile {
+        implements RowFile, ProfiledFile {
     Path path() {
         return input.path();
     }
@@ -62,8 +64,15 @@ public record LocalFile(
     }
 
     @Override
+    public void open(Reading reading) throws InterruptedException {
+        try (var file = read(columns)) {
+            reading.read(file.reader());
+        }
+    }
+
+    @Override
     public Batches open(TableSchema schema, Instant now) throws InterruptedException {
-        var listed = columns.stream().map(given -> inTable(given, schema)).toList();
+        var listed = columns.stream().map(given -> TableWishes.inTable(given, schema)).toList();
         var file =
                 read(
                         listed.isEmpty()
@@ -76,13 +85,6 @@ public record LocalFile(
             file.close();
             throw e;
         }
-    }
-
-    private static String inTable(String given, TableSchema schema) {
-        var proposed = TableWishes.columnName(given);
-        return schema.column(given).isEmpty() && schema.column(proposed).isPresent()
-                ? proposed
-                : given;
     }
 
     private record FileBatches(OpenFile file, BatchReader rows) implements Batches {

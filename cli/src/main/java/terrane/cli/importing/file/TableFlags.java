@@ -3,6 +3,8 @@ package terrane.cli.importing.file;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
+import terrane.query.propose.TableWishes;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,10 +66,6 @@ public final class TableFlags {
 
     TableWishes wishes() {
         return new TableWishes(
-                group.time,
-                group.tags.map(text ->
-                        text.isBlank() ? List.of() : List.of(text.strip().split("\\s*,\\s*", -1))),
-                group.types,
-                group.keepsLast);
+                group.time, group.tags.map(TableWishes::listed), group.types, group.keepsLast);
     }
 }

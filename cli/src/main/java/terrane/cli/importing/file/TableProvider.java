@@ -6,6 +6,9 @@ import terrane.core.ErrorCode;
 import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.core.table.TableName;
+import terrane.query.propose.FileProfile;
+import terrane.query.propose.TableProposal;
+import terrane.query.propose.TableWishes;
 import terrane.query.sql.parse.Statement;
 import terrane.query.sql.parse.StatementParser;
 

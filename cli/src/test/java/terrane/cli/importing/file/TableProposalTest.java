@@ -13,6 +13,9 @@ import picocli.CommandLine.Mixin;
 
 import terrane.cli.importing.run.InputFile;
 import terrane.core.table.TableSchema;
+import terrane.query.propose.ColumnProfile;
+import terrane.query.propose.FileProfile;
+import terrane.query.propose.TableProposal;
 import terrane.query.sql.parse.Statement;
 import terrane.query.sql.parse.StatementParser;
 

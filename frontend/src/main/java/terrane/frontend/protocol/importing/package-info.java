@@ -1,5 +1,4 @@
-/// The routes by which `terrane import` sends rows that it has read on the user's machine.
-@NullMarked
+/// The routes of imports: for rows that `terrane import` has read on the user's machine, and for
+/// whole files.
+@org.jspecify.annotations.NullMarked
 package terrane.frontend.protocol.importing;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package terrane.cli.importing.file;
+package terrane.query.propose;
 
 import terrane.core.table.ColumnType;
 import terrane.query.file.FileOption;
@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// What the cells of one column of files look like. Its memory does not grow with the files.
-final class ColumnProfile {
+public final class ColumnProfile {
     /// Tags are chosen by so many rows.
-    static final int SAMPLE_ROWS = 20_000;
+    public static final int SAMPLE_ROWS = 20_000;
 
     private static final Set<String> PLACEHOLDERS =
             Set.of("na", "n/a", "#n/a", "null", "none", "nil", "nat", "-", "--", "?", "\\n");

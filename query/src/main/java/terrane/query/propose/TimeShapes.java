@@ -1,4 +1,4 @@
-package terrane.cli.importing.file;
+package terrane.query.propose;
 
 import terrane.core.TerraneException;
 import terrane.core.table.Column;

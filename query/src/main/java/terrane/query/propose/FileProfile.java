@@ -1,6 +1,4 @@
-package terrane.cli.importing.file;
-
-import static terrane.cli.importing.run.CountComparison.number;
+package terrane.query.propose;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
@@ -12,13 +10,14 @@ import terrane.query.file.RecordReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// What the columns of some files look like, from all their rows.
-final class FileProfile {
+public final class FileProfile {
     /// What Hive's folders have for NULL.
     private static final String NO_FOLDER_VALUE = "__HIVE_DEFAULT_PARTITION__";
 
@@ -36,7 +35,7 @@ final class FileProfile {
     }
 
     /// @param progress gets a line for people now and then
-    static FileProfile of(List<LocalFile> files, Consumer<String> progress)
+    public static FileProfile of(List<? extends ProfiledFile> files, Consumer<String> progress)
             throws InterruptedException {
         var first = files.getFirst().name();
         var profile =
@@ -45,9 +44,7 @@ final class FileProfile {
                                 ? first
                                 : "%s and %d more".formatted(first, files.size() - 1));
         for (var file : files) {
-            try (var open = file.read(file.columns())) {
-                profile.add(file, open.reader(), progress);
-            }
+            file.open(reader -> profile.add(file, reader, progress));
         }
         if (profile.columns.isEmpty()) {
             throw invalid("%s is empty, so there is no table to propose", profile.name);
@@ -55,7 +52,7 @@ final class FileProfile {
         return profile;
     }
 
-    private void add(LocalFile file, RecordReader reader, Consumer<String> progress)
+    private void add(ProfiledFile file, RecordReader reader, Consumer<String> progress)
             throws InterruptedException {
         var columnsBefore = columns();
         var cells = cells(file, reader);
@@ -80,8 +77,11 @@ final class FileProfile {
             inFolders.forEach((column, value) -> column.add(value, false, rows, file::name));
             if (++rows % PROGRESS_ROWS == 0) {
                 progress.accept(
-                        "reading %s to propose a table: %s rows"
-                                .formatted(file.name(), number(rows)));
+                        String.format(
+                                Locale.ROOT,
+                                "reading %s to propose a table: %,d rows",
+                                file.name(),
+                                rows));
             }
             if (Thread.interrupted()) {
                 throw new InterruptedException();
@@ -127,7 +127,7 @@ final class FileProfile {
 
     /// Files of one table may gain or lose some columns over time, but not both at once.
     private static void refuseOtherTable(
-            LocalFile file, List<ColumnProfile> cells, List<ColumnProfile> before) {
+            ProfiledFile file, List<ColumnProfile> cells, List<ColumnProfile> before) {
         var own = cells.stream().filter(column -> !column.name().isEmpty()).toList();
         var known = before.stream().filter(column -> !column.isPartition()).toList();
         if (FileFormat.ofFileName(file.name()).orElse(FileFormat.CSV) != FileFormat.JSON
@@ -144,7 +144,7 @@ final class FileProfile {
     }
 
     /// The profile of each cell. Those without a name get one that no table will have.
-    private List<ColumnProfile> cells(LocalFile file, RecordReader reader) {
+    private List<ColumnProfile> cells(ProfiledFile file, RecordReader reader) {
         var names = names(file, reader);
         var cells = new ArrayList<ColumnProfile>();
         for (int cell = 0; cell < names.size(); cell++) {
@@ -162,7 +162,7 @@ final class FileProfile {
         return cells;
     }
 
-    private static void declare(ColumnProfile column, ColumnType type, LocalFile file) {
+    private static void declare(ColumnProfile column, ColumnType type, ProfiledFile file) {
         var known = column.declared().orElse(type);
         if (!column.declare(type)) {
             throw invalid(
@@ -172,7 +172,7 @@ final class FileProfile {
     }
 
     /// As the reader will match them: `--columns` picks columns by their names, or renames all.
-    private static List<String> names(LocalFile file, RecordReader reader) {
+    private static List<String> names(ProfiledFile file, RecordReader reader) {
         var names = reader.names();
         var listed = file.columns().stream().map(TableWishes::columnName).toList();
         var own = names.stream().map(TableWishes::columnName).toList();
@@ -192,7 +192,7 @@ final class FileProfile {
         return listed;
     }
 
-    private static void refuseValues(LocalFile file, RecordReader reader) {
+    private static void refuseValues(ProfiledFile file, RecordReader reader) {
         if (reader.format().isDelimited()
                 && reader.names().stream().anyMatch(TIME_OR_EPOCH.asMatchPredicate())) {
             throw invalid(
@@ -202,13 +202,13 @@ final class FileProfile {
         }
     }
 
-    private ColumnProfile column(String inFile, LocalFile file) {
+    private ColumnProfile column(String inFile, ProfiledFile file) {
         return columns.computeIfAbsent(
                 TableWishes.columnName(inFile), own -> new ColumnProfile(own, file.options()));
     }
 
     /// Names the files in a message.
-    String name() {
+    public String name() {
         return name;
     }
 

@@ -1,15 +1,15 @@
-package terrane.cli.importing.file;
+package terrane.query.propose;
 
-import static terrane.cli.importing.file.CellKind.BOOLEAN;
-import static terrane.cli.importing.file.CellKind.CODE;
-import static terrane.cli.importing.file.CellKind.DATE;
-import static terrane.cli.importing.file.CellKind.INTEGER;
-import static terrane.cli.importing.file.CellKind.LOCAL_NUMBER;
-import static terrane.cli.importing.file.CellKind.LOCAL_TIME;
-import static terrane.cli.importing.file.CellKind.PLACEHOLDER;
-import static terrane.cli.importing.file.CellKind.REAL;
-import static terrane.cli.importing.file.CellKind.TEXT;
-import static terrane.cli.importing.file.CellKind.TIMESTAMP;
+import static terrane.query.propose.CellKind.BOOLEAN;
+import static terrane.query.propose.CellKind.CODE;
+import static terrane.query.propose.CellKind.DATE;
+import static terrane.query.propose.CellKind.INTEGER;
+import static terrane.query.propose.CellKind.LOCAL_NUMBER;
+import static terrane.query.propose.CellKind.LOCAL_TIME;
+import static terrane.query.propose.CellKind.PLACEHOLDER;
+import static terrane.query.propose.CellKind.REAL;
+import static terrane.query.propose.CellKind.TEXT;
+import static terrane.query.propose.CellKind.TIMESTAMP;
 
 import terrane.core.ErrorCode;
 import terrane.core.Quoting;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /// A table for files.
 ///
 /// @param remarks why a column has a type that the user may not expect
-record TableProposal(String sql, List<String> remarks) {
+public record TableProposal(String sql, List<String> remarks) {
     private static final int TAGS_MAX = 8;
     private static final int TAG_CHARS_MAX = 100;
 
@@ -35,7 +35,7 @@ record TableProposal(String sql, List<String> remarks) {
     private static final int FEW_ROWS = 100;
 
     /// @throws TerraneException.Rejected if something is ambiguous; it names the flag that decides
-    static TableProposal of(
+    public static TableProposal of(
             String table, FileProfile files, TableWishes wishes, FileOptions options) {
         wishes.types().keySet().forEach(name -> files.named(name, "--type"));
         var choice = new TimeIndexChoice(files, wishes, options);

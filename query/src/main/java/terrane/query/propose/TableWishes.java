@@ -1,4 +1,4 @@
-package terrane.cli.importing.file;
+package terrane.query.propose;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
@@ -19,17 +19,30 @@ import java.util.stream.Collectors;
 /// What the user has said about a new table. Columns are named as in the file or as in the table.
 ///
 /// @param types in SQL, by the name of their column
-record TableWishes(
+public record TableWishes(
         Optional<String> time,
         Optional<List<String>> tags,
         Map<String, String> types,
         boolean keepsLast) {
-    static final TableWishes NONE =
+    public static final TableWishes NONE =
             new TableWishes(Optional.empty(), Optional.empty(), Map.of(), false);
 
     /// The name that a column of a file gets: in lower case, and with `_` for blanks.
-    static String columnName(String inFile) {
+    public static String columnName(String inFile) {
         return inFile.strip().toLowerCase(Locale.ROOT).replaceAll("[\\s\\p{Z}]+", "_");
+    }
+
+    /// Returns the table's name for a column of `--columns`.
+    public static String inTable(String given, TableSchema schema) {
+        var proposed = columnName(given);
+        return schema.column(given).isEmpty() && schema.column(proposed).isPresent()
+                ? proposed
+                : given;
+    }
+
+    /// Splits a list such as that of `--tags`.
+    public static List<String> listed(String text) {
+        return text.isBlank() ? List.of() : List.of(text.strip().split("\\s*,\\s*", -1));
     }
 
     /// The type that `--type` gives a column, as a column that has it.
@@ -72,7 +85,7 @@ record TableWishes(
     }
 
     /// A repeated command finds its table, and has the same flags. Others would be ignored.
-    void checkExisting(String table, TableSchema schema) {
+    public void checkExisting(String table, TableSchema schema) {
         var index = schema.timeIndex().name();
         if (time.isPresent() && !columnName(time.get()).equals(columnName(index))) {
             throw exists(table, "--time", "the time index " + index);

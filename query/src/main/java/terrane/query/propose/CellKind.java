@@ -1,4 +1,4 @@
-package terrane.cli.importing.file;
+package terrane.query.propose;
 
 /// What the text of a cell looks like.
 enum CellKind {

@@ -1,11 +1,11 @@
-package terrane.cli.importing.file;
+package terrane.query.propose;
 
-import terrane.cli.importing.file.ColumnProfile.Example;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.ColumnType;
 import terrane.query.file.FileOption;
 import terrane.query.file.FileOptions;
+import terrane.query.propose.ColumnProfile.Example;
 
 import java.math.BigDecimal;
 import java.time.Instant;
