@@ -11,13 +11,21 @@ import {Nodes} from "./nodes.js";
 import {Charts} from "./charts.js";
 import {Records} from "./records.js";
 import {Users} from "./users.js";
+import {chosenDatabase} from "./data/database.js";
+import {Import} from "./data/import.js";
+import {Logs} from "./data/logs.js";
+import {Rules} from "./data/rules.js";
+import {Series} from "./data/series.js";
+import {Traces} from "./data/traces.js";
 
-const PAGES = {cluster: Cluster, query: Query, moves: Moves, nodes: Nodes, charts: Charts, records: Records, users: Users};
+// These need no view of the cluster, so every user has them.
+const DATA_PAGES = {query: Query, logs: Logs, traces: Traces, series: Series, rules: Rules, import: Import};
+const PAGES = {cluster: Cluster, ...DATA_PAGES, moves: Moves, nodes: Nodes, charts: Charts, records: Records, users: Users};
 
 // The address after the hash: a page, and what it shows. Browsers never send it to a server.
 function place() {
   const [page, parameters = ""] = location.hash.slice(1).split("?");
-  return {page: page in PAGES ? page : "cluster", parameters: new URLSearchParams(parameters)};
+  return {page: Object.hasOwn(PAGES, page) ? page : "cluster", parameters: new URLSearchParams(parameters)};
 }
 
 function health(cluster, online) {
@@ -59,12 +67,12 @@ function App() {
   }, []);
   useEffect(() => {
     document.title = `${page[0].toUpperCase() + page.slice(1)} · Terrane`;
+    document.querySelector("nav [aria-current]")?.scrollIntoView({block: "nearest", inline: "nearest"});
   }, [page]);
   const cluster = state && model(state), Page = PAGES[page], needsLogin = refused?.status === 401;
-  // Queries need no view of the cluster.
-  const hasPage = !needsLogin && (cluster || page === "query");
+  const hasPage = !needsLogin && (cluster || page in DATA_PAGES);
   const shown = needsLogin ? html`<${Login} done=${connect}/>`
-    : hasPage ? html`<${Page} key=${page} cluster=${cluster ?? model({})} parameters=${parameters}/>`
+    : hasPage ? html`<${Page} key=${page} cluster=${cluster ?? model({})} parameters=${parameters} db=${chosenDatabase(parameters)}/>`
     : refused ? html`<${Refused} text=${refused.text}/>` : html`<${Waiting}/>`;
   return html`<${Header} page=${page} cluster=${cluster} online=${online} needsLogin=${needsLogin}/>
     ${cluster ? html`<${MaintenanceNotice} modes=${cluster.maintenance}/>` : null}
@@ -72,7 +80,7 @@ function App() {
 }
 
 const Refused = ({text}) => html`<section class="start"><h2>You may not see this page</h2>
-  <p>${text}</p><p>You can still <a href="#query">query</a> the tables that you may read, or <button onClick=${logOut}>log in as another user</button></p></section>`;
+  <p>${text}</p><p>You can still <a href="#query">query</a> the tables that you may read, search their <a href="#logs">logs</a>, or <button onClick=${logOut}>log in as another user</button></p></section>`;
 
 // Most answers arrive before anything needs to be said.
 function Waiting() {

@@ -6,6 +6,9 @@ import {nameOf} from "./model.js";
 
 const MODES = {off: "plans only when you ask", advise: "shows the plan here and moves nothing", on: "moves regions by itself"};
 
+// For these reasons no move is wanted, so there is nothing to advise.
+const CONTENT = ["CLUSTER_IDLE", "LEADER_NOT_BUSY", "NOT_MEASURED"];
+
 export function Balance({cluster}) {
   const [started, setStarted] = useState(null), {send, busy, error} = useOrder();
   const running = cluster.moves.filter(move => move.status === "Running").length;
@@ -21,6 +24,7 @@ export function Balance({cluster}) {
     const region = cluster.regions.find(one => one.id === id);
     return region ? nameOf(region) : `region ${id}`;
   };
+  const blocked = plan?.blocked.filter(move => !CONTENT.includes(move.verdict)) ?? [];
   const rows = moves => html`<div class="scroll"><table><tbody>${moves.map(move => html`<tr key=${move.region_id}><td><b>${name(move.region_id)}</b></td><td>${move.from_peer_id} → ${move.to_peer_id}</td><td class="reason">${move.reason}</td></tr>`)}</tbody></table></div>`;
   return html`<section class="balance"><h2>Balance <small>${plan ? `the metasrv ${MODES[plan.mode]}` : ""}</small>
       ${plan ? html`<span class="choice" role="group" aria-label="Balancing">${Object.keys(MODES).map(mode => html`<button key=${mode} aria-pressed=${plan.mode === mode} title=${MODES[mode]} disabled=${busy} onClick=${() => choose(mode)}>${mode}</button>`)}</span>` : null}</h2>
@@ -29,8 +33,8 @@ export function Balance({cluster}) {
     ${!plan ? null : plan.moves.length ? html`${rows(plan.moves)}
         <p class="more run-plan"><button class="main" disabled=${busy} onClick=${run}>Move ${count(plan.moves.length, "region")}</button>
           <span>The busiest datanode has <b>${number(plan.busiest, 2)} ×</b> the mean load, and then <b>${number(plan.busiest_after, 2)} ×</b>.</span></p>`
-      : plan.blocked.length ? html`<p class="more soft">No region moves now. These would be next:</p>${rows(plan.blocked)}`
-      : html`<p class="empty">No region needs to move.</p>`}
+      : blocked.length ? html`<p class="more soft">No region moves now, for these reasons:</p>${rows(blocked)}`
+      : html`<p class="empty">${plan.blocked[0]?.verdict === "NOT_MEASURED" ? "The metasrv is still measuring the load." : "No region needs to move."}</p>`}
   </section>`;
 }
 

@@ -23,7 +23,7 @@ const STORED = {
 };
 
 const sum = (times, series) => times.map((_, at) => series.reduce((all, points) => points?.[at] == null ? all : (all ?? 0) + points[at], null));
-const tables = cluster => cluster.tables.map(table => ({name: table, regions: cluster.regions.filter(region => region.table === table)}));
+const tables = cluster => cluster.tables.map(table => ({name: table, regions: cluster.regions.filter(region => region.title === table)}));
 const rowsOf = (groups, times, pointsOf) => groups.map(({name, regions}, index) => ({name, index, points: sum(times, regions.map(pointsOf))}));
 
 // Both sources give times in seconds, and lines. Those of datanodes have the colours of the header's list.

@@ -4,12 +4,16 @@ import {order, useHistory} from "./live.js";
 import {user} from "./login.js";
 import {cause, nameOf} from "./model.js";
 import {Balance, Stays} from "./balance.js";
+import {quoteName} from "./data/api.js";
 import {Heat} from "./heat.js";
 import {MoveTable, Stages} from "./moves.js";
 import {Spark, total} from "./spark.js";
 
 // Above this, a node has clearly more to do than the others.
 const BUSY = 1.3;
+
+// Up to so many rows a second, nobody needs to care how they are spread.
+const IDLE = 10;
 
 // Lanes with more tiles draw the smallest ones as one.
 const TILES_MAX = 80;
@@ -58,7 +62,7 @@ function Empty() {
   return html`<section class="start"><h2>This cluster has no tables yet</h2>
     <p>The first point makes its table:</p>
     <pre>curl ${user() ? `-u ${user()} ` : ""}-d 'cpu,host=a usage=0.5' '${location.origin}/v1/influxdb/write?db=public'</pre>
-    <p>Or <a href="#query">create one with SQL</a>.</p></section>`;
+    <p>Or <a href="#query">create one with SQL</a>, or <a href="#import">import a file</a>.</p></section>`;
 }
 
 function Figures({cluster, history}) {
@@ -68,7 +72,7 @@ function Figures({cluster, history}) {
   return html`<div class="figures">
     <${Figure} value=${short(cluster.load)} unit="rows/s written" points=${rows}/>
     <${Figure} value=${short(latency.findLast(value => value != null))} unit="ms, 99 % of writes" points=${latency}/>
-    <${Figure} value=${mean > 0 ? `${number(busiest, 2)} ×` : "–"} warn=${busiest > BUSY && cluster.load > 10} unit=${mean > 0 ? "the mean on the busiest node" : "nobody writes at the moment"}/>
+    <${Figure} value=${cluster.load >= 1 ? `${number(busiest, 2)} ×` : "–"} warn=${busiest > BUSY && cluster.load > IDLE} unit=${cluster.load >= 1 ? "the mean on the busiest node" : "too few writes to compare nodes"}/>
     <${Figure} value=${waits.length ? number(longest, 1) : "–"} unit=${waits.length ? `ms, longest wait in ${count(waits.length, "move")}` : "no client has waited for a move"}/>
   </div>`;
 }
@@ -78,7 +82,7 @@ const Figure = ({value, unit, points, warn}) => html`<div class="figure"><div><s
 
 function weights(cluster, measure) {
   const value = region => measure === "writes" ? region.rate : region.bytes ?? 0;
-  const idle = cluster.regions.every(region => value(region) === 0);
+  const idle = measure === "writes" ? cluster.load < 1 : cluster.regions.every(region => value(region) === 0);
   return {idle, weigh: idle ? () => 1 : value};
 }
 
@@ -101,7 +105,7 @@ function Lanes({cluster, measure, setMeasure, chosen, choose, move}) {
   const grab = useDrag(cluster, setCarried, move);
   const keys = useKeys(cluster, carried, setCarried, choose, move);
   return html`<section>
-    <h2>Datanodes <small>${idle ? measure === "writes" ? "nobody writes now, so all tiles are equally long" : "no region has files yet" : "a bar is the load of a node, a tile a region"}</small>
+    <h2>Datanodes <small>${idle ? measure === "writes" ? "less than a row a second, so all tiles are equally long" : "no region has files yet" : "a bar is the load of a node, a tile a region"}</small>
       <span class="choice" role="group" aria-label="Length of the tiles">${["writes", "size"].map(name => html`<button key=${name} aria-pressed=${measure === name} onClick=${() => setMeasure(name)}>${name}</button>`)}</span></h2>
     <div class="legend">${cluster.tables.slice(0, TABLES_MAX).map((table, at) => html`<span key=${table} class="key" style=${`--hue:${hue(at)}`}>${table}</span>`)}
       ${cluster.tables.length > TABLES_MAX ? html`<span>and ${cluster.tables.length - TABLES_MAX} more</span>` : null}</div>
@@ -113,7 +117,7 @@ function Lanes({cluster, measure, setMeasure, chosen, choose, move}) {
           <${Tiles} regions=${node.regions} weigh=${weigh} share=${value => value / widest} width=${width} chosen=${chosen} carried=${carried} choose=${choose} grab=${grab} measure=${idle ? "" : measure}/>
           ${idle ? null : html`<i class="mean" style=${`left:${100 * mean / widest}%`}></i>`}
         </div>
-        <div class="load">${idle ? html`<span>idle</span>` : html`<span>${unit(sum(node))}</span><small class=${sum(node) > mean * BUSY ? "warn" : ""}>${number(sum(node) / mean, 2)} × mean</small>`}</div>
+        <div class="load">${idle ? html`<span>idle</span>` : html`<span>${unit(sum(node))}</span><small class=${sum(node) > mean * BUSY && (measure === "size" || cluster.load > IDLE) ? "warn" : ""}>${number(sum(node) / mean, 2)} × mean</small>`}</div>
       </div>`)}
       ${cluster.leaderless.length ? html`<div class="lane"><div class="name"><b class="warn">no leader</b><small>${count(cluster.leaderless.length, "region")}</small></div>
         <div class="bar"><${Tiles} regions=${cluster.leaderless} weigh=${() => 1} share=${() => .05} width=${width} chosen=${chosen} choose=${choose}/></div><div></div></div>` : null}
@@ -131,7 +135,7 @@ function Tiles({regions, weigh, share, width, chosen, carried, choose, grab, mea
     return html`<button key=${region.id} class=${`tile ${region.id === chosen ? "on" : ""} ${carried?.id === region.id ? "carried" : ""}`} data-region=${region.id} tabindex=${at === 0 || region.id === chosen ? 0 : -1} style=${`--hue:${region.hue};width:${100 * share(weigh(region))}%`}
       aria-label=${`${nameOf(region)}, ${short(region.rate)} rows per second`} title=${`${nameOf(region)}${region.holds ? `: ${region.holds}` : ""}\n${short(region.rate)} rows/s`}
       onPointerDown=${grab ? event => grab(event, region) : null} onClick=${() => choose(region.id === chosen ? null : region.id)}>
-      ${pixels > 20 ? html`<b>${region.number}</b>` : null}${pixels > 38 ? html`<small>${label(region)}</small>` : null}</button>`;
+      ${pixels > 20 ? html`<b>${pixels > 38 || !region.holds ? html`<span>${region.title}</span>` : null}${region.holds ? region.number : null}</b>` : null}${pixels > 38 ? html`<small>${label(region)}</small>` : null}</button>`;
   })}
   ${small.length > 1 ? html`<span class="tile rest" title="regions with less than 1 % each" style=${`width:${100 * small.reduce((sum, region) => sum + share(weigh(region)), 0)}%`}>+${small.length}</span>` : null}`;
 }
@@ -224,7 +228,7 @@ function Region({cluster, region, move, ordered, close}) {
     <dl>${facts.filter(fact => fact[1]).map(([name, value]) => html`<dt key=${name}>${name}</dt><dd>${value}</dd>`)}</dl>
     ${region.peer && !running ? html`<div class="targets"><h3>Move to</h3>${targets.map(target => html`<button key=${target.id} onClick=${() => move(region, target.id)}>datanode ${target.id}
       <small>${mean > 0 ? `${number(target.load / mean, 2)} × mean` : count(target.regions.length, "region")}</small></button>`)}</div>` : null}
-    <p class="more"><a href=${`#query?sql=${encodeURIComponent(`SELECT * FROM ${region.table}${region.holds ? `\nWHERE ${region.holds}` : ""}\nLIMIT 100`)}`}>Look at its rows</a></p>
+    <p class="more"><a href=${`#query?db=${encodeURIComponent(region.database)}&sql=${encodeURIComponent(`SELECT * FROM ${quoteName(region.table)}${region.holds ? `\nWHERE ${region.holds}` : ""}\nLIMIT 100`)}`}>Look at its rows</a></p>
   </section>`;
 }
 

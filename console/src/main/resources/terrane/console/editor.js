@@ -1,4 +1,5 @@
 import {autocompletion, basicSetup, closeCompletion, Compartment, EditorState, EditorView, HighlightStyle, keymap, PostgreSQL, Prec, setDiagnostics, sql, syntaxHighlighting, syntaxTree, tags} from "./libraries/codemirror.js";
+import {quoteName} from "./data/api.js";
 
 const COLORS = HighlightStyle.define([
   {tag: tags.keyword, color: "var(--accent)"}, {tag: tags.string, color: "var(--good)"}, {tag: tags.number, color: "var(--number)"},
@@ -25,23 +26,24 @@ const LOOKS = EditorView.theme({
 // policy forbids.
 export function createEditor(host, text, run) {
   const root = host.shadowRoot ?? host.attachShadow({mode: "open"}), schema = new Compartment();
-  const language = tables => [sql({dialect: PostgreSQL, schema: tables, upperCaseKeywords: true}), PostgreSQL.language.data.of({autocomplete: columns(tables)})];
+  const language = tables => [sql({dialect: PostgreSQL, schema: Object.fromEntries(tables.map(table => [table.name.replaceAll(".", "\\."), table.columns.map(nameOption)])), upperCaseKeywords: true}), PostgreSQL.language.data.of({autocomplete: columns(tables)})];
   const view = new EditorView({root, parent: root, state: EditorState.create({doc: text, extensions: [
     Prec.highest(keymap.of([{key: "Mod-Enter", run: view => {
       closeCompletion(view);
       run();
       return true;
-    }}])), basicSetup, autocompletion({icons: false}), schema.of(language({})),
+    }}])), basicSetup, autocompletion({icons: false}), schema.of(language([])),
     syntaxHighlighting(COLORS), LOOKS, EditorView.lineWrapping, EditorView.contentAttributes.of({"aria-label": "SQL"})]})});
   return {
     text: () => view.state.doc.toString(),
-    setTables: tables => view.dispatch({effects: schema.reconfigure(language(tables))}),
+    useSql: tables => view.dispatch({effects: schema.reconfigure(language(tables))}),
+    usePromQL: source => view.dispatch({effects: schema.reconfigure(EditorState.languageData.of(() => [{autocomplete: source}]))}),
     setText(replacement) {
       view.dispatch({changes: {from: 0, to: view.state.doc.length, insert: replacement}});
       view.focus();
     },
-    insert(word) {
-      view.dispatch(view.state.replaceSelection(word));
+    insertName(name) {
+      view.dispatch(view.state.replaceSelection(written(name)));
       view.focus();
     },
     statement: () => statement(view.state),
@@ -54,12 +56,15 @@ export function createEditor(host, text, run) {
   };
 }
 
+const written = name => /^[a-z_][a-z_\d]*$/.test(name) ? name : quoteName(name);
+const nameOption = ({name}) => ({label: name, apply: written(name), type: "property", boost: 50});
+
 // Offers the columns of the tables that the text names, before all keywords.
 const columns = tables => context => {
   const word = context.matchBefore(/\w+/), text = context.state.doc.toString();
   if (!word || context.matchBefore(/\.\w*/)) return null;
-  const named = Object.keys(tables).filter(table => new RegExp(`\\b${table}\\b`).test(text));
-  return {from: word.from, options: [...new Set(named.flatMap(table => tables[table]))].map(label => ({label, type: "property", boost: 50}))};
+  const words = new Set(text.match(/\w+/g)), named = tables.filter(table => words.has(table.name) || text.includes(quoteName(table.name)));
+  return {from: word.from, options: [...new Map(named.flatMap(table => table.columns).map(column => [column.name, nameOption(column)])).values()]};
 };
 
 // What is selected, or else the statement at the cursor, with its place in the text.

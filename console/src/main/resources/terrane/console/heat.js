@@ -1,8 +1,11 @@
-import {html, useEffect, useRef, useState} from "./libraries/preact.js";
-import {clock, isDark, short} from "./format.js";
+import {html, useEffect, useMemo, useRef, useState} from "./libraries/preact.js";
+import {clock, count, isDark, short} from "./format.js";
 import {nameOf} from "./model.js";
 
 const SHADES = 64;
+
+// Each line is high enough for its name. More regions share the last one.
+const LINES_MAX = 24, HEIGHT = 15;
 
 // For each hue its shades as pixels, from no rows to the most.
 function palette(regions) {
@@ -18,46 +21,56 @@ function palette(regions) {
   return new Map(hues.map((hue, y) => [hue, pixels.subarray(y * SHADES, (y + 1) * SHADES)]));
 }
 
+const peak = points => points.reduce((most, value) => Math.max(most, value ?? 0), 0);
+
+// The regions with the highest peaks and the chosen one, in their order; then the busiest of the others at each time.
+function linesOf(regions, history, chosen) {
+  const all = regions.map(region => ({region, hue: region.hue, points: history.series[`region ${region.id}`] ?? []}));
+  if (all.length <= LINES_MAX) return all;
+  const busiest = all.map(line => [peak(line.points), line]).filter(([most]) => most > 0).sort((a, b) => b[0] - a[0]);
+  const own = new Set(busiest.slice(0, LINES_MAX - 2).map(([, line]) => line));
+  const isOwn = line => own.has(line) || line.region.id === chosen, others = all.filter(line => !isOwn(line));
+  return [...all.filter(isOwn), {others: others.length, hue: 240, points: history.times.map((_, x) => peak(others.map(line => line.points[x])))}];
+}
+
 // After TiDB's Key Visualizer: a hot region, or load that wanders from one to the next, is seen before it hurts.
 export function Heat({cluster, history, chosen, choose}) {
-  const canvas = useRef(), [at, setAt] = useState(null), regions = cluster.regions;
-  const height = Math.max(1, Math.min(12, Math.floor(260 / regions.length))), points = history.times.length;
-  const tops = [0];
-  regions.forEach((region, row) => tops.push(tops[row] + height + (regions[row + 1]?.table === region.table ? 0 : 3)));
+  const canvas = useRef(), [at, setAt] = useState(null), points = history.times.length;
+  const lines = useMemo(() => linesOf(cluster.regions, history, chosen), [history.version, cluster.regions.length, chosen]);
   useEffect(() => {
     if (!canvas.current) return undefined;
     const draw = () => {
-      const scale = devicePixelRatio, c = canvas.current, width = c.clientWidth, g = c.getContext("2d"), colors = palette(regions);
+      const scale = devicePixelRatio, c = canvas.current, width = c.clientWidth, g = c.getContext("2d"), colors = palette(lines);
       c.width = width * scale;
-      c.height = tops.at(-1) * scale;
+      c.height = lines.length * HEIGHT * scale;
       g.scale(scale, scale);
-      const lines = regions.map(region => history.series[`region ${region.id}`] ?? []), top = Math.max(1e-9, ...lines.map(line => Math.max(0, ...line.map(value => value ?? 0))));
-      // One pixel for each value, then stretched: a thousand regions have 360,000 values.
-      const small = new OffscreenCanvas(points, regions.length), image = new ImageData(points, regions.length), pixels = new Uint32Array(image.data.buffer);
+      const top = Math.max(1e-9, ...lines.map(line => peak(line.points)));
+      // One pixel for each value, then stretched.
+      const small = new OffscreenCanvas(points, lines.length), image = new ImageData(points, lines.length), pixels = new Uint32Array(image.data.buffer);
       lines.forEach((line, row) => {
-        const shades = colors.get(regions[row].hue);
-        for (let x = 0; x < points; x++) pixels[row * points + x] = shades[Math.floor(((line[x] ?? 0) / top) ** .6 * (SHADES - 1))];
+        const shades = colors.get(line.hue);
+        for (let x = 0; x < points; x++) pixels[row * points + x] = shades[Math.floor(((line.points[x] ?? 0) / top) ** .6 * (SHADES - 1))];
       });
       small.getContext("2d").putImageData(image, 0, 0);
       g.imageSmoothingEnabled = false;
-      regions.forEach((_, row) => g.drawImage(small, 0, row, points, 1, 0, tops[row], width, height - (height > 4 ? 1 : 0)));
+      lines.forEach((_, row) => g.drawImage(small, 0, row, points, 1, 0, row * HEIGHT, width, HEIGHT - 1));
     };
     draw();
     addEventListener("resize", draw);
     addEventListener("themechange", draw);
     return () => { removeEventListener("resize", draw); removeEventListener("themechange", draw); };
-  }, [history.version, regions.length]);
+  }, [lines]);
   const find = event => {
-    const box = canvas.current.getBoundingClientRect(), y = event.clientY - box.top, row = tops.findLastIndex(top => top <= y);
+    const box = canvas.current.getBoundingClientRect(), line = lines[Math.floor((event.clientY - box.top) / HEIGHT)];
     const point = Math.min(points - 1, Math.max(0, Math.floor((event.clientX - box.left) / box.width * points)));
-    return regions[row] && {region: regions[row], rate: history.series[`region ${regions[row].id}`]?.[point], time: history.times[point]};
+    return line && {...line, rate: line.points[point], time: history.times[point]};
   };
   if (points < 2) return null;
-  const groups = cluster.tables.map(table => ({table, first: regions.findIndex(region => region.table === table), size: regions.filter(region => region.table === table).length}));
-  return html`<section class="heat"><h2>Where the writes go <small>${at ? `${nameOf(at.region)}, ${clock(at.time)}: ${short(at.rate)} rows/s` : "a line is a region; the stronger its colour, the more rows"}</small></h2>
-    <div class="map"><div class="tables">${groups.map(group => html`<span key=${group.table} style=${`top:${tops[group.first]}px;height:${group.size * height}px`}>${group.size * height > 11 ? group.table : ""}</span>`)}</div>
-    <div class="field"><canvas ref=${canvas} style=${`height:${tops.at(-1)}px`} role="img" aria-label="Rows written to each region over the last hour" onClick=${event => choose(find(event)?.region.id ?? null)}
+  const name = line => line.region ? nameOf(line.region) : `the busiest of ${count(line.others, "other")}`, marked = lines.findIndex(line => line.region?.id === chosen);
+  return html`<section class="heat"><h2>Where the writes go <small>${at ? `${name(at)}, ${clock(at.time)}: ${short(at.rate)} rows/s` : "a line is a region; the stronger its colour, the more rows"}</small></h2>
+    <div class="map"><div class="tables">${lines.map(line => html`<div title=${name(line)}><span>${line.region?.title ?? count(line.others, "other")}</span>${line.region?.holds ? line.region.number : null}</div>`)}</div>
+    <div class="field"><canvas ref=${canvas} style=${`height:${lines.length * HEIGHT}px`} role="img" aria-label="Rows written to each region over the last hour" onClick=${event => choose(find(event)?.region?.id ?? null)}
       onMouseMove=${event => setAt(find(event))} onMouseLeave=${() => setAt(null)}></canvas>
-      ${chosen && regions.some(region => region.id === chosen) ? html`<i class="mark" style=${`top:${tops[regions.findIndex(region => region.id === chosen)]}px;height:${height}px`}></i>` : null}</div></div>
+      ${marked >= 0 ? html`<i class="mark" style=${`top:${marked * HEIGHT}px;height:${HEIGHT - 1}px`}></i>` : null}</div></div>
     <div class="times"><span>${clock(history.times[0])}</span><span>${clock(history.times[Math.floor(points / 2)])}</span><span>${clock(history.times.at(-1))} UTC</span></div></section>`;
 }

@@ -3,10 +3,13 @@ import {hue, number} from "./format.js";
 
 const byId = (a, b) => (a.length - b.length) || (a < b ? -1 : a > b ? 1 : 0);
 
+// Tables of several databases may have one name.
+const titleOf = ({database = "public", table}) => database === "public" ? table : `${database}.${table}`;
+
 export function model(state) {
-  const regions = Object.entries(state.regions ?? {}).map(([id, region]) => ({id, rate: 0, ...region})).sort((a, b) => byId(a.id, b.id));
-  const tables = [...new Set(regions.map(region => region.table))];
-  for (const region of regions) region.hue = hue(tables.indexOf(region.table));
+  const regions = Object.entries(state.regions ?? {}).map(([id, region]) => ({id, rate: 0, database: "public", ...region, title: titleOf(region)})).sort((a, b) => byId(a.id, b.id));
+  const tables = [...new Set(regions.map(region => region.title))];
+  for (const region of regions) region.hue = hue(tables.indexOf(region.title));
   const nodes = Object.values(state.nodes ?? {});
   const datanodes = nodes.filter(node => node.kind === "DATANODE").map(node => {
     const led = regions.filter(region => region.peer === node.id), drain = state.drains?.[node.id];
@@ -28,7 +31,7 @@ export function model(state) {
   };
 }
 
-export const nameOf = region => `${region.table} ${region.number}`;
+export const nameOf = region => `${region.title} ${region.number}`;
 
 function endOf(move) {
   const last = move.stages.at(-1);

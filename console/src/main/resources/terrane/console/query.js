@@ -4,17 +4,22 @@ import {Grid} from "./grid.js";
 import {request} from "./login.js";
 import {Plot} from "./plot.js";
 import {lines, parse} from "./result.js";
+import {quoteName} from "./data/api.js";
+import {promqlCompletion} from "./data/completion.js";
+import {QueryExemplars} from "./data/exemplars.js";
+import {selector} from "./data/promql.js";
+import {Schema} from "./data/schema.js";
+import {timeIndex} from "./data/tables.js";
 
 const ROWS_MAX = 10_000;
-const COLUMNS = "SELECT table_name, column_name, data_type, semantic_type FROM information_schema.columns WHERE table_schema = 'public'";
 
 async function send(sql, parameters = {}, signal = undefined) {
   const response = await request("/v1/sql", {method: "POST", body: new URLSearchParams({sql, ...parameters}), signal});
   return {ok: response.ok, status: response.status, response};
 }
 
-export async function run(sql, signal) {
-  const {response} = await send(sql, {limit: ROWS_MAX}, signal), answer = parse(await response.text());
+export async function run(sql, signal, db = "public") {
+  const {response} = await send(sql, {limit: ROWS_MAX, db}, signal), answer = parse(await response.text());
   // A metasrv knows no SQL, and its errors have another form.
   if (answer.error) return {error: typeof answer.error === "string" ? answer.error : "this is a metasrv, which runs no SQL; open the console of a frontend"};
   const result = answer.output.at(-1);
@@ -29,8 +34,8 @@ const tql = (promql, seconds) => `TQL EVAL (now() - INTERVAL '${seconds} seconds
 // The text is kept while the page is open, and a shared address has its own.
 const remembered = parameters => parameters.get("sql") ?? sessionStorage.getItem("sql") ?? "";
 
-export function Query({cluster, parameters}) {
-  const host = useRef(), editor = useRef(), running = useRef(null), [tables, setTables] = useState({}), [answer, setAnswer] = useState(null), [busy, setBusy] = useState(0), [absent, setAbsent] = useState(false);
+export function Query({cluster, parameters, db}) {
+  const host = useRef(), editor = useRef(), running = useRef(null), [tables, setTables] = useState([]), [version, setVersion] = useState(0), [isReady, setReady] = useState(false), [answer, setAnswer] = useState(null), [busy, setBusy] = useState(0), [absent, setAbsent] = useState(false);
   const start = useRef(), [range, setRange] = useState(Number(parameters.get("promql") ?? (parameters.get("sql") ? 0 : sessionStorage.getItem("promql"))) || 0);
   start.current = async () => {
     if (running.current || !editor.current) return;
@@ -43,33 +48,31 @@ export function Query({cluster, parameters}) {
     const kept = /\b(secret_access_key|session_token|account_key|sas_token|password|identified\s+by)\W*['"]/i.test(editor.current.text()) ? "" : editor.current.text();
     sessionStorage.setItem("sql", kept);
     sessionStorage.setItem("promql", range);
-    history.replaceState(null, "", `#query?sql=${encodeURIComponent(kept)}${range ? `&promql=${range}` : ""}`);
+    history.replaceState(null, "", `#query?db=${encodeURIComponent(db)}&sql=${encodeURIComponent(kept)}${range ? `&promql=${range}` : ""}`);
     // The comment finds the query in the list of running ones, to cancel it.
     const sql = range ? tql(statement.text, range) : statement.text;
-    const result = await run(range ? `${sql}\n# ${mark}` : `${sql}\n/* ${mark} */`).catch(reason => ({error: `no reply: ${reason.message}`}));
+    const result = await run(range ? `${sql}\n# ${mark}` : `${sql}\n/* ${mark} */`, undefined, db).catch(reason => ({error: `no reply: ${reason.message}`}));
     running.current = null;
     setBusy(0);
     const error = range ? result.error : editor.current?.showError(statement.from, result.error);
-    setAnswer({...result, error, sql, ms: performance.now() - began});
-    if (/^\s*(create|drop|alter)/i.test(statement.text)) readTables();
+    setAnswer({...result, error, sql, db, promql: range ? {query: statement.text, period: {from: Date.now() - range * 1e3, to: Date.now()}} : null, ms: performance.now() - began});
+    if (/^\s*(create|drop|alter)/i.test(statement.text)) setVersion(version + 1);
   };
-  const readTables = async () => {
-    const {ok, status, response} = await send(COLUMNS);
-    if (status === 404) return setAbsent(true);
-    if (!ok) return;
-    const found = {};
-    for (const [table, column, type, role] of (await response.json()).output[0].records.rows) (found[table] ??= []).push({column, type, role});
-    setTables(found);
-    editor.current?.setTables(Object.fromEntries(Object.entries(found).map(([table, columns]) => [table, columns.map(one => one.column)])));
-  };
+  // A search for some tables leaves the others in the completion.
+  const addTables = found => setTables(known => [...new Map([...known.filter(table => table.db === db), ...found.map(table => ({...table, db}))].map(table => [table.name, table])).values()]);
+  useEffect(() => {
+    if (range) editor.current?.usePromQL(promqlCompletion(db, range));
+    else editor.current?.useSql(tables.filter(table => table.db === db));
+  }, [isReady, tables, db, range]);
   useEffect(() => {
     let gone = false;
     // Half a megabyte, which the other pages do not need.
     import("./editor.js").then(({createEditor}) => {
       if (gone) return;
       editor.current = createEditor(host.current, remembered(parameters), () => start.current());
-      readTables();
+      setReady(true);
     });
+    send("SELECT 1").then(({status}) => setAbsent(status === 404), () => {});
     return () => {
       gone = true;
       editor.current?.destroy();
@@ -79,31 +82,28 @@ export function Query({cluster, parameters}) {
   const shared = parameters.get("sql");
   useEffect(() => {
     if (shared && editor.current && shared !== editor.current.text()) editor.current.setText(shared);
-  }, [shared]);
+    if (shared) setRange(Number(parameters.get("promql")) || 0);
+  }, [parameters]);
   const cancel = async () => {
     const list = await run(`SELECT id, query FROM information_schema.process_list WHERE query LIKE '%${running.current?.mark}%'`);
     const found = list.rows?.find(row => !row[1].includes("process_list"));
     if (found) await run(`KILL '${found[0]}'`);
   };
   const example = table => {
-    const time = tables[table].find(one => one.role === "TIMESTAMP")?.column;
-    editor.current.setText(range ? table : `SELECT * FROM ${table}${time ? `\nORDER BY ${time} DESC` : ""}\nLIMIT 100`);
+    const time = timeIndex(table);
+    editor.current?.setText(range ? selector({__name__: table.name}) : `SELECT * FROM ${quoteName(table.name)}${time ? `\nORDER BY ${quoteName(time)} DESC` : ""}\nLIMIT 100`);
   };
   return html`${absent ? html`<p class="note bad">This is a metasrv, and queries run on frontends: ${cluster.frontends.filter(node => node.alive).map(node => html`<a key=${node.id} href=${`${location.protocol}//${node.http}/#query`}>${node.http}</a> `)}</p>` : null}
-    <details class="schema" open=${innerWidth > 900}><summary>Tables</summary>${Object.entries(tables).map(([table, columns]) => html`<div key=${table}><button class="plain" title=${`Show the newest rows of ${table}`} onClick=${() => example(table)}><b>${table}</b></button>
-      ${columns.map(one => html`<button key=${one.column} class="plain column" title="Insert the name" onClick=${() => editor.current.insert(one.column)}><span>${one.column}</span><small>${type(one)}</small></button>`)}</div>`)}
-      ${Object.keys(tables).length ? null : html`<p class="soft">No tables yet</p>`}</details>
+    <${Schema} db=${db} version=${version} found=${addTables} show=${example} insert=${name => editor.current?.insertName(name)}/>
     <div class="work">
       <div class="editor" ref=${host}></div>
       <div class="run">${busy ? html`<button class="main" onClick=${cancel}>Cancel</button><${Elapsed} since=${busy}/>` : html`<button class="main" onClick=${() => start.current()}>Run</button><span class="soft"><kbd>Ctrl</kbd> <kbd>Enter</kbd></span>`}
         <select aria-label="Language" value=${range} onChange=${event => setRange(Number(event.target.value))}>${LANGUAGES.map(([seconds, name]) => html`<option key=${seconds} value=${seconds}>${name}</option>`)}</select>
         ${!busy && answer && !answer.error ? html`<span role="status">${answer.rows ? `${count(answer.rows.length, "row")}${answer.rows.length === ROWS_MAX ? " shown, there may be more" : ""}` : `${count(answer.affected, "row")} affected`} <span class="soft">in ${duration(answer.ms)}</span></span>` : null}
-        ${!busy && answer?.rows?.length ? html`<button class="end" onClick=${() => download(answer.sql)}>CSV</button>` : null}</div>
+        ${!busy && answer?.rows?.length ? html`<button class="end" onClick=${() => download(answer)}>CSV</button>` : null}</div>
       ${answer?.error ? html`<p class="failure" role="alert">${answer.error}</p>` : answer?.rows ? html`<${Rows} answer=${answer}/>` : html`<p class="empty">${answer ? "Done." : "Choose a table, or write a statement. With several, the one at the cursor runs."}</p>`}
     </div>`;
 }
-
-const type = ({type, role}) => `${type.toLowerCase().replace(/^timestamp.*/, "time")}${role === "TAG" ? ", tag" : ""}`;
 
 function Elapsed({since}) {
   const [now, setNow] = useState(Date.now());
@@ -118,12 +118,13 @@ function Rows({answer}) {
   const plot = useMemo(() => lines(answer), [answer]);
   return html`${plot ? html`<div class="drawing"><${Plot} key=${plot.lines.map(line => line.name).join()} times=${plot.times} lines=${plot.lines} format=${short} height=${innerWidth > 900 ? 230 : 170}/>
       ${plot.count > plot.lines.length ? html`<p class="soft">${plot.lines.length} of ${number(plot.count)} lines</p>` : null}</div>` : null}
+    ${answer.promql ? html`<${QueryExemplars} db=${answer.db} ...${answer.promql}/>` : null}
     <${Grid} columns=${answer.columns} rows=${answer.rows}/>`;
 }
 
 // Runs the statement once more without a limit: the file has all rows.
-async function download(sql) {
-  const {response} = await send(sql, {format: "csvWithNames", spreadsheet: true}), link = document.createElement("a");
+async function download({sql, db}) {
+  const {response} = await send(sql, {format: "csvWithNames", spreadsheet: true, db}), link = document.createElement("a");
   link.href = URL.createObjectURL(await response.blob());
   link.download = "result.csv";
   link.click();

@@ -56,7 +56,7 @@ export function Users({cluster}) {
       ${error ? html`<p class="note bad" role="alert">${error}</p>` : null}
       ${token ? html`<p class="note good">The token ${token.label} of ${token.who}, shown this once: <code>${token.secret}</code></p>` : null}
       ${all?.length ? html`<div class="scroll"><table><thead><tr><th>user</th><th>may</th><th>tokens</th><th></th></tr></thead>
-        <tbody>${all.map(one => html`<${User} key=${one.who} one=${one} tables=${cluster.tables} busy=${busy} sql=${statement => act(() => answer(statement))} addToken=${addToken}/>`)}</tbody></table></div>` : null}
+        <tbody>${all.map(one => html`<${User} key=${one.who} one=${one} tables=${[...new Set(cluster.regions.filter(region => region.database === "public").map(region => region.table))]} busy=${busy} sql=${statement => act(() => answer(statement))} addToken=${addToken}/>`)}</tbody></table></div>` : null}
       <form class="fields" onSubmit=${create}><label>User <input name="who" required autocomplete="off"/></label><label>Password <input name="password" type="password" required autocomplete="new-password"/></label>
         <button class="main" disabled=${busy}>Create user</button></form></section>`;
 }

@@ -121,6 +121,7 @@ final class LiveDocument implements LiveFeed.Cluster {
         for (var region : catalog.regions(table.id())) {
             var node =
                     regions.putObject(region.id().toString())
+                            .put("database", table.name().schema())
                             .put("table", table.name().table())
                             .put("number", region.id().number());
             if (!table.partitions().regions().isEmpty()) {

@@ -90,6 +90,7 @@ class ConsoleE2E {
         int to = (from + 1) % TestCluster.DATANODES;
         var page = browser.open(cluster.frontendHttp(), "cluster");
         var tile = page.locator("[data-region='%s']".formatted(region(cluster).region()));
+        assertThat(tile).containsText("shown");
         tile.hover();
         page.mouse().down();
         page.locator("[data-peer='%d'] .name".formatted(to)).hover();

@@ -4,11 +4,14 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.FilePayload;
 import com.microsoft.playwright.options.SelectOption;
 
 import org.junit.jupiter.api.Test;
 
 import terrane.e2e.cluster.UpCluster;
+
+import java.nio.charset.StandardCharsets;
 
 /// What the console shows to whom, as soon as a cluster has users.
 class ConsoleLoginE2E {
@@ -80,6 +83,10 @@ class ConsoleLoginE2E {
             reader.navigate("http://" + cluster.frontend() + "/#query");
             run(reader, "SELECT * FROM shown");
             assertThat(reader.locator(".grid .row")).hasCount(1);
+            reader.navigate("http://" + cluster.frontend() + "/#import");
+            var file = "ts,used\n2026-01-02,2\n".getBytes(StandardCharsets.UTF_8);
+            reader.getByLabel("File").setInputFiles(new FilePayload("shown.csv", "text/csv", file));
+            assertThat(reader.locator(".note.bad")).containsText("ann needs the privilege WRITE");
             browser.finish(reader, "reader");
         }
     }
