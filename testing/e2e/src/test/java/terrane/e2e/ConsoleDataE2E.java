@@ -86,8 +86,9 @@ class ConsoleDataE2E {
     private void sendSpans() throws Exception {
         var span =
                 """
-                {"traceId": "%s", "spanId": "%016x", "parentSpanId": "%s", "name": %s, "attributes": [%s],
-                 "startTimeUnixNano": "%d", "endTimeUnixNano": "%d", "status": {"code": %d}}
+                {"traceId": "%s", "spanId": "%016x", "parentSpanId": "%s", "name": %s,
+                 "attributes": [%s], "startTimeUnixNano": "%d", "endTimeUnixNano": "%d",
+                 "status": {"code": %d}}
                 """;
         var spans =
                 List.of(
@@ -122,7 +123,8 @@ class ConsoleDataE2E {
                 "/v1/traces",
                 "application/json",
                 """
-                {"resourceSpans": [{"resource": {"attributes": [%s]}, "scopeSpans": [{"spans": [%s]}]}]}
+                {"resourceSpans": [{"resource": {"attributes": [%s]},
+                 "scopeSpans": [{"spans": [%s]}]}]}
                 """
                         .formatted(attribute("service.name", ODD), String.join(",", spans)));
     }
@@ -132,7 +134,8 @@ class ConsoleDataE2E {
                 "/v1/logs",
                 "application/json",
                 """
-                {"resourceLogs": [{"scopeLogs": [{"logRecords": [{"timeUnixNano": "%d", "severityText": "%s",
+                {"resourceLogs": [{"scopeLogs": [{"logRecords": [{"timeUnixNano": "%d",
+                 "severityText": "%s",
                  "body": {"stringValue": %s}, "traceId": "%s", "attributes": [%s]}]}]}]}
                 """
                         .formatted(startNanos, level, json(body), trace, attribute(ODD, value)));
@@ -141,8 +144,9 @@ class ConsoleDataE2E {
     /// `steady` has a sample in this hour and in the one before, `requests` two new series.
     private void sendMetrics() throws Exception {
         var point =
-                "{\"timeUnixNano\": \"%d\", \"asDouble\": 7, \"attributes\": [%s], \"exemplars\":"
-                        + " [%s]}";
+                """
+                {"timeUnixNano": "%d", "asDouble": 7, "attributes": [%s], "exemplars": [%s]}
+                """;
         var exemplar =
                 "{\"timeUnixNano\": \"%d\", \"asDouble\": 0.25, \"traceId\": \"%s\"}"
                         .formatted(startNanos, TRACE);
@@ -301,7 +305,10 @@ class ConsoleDataE2E {
                   - name: %s
                     interval: 1s
                     rules:
-                      - {alert: Always, expr: vector(1), labels: {who: %1$s}, annotations: {summary: %1$s}}
+                      - alert: Always
+                        expr: vector(1)
+                        labels: {who: %1$s}
+                        annotations: {summary: %1$s}
                 """
                         .formatted(json(ODD)));
         sql("CREATE TABLE source (ts TIMESTAMP TIME INDEX, v DOUBLE)");

@@ -138,7 +138,8 @@ public final class UploadApi {
             }
             throw new TerraneException.Uncertain(
                     ErrorCode.PARTLY_WRITTEN,
-                    "%d rows are written, then the import failed (%s); a table in append mode gets them again if you repeat it"
+                    ("%d rows are written, then the import failed (%s); a table in append mode"
+                                    + " gets them again if you repeat it")
                             .formatted(written.get(), e.text()),
                     e);
         }
