@@ -59,6 +59,9 @@ class SeriesLimitTest {
                             + " 'limited'";
             assertThat(session.run(refused).rows()).containsExactlyInAnyOrder("| up |", "| y |");
 
+            session.execute("DROP TABLE x");
+            assertThat(outcome(write(session, "y/a"))).isEqualTo("204: 1 0 0");
+
             session.execute("ALTER DATABASE limited UNSET max_series_per_metric, max_series");
             assertThat(outcome(write(session, "up/c", "y/a"))).isEqualTo("204: 2 0 0");
             set(session, "max_new_series_per_metric = 1");

@@ -171,6 +171,15 @@ public final class ActiveSeries {
         }
     }
 
+    /// Forgets all series of a metric that was dropped.
+    public void remove(String dataId) {
+        var metric = metrics.remove(dataId);
+        if (metric != null) {
+            all.active -= metric.tally.active;
+            sizeBytes -= METRIC_BYTES + metric.stamps.sizeBytes();
+        }
+    }
+
     /// Begins to count new series anew. Before the stored series were restored, each one seemed
     /// new.
     public void forgetAdded() {

@@ -103,6 +103,7 @@ public record TableSchema(
     public SortedMap<String, String> writtenOptions() {
         var written = new TreeMap<>(options);
         written.remove(AppendSwitch.PREPARING);
+        written.keySet().removeIf(DroppedMetric::isOption);
         written.replace(TTL, INSTANT, "instant");
         return written;
     }

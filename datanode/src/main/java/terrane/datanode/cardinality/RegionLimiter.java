@@ -6,6 +6,8 @@ import terrane.core.RegionId;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.cardinality.ActiveSeries;
 import terrane.core.cardinality.SeriesCount;
+import terrane.core.table.DroppedMetric;
+import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.wire.message.RegionRequest.AdmitSeries;
@@ -14,6 +16,7 @@ import terrane.wire.message.RegionRequest.MetricSeries;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -40,6 +43,10 @@ final class RegionLimiter {
     // The lock guards everything below.
     private final ActiveSeries series;
     private boolean isRestored;
+    private int schemaVersion;
+
+    /// The data ids of the metrics that were dropped by that version.
+    private Set<String> dropped = Set.of();
 
     /// Is done when the latest reading has ended. Null before the first.
     private @Nullable CompletableFuture<Void> restoring;
@@ -61,6 +68,17 @@ final class RegionLimiter {
 
     long sizeBytes() {
         return sizeBytes;
+    }
+
+    /// Makes the room of dropped metrics free.
+    void forgetDropped(TableSchema schema) {
+        locked(() -> {
+            if (schema.version() > schemaVersion) {
+                schemaVersion = schema.version();
+                dropped = DroppedMetric.of(region.table(), schema).keySet();
+                dropped.forEach(series::remove);
+            }
+        });
     }
 
     /// @param bytesMax with more memory it adds no series, and so must let all pass
@@ -114,7 +132,7 @@ final class RegionLimiter {
             LOG.log(
                     Level.WARNING,
                     "series are too many to be counted, so no limit refuses any; give the datanode"
-                        + " more heap: region={0} series={1}",
+                            + " more heap: region={0} series={1}",
                     region,
                     series.count().active());
         }
@@ -159,7 +177,7 @@ final class RegionLimiter {
         try {
             stored.read((dataId, hash, age) ->
                     locked(() -> {
-                        if (!isFull(bytesMax)) {
+                        if (!isFull(bytesMax) && !dropped.contains(dataId)) {
                             series.restore(dataId, hash, age);
                         }
                     }));
@@ -175,7 +193,7 @@ final class RegionLimiter {
             LOG.log(
                     Level.WARNING,
                     "the stored series could not be read, so no limit refuses any for now:"
-                        + " region={0} cause={1}",
+                            + " region={0} cause={1}",
                     region,
                     e.toString());
         } finally {

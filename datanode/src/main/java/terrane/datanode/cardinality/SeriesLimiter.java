@@ -42,6 +42,7 @@ public final class SeriesLimiter {
                     regions.values().stream().mapToLong(RegionLimiter::sizeBytes).sum()
                             - own.sizeBytes();
         }
+        own.forgetDropped(replica.data().schema());
         return own.admit(
                 request,
                 receiver -> reader.read(replica, request.epoch(), receiver),

@@ -15,8 +15,9 @@ import terrane.datanode.replica.RegionMap;
 import terrane.datanode.replica.RegionReplica;
 import terrane.datanode.replica.RegionRole;
 import terrane.engine.compaction.CompactionPicker;
+import terrane.engine.compaction.ObsoleteRows;
+import terrane.engine.compaction.PeriodPicker;
 import terrane.engine.compaction.RowSieve;
-import terrane.engine.compaction.SmallFilePicker;
 import terrane.engine.compaction.ThinningPicker.Task;
 import terrane.engine.manifest.FileThinning;
 import terrane.engine.manifest.Manifest.DataFile;
@@ -32,6 +33,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,9 +46,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 
-/// Merges small data files of the regions that this datanode leads, in the background. When a
-/// region needs no merge, it thins the old files of a physical table as [RegionThinning] says.
+/// Merges data files of the regions that this datanode leads, in the background. When a region
+/// needs no merge, it thins the old files of a physical table as [RegionThinning] says.
 ///
 /// A merge holds no lock, so writes, flushes and handovers never wait for one. Only the manifest
 /// version that replaces the files is created under the `ManifestLock`. If the region has another
@@ -68,6 +71,9 @@ public final class CompactionScheduler implements AutoCloseable {
 
     /// While the region is being flushed or moved.
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+    /// A scan has a quarter of the cache for one step, and a step may have two files of one time.
+    private static final int FILES_IN_CACHE = 8;
 
     private final RegionMap regionMap;
     private final RegionEngine engine;
@@ -104,6 +110,13 @@ public final class CompactionScheduler implements AutoCloseable {
         /// Files that reach beyond this offset came later. Without this limit a region that is
         /// flushed often would never be done.
         private volatile WalOffset upTo = WalOffset.ZERO;
+
+        /// Rows that expire later may stay, for the same reason.
+        private volatile Instant askedAt;
+
+        Compaction(Instant askedAt) {
+            this.askedAt = askedAt;
+        }
     }
 
     /// When a region reached which flushed offset.
@@ -121,10 +134,15 @@ public final class CompactionScheduler implements AutoCloseable {
         private WalOffset doneQuiet = WalOffset.ZERO;
 
         /// The schema version with which nothing was left to do, and when to look again if the
-        /// table is thinned.
+        /// table is thinned or has a ttl.
         private int doneSchema;
 
         private long doneUntilNanos;
+
+        /// The files without rows of the logical tables that were dropped by that schema version.
+        private final Set<String> sifted = new HashSet<>();
+
+        private int siftedSchema;
 
         /// Until then nothing is tried after a failure.
         private long pausedUntilNanos;
@@ -255,13 +273,14 @@ public final class CompactionScheduler implements AutoCloseable {
             RegionReplica replica, Epoch epoch, FlushHistory history, Optional<Compaction> request)
             throws InterruptedException {
         if (request.isPresent()) {
-            return compactOnRequest(replica, epoch, request.get());
+            return compactOnRequest(replica, epoch, history, request.get());
         }
         var manifest = replica.data().manifest();
         var schema = replica.data().schema();
         var quiet = history.advance(clock, manifest.flushed());
         boolean mayHaveAged =
-                ThinningOptions.areIn(schema.options()) && clock.passed(history.doneUntilNanos);
+                (ThinningOptions.areIn(schema.options()) || schema.ttl().isPresent())
+                        && clock.passed(history.doneUntilNanos);
         boolean isDone =
                 history.doneVersion == manifest.version()
                         && history.doneQuiet.equals(quiet)
@@ -273,13 +292,18 @@ public final class CompactionScheduler implements AutoCloseable {
         history.isPaused = false;
         var thinning = new RegionThinning(schema, clock.now());
         var files = thinning.young(replica.data().files());
-        var type = schema.timeIndex().type();
         var picked =
-                new CompactionPicker(type)
+                new CompactionPicker(schema.timeIndex().type())
                         .pick(files, quiet)
-                        .or(() -> new SmallFilePicker(type, schema.ttl()).pick(files));
+                        .or(() -> periodPicker(schema, thinning).pick(files));
         if (picked.isPresent()) {
             return merge(replica, epoch, picked.get());
+        }
+        var obsolete = new ObsoleteRows(replica.region().table(), schema, clock.now());
+        var expired = obsolete.pickExpired(replica.data().files());
+        if (expired.isPresent()) {
+            return purge(replica, epoch, schema, obsolete.sieveOfExpired(), expired.get())
+                    .isPresent();
         }
         var task = thinning.pick(replica.data(), quiet);
         if (task.isEmpty()) {
@@ -291,7 +315,15 @@ public final class CompactionScheduler implements AutoCloseable {
         return task.isPresent() && thin(replica, epoch, thinning, task.get());
     }
 
-    private boolean compactOnRequest(RegionReplica replica, Epoch epoch, Compaction request)
+    private PeriodPicker periodPicker(TableSchema schema, RegionThinning thinning) {
+        var bounds =
+                new PeriodPicker.Bounds(
+                        schema.ttl(), thinning.widthMax(), cache.bytesMax() / FILES_IN_CACHE);
+        return new PeriodPicker(schema.timeIndex().type(), bounds, clock.now());
+    }
+
+    private boolean compactOnRequest(
+            RegionReplica replica, Epoch epoch, FlushHistory history, Compaction request)
             throws InterruptedException {
         var schema = replica.data().schema();
         var files = filesBelow(replica, request.upTo);
@@ -306,14 +338,72 @@ public final class CompactionScheduler implements AutoCloseable {
         }
         var young = new ArrayList<>(thinning.young(replica.data().files()));
         young.retainAll(Set.copyOf(files));
+        var periods = periodPicker(schema, thinning);
         var picked =
                 new CompactionPicker(schema.timeIndex().type())
                         .pickAny(young)
+                        .or(() -> periods.pickOverlapping(young))
+                        .or(() -> periods.pick(young))
                         .or(() -> unmerged(replica, files));
-        if (picked.isEmpty()) {
-            finish(replica, request);
+        return picked.isPresent()
+                ? merge(replica, epoch, picked.get())
+                : purgeOnRequest(replica, epoch, history, request);
+    }
+
+    /// The last part of a request: passes one file after the other through the sieve.
+    private boolean purgeOnRequest(
+            RegionReplica replica, Epoch epoch, FlushHistory history, Compaction request)
+            throws InterruptedException {
+        var schema = replica.data().schema();
+        var files = filesBelow(replica, request.upTo);
+        history.sifted.retainAll(
+                history.siftedSchema == schema.version()
+                        ? files.stream().map(DataFile::name).collect(Collectors.toSet())
+                        : Set.of());
+        history.siftedSchema = schema.version();
+        var obsolete = new ObsoleteRows(replica.region().table(), schema, request.askedAt);
+        var expired = obsolete.pickAnyExpired(files);
+        if (expired.isPresent()) {
+            return purge(replica, epoch, schema, obsolete.sieveOfExpired(), expired.get())
+                    .isPresent();
         }
-        return picked.isEmpty() || merge(replica, epoch, picked.get());
+        var file = obsolete.pickUnsifted(files, history.sifted);
+        if (file.isEmpty()) {
+            finish(replica, request);
+            return true;
+        }
+        var left = purge(replica, epoch, schema, obsolete.sieve(List.of()), file.get());
+        left.ifPresent(all -> all.forEach(each -> history.sifted.add(each.name())));
+        return left.isPresent();
+    }
+
+    /// Replaces a file by one without obsolete rows, if it has any.
+    ///
+    /// @return what is left of the file; empty if the result was not needed any more
+    private Optional<List<DataFile>> purge(
+            RegionReplica replica, Epoch epoch, TableSchema schema, RowSieve sieve, DataFile file)
+            throws InterruptedException {
+        try {
+            var files = List.of(file);
+            var name = newName(epoch);
+            // With older files everywhere, the deletes of other rows stay.
+            var sifted = write(replica, files, name, sifting(List.of(TimeRange.ALL), sieve));
+            var left = results(files, sifted, name, file.thinning());
+            if (sifted.isPresent()) {
+                if (!hasSameTtl(replica, schema) || !replace(replica, epoch, files, left)) {
+                    return Optional.empty();
+                }
+                listener.onCompaction(files, sifted.get());
+            }
+            return Optional.of(left);
+        } finally {
+            unpublished = Set.of();
+        }
+    }
+
+    /// A user may have taken a mistake back while rows were being removed.
+    private static boolean hasSameTtl(RegionReplica replica, TableSchema before) {
+        return replica.data().schema().ttl().equals(before.ttl());
     }
 
     private static List<DataFile> filesBelow(RegionReplica replica, WalOffset offset) {
@@ -329,7 +419,7 @@ public final class CompactionScheduler implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /// Drops the expired files that the region has now, and merges the others as far as possible.
+    /// Merges the files that the region has now as far as possible, and removes [ObsoleteRows].
     /// Blocks until it is done.
     ///
     /// @throws TerraneException.NotLeader unless this replica leads under `epoch`
@@ -338,7 +428,8 @@ public final class CompactionScheduler implements AutoCloseable {
     public void compactNow(RegionReplica replica, Epoch epoch, Duration timeout)
             throws InterruptedException {
         var flushed = replica.position(epoch).flushed();
-        var request = requested.computeIfAbsent(replica, _ -> new Compaction());
+        var request = requested.computeIfAbsent(replica, _ -> new Compaction(clock.now()));
+        request.askedAt = clock.now();
         request.upTo = WalOffset.max(request.upTo, flushed);
         try {
             clock.get(request.done, timeout);
@@ -369,7 +460,7 @@ public final class CompactionScheduler implements AutoCloseable {
         return unpublished;
     }
 
-    /// Replaces files by one.
+    /// Replaces files by one, without the obsolete rows that no older file has versions of.
     ///
     /// @return false if the result was not needed any more
     private boolean merge(RegionReplica replica, Epoch epoch, List<DataFile> files)
@@ -378,19 +469,24 @@ public final class CompactionScheduler implements AutoCloseable {
         var older =
                 replica.data().files().stream()
                         .filter(file -> file.lastOffset().isBelow(oldest))
+                        .filter(file ->
+                                files.stream().anyMatch(own -> own.times().overlaps(file.times())))
                         .map(DataFile::times)
                         .toList();
+        var before = replica.data().schema();
+        var obsolete = new ObsoleteRows(replica.region().table(), before, clock.now());
+        // One file alone is here for its deletes, and must be rewritten.
+        FileWriter writer =
+                files.size() > 1 && files.stream().anyMatch(obsolete::mayBeIn)
+                        ? sifting(older, obsolete.sieve(older))
+                        : (sources, schema, local) ->
+                                Optional.of(engine.merge(sources, older, schema, local));
         try {
             var name = newName(epoch);
-            var merged =
-                    write(
-                            replica,
-                            files,
-                            name,
-                            (sources, schema, local) ->
-                                    Optional.of(engine.merge(sources, older, schema, local)));
+            var merged = write(replica, files, name, writer);
             var result = results(files, merged, name, FileThinning.ofMerged(files));
-            boolean isReplaced = replace(replica, epoch, files, result);
+            boolean isReplaced =
+                    hasSameTtl(replica, before) && replace(replica, epoch, files, result);
             if (isReplaced) {
                 listener.onCompaction(files, merged.orElseThrow());
             }

@@ -19,6 +19,7 @@ import terrane.query.promql.thinning.RetentionRules;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,6 +32,12 @@ import java.util.zip.CRC32C;
 final class RegionThinning {
     private static final ColumnType SECONDS = ColumnType.TIMESTAMP_SECOND;
 
+    private static final Duration DAY = Duration.ofDays(1);
+
+    /// If no rule applies before this age, younger files are merged into days, and thinned a day at
+    /// a time. Otherwise they are some hundreds at most.
+    private static final Duration DAYS_AGE_MIN = Duration.ofDays(32);
+
     private final TableSchema schema;
     private final ColumnType timeType;
     private final long nowSeconds;
@@ -41,6 +48,9 @@ final class RegionThinning {
     /// Empty without these options.
     private final Optional<ThinningPicker.Goal> goal;
 
+    /// At which the first rule applies. Empty without these options.
+    private final Optional<Duration> firstAge;
+
     RegionThinning(TableSchema schema, Instant now) {
         this.schema = schema;
         this.timeType = schema.timeIndex().type();
@@ -48,18 +58,25 @@ final class RegionThinning {
         this.isPhysical = schema.options().containsKey(MetricTables.PHYSICAL);
         this.downsampling = Downsampling.of(schema);
         this.retention = RetentionRules.of(schema);
-        this.goal =
+        this.firstAge =
                 Stream.concat(
                                 downsampling.tiers().stream().map(Downsampling.Tier::age),
                                 retention.rules().stream().map(RetentionRules.Rule::age))
                         .min(Duration::compareTo)
-                        .filter(_ -> isPhysical)
-                        .map(age -> new ThinningPicker.Goal(horizon(age), this::rulesAt));
+                        .filter(_ -> isPhysical);
+        this.goal = firstAge.map(age -> new ThinningPicker.Goal(horizon(age), this::rulesAt));
     }
 
     private long horizon(Duration age) {
         long seconds = Instant.ofEpochSecond(nowSeconds).minus(age).getEpochSecond();
+        seconds -= age.compareTo(DAYS_AGE_MIN) < 0 ? 0 : Math.floorMod(seconds, DAY.toSeconds());
         return TimeWindow.start(TimeWindow.number(seconds, SECONDS), timeType);
+    }
+
+    /// How much time a large young file may cover. Thinning would cut a wider one again and again.
+    Duration widthMax() {
+        return firstAge.map(age -> age.compareTo(DAYS_AGE_MIN) < 0 ? Duration.ZERO : DAY)
+                .orElse(ChronoUnit.FOREVER.getDuration());
     }
 
     /// The files that are merged as those of any table.

@@ -9,6 +9,7 @@ import terrane.core.catalog.CatalogObject.FlowProgress;
 import terrane.core.catalog.CatalogObject.LogicalTable;
 import terrane.core.catalog.CatalogObject.SourceOffset;
 import terrane.core.catalog.ObjectKey;
+import terrane.core.table.DroppedMetric;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.engine.backup.Backup.TableBackup;
@@ -35,6 +36,10 @@ public final class RestorePlan {
     /// The ids of the tables that are restored, by their ids in the backup.
     private final Map<TableId, TableId> restored = new HashMap<>();
 
+    /// The physical tables of the cluster, by their id and the data id of each dropped logical
+    /// table.
+    private final Map<String, Table> droppedMetrics = new HashMap<>();
+
     private final List<Target> tables = new ArrayList<>();
     private final List<CatalogObject> objects = new ArrayList<>();
     private final List<String> conflicts = new ArrayList<>();
@@ -46,6 +51,11 @@ public final class RestorePlan {
             RestoreJournal.Entries done) {
         this.backup = backup;
         cluster.tables().forEach(table -> knownTables.put(table.name(), table));
+        for (var table : cluster.tables()) {
+            DroppedMetric.of(table.id(), table.schema())
+                    .keySet()
+                    .forEach(dataId -> droppedMetrics.put(table.id() + "/" + dataId, table));
+        }
         cluster.objects().forEach(object -> knownObjects.put(object.key(), object));
         wanted.tables().forEach(target -> compare(target, done));
         wanted.objects().forEach(this::compare);
@@ -76,6 +86,14 @@ public final class RestorePlan {
         if (known != null && isRestored(wanted, known)) {
             return;
         }
+        var spoiled =
+                wanted instanceof LogicalTable table ? droppedFrom(table) : Optional.<Table>empty();
+        if (spoiled.isPresent()) {
+            conflicts.add(
+                    "%s (a restored %s was dropped from it)"
+                            .formatted(describe(ObjectKey.table(spoiled.get().name())), key));
+            return;
+        }
         boolean isFree =
                 switch (key.kind()) {
                     case TABLE, VIEW -> !isTaken(key.name());
@@ -88,6 +106,13 @@ public final class RestorePlan {
             conflicts.add(
                     describe(key) + (wanted instanceof Database ? " with other options" : ""));
         }
+    }
+
+    /// The physical table into which a logical one was restored before and dropped since.
+    /// Compactions remove its rows there.
+    private Optional<Table> droppedFrom(LogicalTable table) {
+        return Optional.ofNullable(restored.get(table.physical()))
+                .map(id -> droppedMetrics.get(id + "/" + table.dataId()));
     }
 
     /// Another `ttl` would make the rows of other tables expire.

@@ -47,7 +47,7 @@ public final class SampleSieve implements RowSieve {
         return kept;
     }
 
-    private static String text(SeriesIndex.Tag tag, int series) {
+    static String text(SeriesIndex.Tag tag, int series) {
         int code = tag.codes()[series];
         return code < 0 ? "" : new String(tag.texts()[code], StandardCharsets.UTF_8);
     }

@@ -22,7 +22,9 @@ import terrane.core.catalog.CatalogObject.Flow;
 import terrane.core.catalog.CatalogObject.LogicalTable;
 import terrane.core.catalog.Change;
 import terrane.core.catalog.ChangeResult;
+import terrane.core.table.DroppedMetric;
 import terrane.core.table.Table;
+import terrane.core.table.TableAlteration;
 import terrane.core.table.TableName;
 import terrane.engine.manifest.Manifest.DataFile;
 import terrane.engine.storage.MemoryObjectStore;
@@ -32,9 +34,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /// What a backup has besides files, and what a restore makes of it.
@@ -136,6 +140,22 @@ class WholeBackupTest {
                         "database 'public' with other options",
                         "view 'busy'",
                         "table 'up'");
+    }
+
+    @Test
+    void metricThatWasRestoredAndDroppedNeedsItsRowsAnew() throws Exception {
+        journal.addTable(CPU, NEW);
+        var restored = table(NEW, "cpu");
+        var note =
+                (TableAlteration.SetOption)
+                        new DroppedMetric(UP.dataId(), NEW, 0).addTo(restored.schema()).getFirst();
+        var schema =
+                restored.schema()
+                        .withOptions(
+                                new TreeMap<>(Map.of(note.option(), note.value().orElseThrow())));
+        var tables = List.of(new Table(NEW, restored.name(), schema, restored.partitions()));
+        assertThat(plan(tables, List.of(SampleBackups.PUBLIC)).conflicts())
+                .containsExactly("table 'cpu' (a restored table 'up' was dropped from it)");
     }
 
     @Test

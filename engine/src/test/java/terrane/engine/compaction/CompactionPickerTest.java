@@ -10,6 +10,7 @@ import terrane.core.table.ColumnType;
 import terrane.engine.manifest.Manifest.DataFile;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,13 @@ class CompactionPickerTest {
 
     private final List<DataFile> files = new ArrayList<>();
     private long rewritten;
-    private Optional<SmallFilePicker> small = Optional.empty();
+    private Optional<PeriodPicker> periods = Optional.empty();
+
+    private static PeriodPicker periodPicker(Optional<Duration> ttl) {
+        var bounds = new PeriodPicker.Bounds(ttl, Duration.ofDays(7), Long.MAX_VALUE);
+        return new PeriodPicker(
+                ColumnType.TIMESTAMP_SECOND, bounds, Instant.parse("2030-01-01T00:00:00Z"));
+    }
 
     private static DataFile file(long rows, long from, long to, long first, long last) {
         return new DataFile(
@@ -63,7 +70,7 @@ class CompactionPickerTest {
         while (true) {
             var picked =
                     PICKER.pick(files, quietBelow)
-                            .or(() -> small.flatMap(each -> each.pick(files)));
+                            .or(() -> periods.flatMap(each -> each.pick(files)));
             if (picked.isEmpty()) {
                 return;
             }
@@ -165,7 +172,7 @@ class CompactionPickerTest {
 
     /// A flush of ten rows every hour. The leader changes too often for a window to be quiet.
     private int trickle(int days, Optional<Duration> ttl) {
-        small = Optional.of(new SmallFilePicker(ColumnType.TIMESTAMP_SECOND, ttl));
+        periods = Optional.of(periodPicker(ttl));
         int most = 0;
         for (int i = 0; i < days * 24; i++) {
             flush(i, 10, i * HOUR, (i + 1) * HOUR - 1);
@@ -189,19 +196,84 @@ class CompactionPickerTest {
     }
 
     @Test
-    void largeFilesOfDifferentWindowsStayApart() {
-        for (int i = 0; i < 100; i++) {
-            flush(i, 2 << 20, 2L * i * HOUR, (2L * i + 1) * HOUR);
+    void aYearHasHundredsOfFilesAndEachRowIsRewrittenAboutTwice() {
+        for (long rows : new long[] {20_000, 300_000, 700_000}) {
+            files.clear();
+            rewritten = 0;
+            windows(365, rows);
+            assertThat(files).hasSizeLessThan(rows == 20_000 ? 100 : 400);
+            assertThat((double) rewritten / (365 * 12 * rows)).isBetween(0.9, 3.0);
+            assertThat(files).allMatch(file -> file.rowCount() <= 32 << 20);
         }
-        assertThat(new SmallFilePicker(ColumnType.TIMESTAMP_SECOND, Optional.empty()).pick(files))
-                .isEmpty();
+    }
+
+    /// A file for each window. They are merged once a day.
+    private void windows(int days, long rows) {
+        periods = Optional.of(periodPicker(Optional.empty()));
+        for (int i = 0; i < days * 12; i++) {
+            flush(i, rows, 2L * i * HOUR, (2L * i + 2) * HOUR - 1);
+            if (i % 12 == 11) {
+                compact(NEVER);
+            }
+        }
+    }
+
+    @Test
+    void fewDaysAndTheLastDayAndFullFilesStayApart() {
+        windows(3, 300_000);
+        assertThat(rewritten).isZero();
+        files.clear();
+        windows(10, 20 << 20);
+        assertThat(rewritten).isZero();
+        files.clear();
+        windows(60, 700_000);
+        assertThat(files).filteredOn(file -> file.maxTime() > 58 * 24 * HOUR).hasSize(24);
+    }
+
+    @Test
+    void lateRowsDoNotHaveADayRewrittenAgainAndAgain() {
+        windows(60, 700_000);
+        int before = files.size();
+        rewritten = 0;
+        for (int i = 0; i < 300; i++) {
+            flush(1_000 + i, 1_000, i % 12 * 2L * HOUR, i % 12 * 2L * HOUR + 60);
+            compact(NEVER);
+        }
+        assertThat(files).hasSizeLessThan(before + 8);
+        assertThat(rewritten).isLessThan(20 * 300 * 1_000);
+
+        merge(periods.orElseThrow().pickOverlapping(files).orElseThrow());
+        assertThat(files).hasSize(before);
+    }
+
+    @Test
+    void noLateOrWideFlushMixesTheVersionsOfDaysAndWeeks() {
+        var picker = periodPicker(Optional.empty());
+        periods = Optional.of(picker);
+        for (int seed = 0; seed < 6; seed++) {
+            var random = new SplittableRandom(seed);
+            files.clear();
+            for (int i = 0; i < 150; i++) {
+                long from = random.nextInt(-15 * 24, 15 * 24) * HOUR;
+                for (int part = random.nextInt(4); part >= 0; part--) {
+                    long to = from + random.nextInt(random.nextInt(10) == 0 ? 100 : 2) * HOUR + 1;
+                    flush(i, 1L << random.nextInt(22), from, to);
+                    from = to + 1 + random.nextInt(30) * HOUR;
+                }
+                compact(new WalOffset(random.nextInt(i + 1) * 10L));
+                if (random.nextInt(10) == 0) {
+                    picker.pickOverlapping(files).ifPresent(this::merge);
+                }
+            }
+            assertThat(files).hasSizeLessThan(250);
+        }
     }
 
     @Test
     void noOrderOfFlushesMixesVersions() {
-        var acrossWindows = new SmallFilePicker(ColumnType.TIMESTAMP_SECOND, Optional.empty());
+        var acrossWindows = periodPicker(Optional.empty());
         for (int seed = 0; seed < 130; seed++) {
-            small = seed < 100 ? Optional.empty() : Optional.of(acrossWindows);
+            periods = seed < 100 ? Optional.empty() : Optional.of(acrossWindows);
             var random = new SplittableRandom(seed);
             files.clear();
             for (int i = 0; i < 120; i++) {

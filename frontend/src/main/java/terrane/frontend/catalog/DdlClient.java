@@ -11,6 +11,7 @@ import terrane.core.catalog.CatalogObjectCodec;
 import terrane.core.catalog.ObjectKey;
 import terrane.core.table.AppendSwitch;
 import terrane.core.table.Column;
+import terrane.core.table.DroppedMetric;
 import terrane.core.table.KeptOption;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
@@ -34,14 +35,21 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /// Changes tables at the metasrv and answers when this frontend's own cache has the change, so that
 /// a client's next statement sees it.
 public final class DdlClient {
+    private static final System.Logger LOG = System.getLogger(DdlClient.class.getName());
+
+    /// How long DROP TABLE waits until the regions know that a logical table is gone.
+    private static final Duration NOTE_TIMEOUT = Duration.ofSeconds(5);
+
     /// How long a statement about an unknown table waits for a metasrv that could know it.
     private static final Duration LOOKUP_MAX = Duration.ofSeconds(3);
 
@@ -171,6 +179,7 @@ public final class DdlClient {
     private CreateTable completed(CreateTable request) {
         var options = new TreeMap<>(request.options());
         options.remove(AppendSwitch.PREPARING); // of the table behind LIKE
+        options.keySet().removeIf(DroppedMetric::isOption);
         if (cache.object(ObjectKey.database(request.name().schema())).orElse(null)
                 instanceof CatalogObject.Database database) {
             database.options().entrySet().stream()
@@ -240,7 +249,7 @@ public final class DdlClient {
         cache.refresh(atMost);
         var before = cache.table(request.name());
         if (before.filter(Table::isLogical).isPresent()) {
-            change(ObjectKey.table(request.name()), _ -> Optional.empty());
+            dropLogical(request.name());
             return;
         }
         metasrv.call(
@@ -256,6 +265,44 @@ public final class DdlClient {
                                     .filter(table -> table.id().equals(id))
                                     .isEmpty(),
                     clock.until(deadline));
+        }
+    }
+
+    private void dropLogical(TableName name) throws InterruptedException {
+        // Another client may replace the table meanwhile, so only the last attempt says which it
+        // was.
+        var dropped = new AtomicReference<Optional<CatalogObject>>(Optional.empty());
+        change(
+                ObjectKey.table(name),
+                known -> {
+                    dropped.set(known);
+                    return Optional.empty();
+                });
+        if (Objects.requireNonNull(dropped.get()).orElse(null)
+                instanceof CatalogObject.LogicalTable table) {
+            noteDropped(table);
+        }
+    }
+
+    /// Tells compactions that they may remove the rows. Without it these stay until they expire.
+    private void noteDropped(CatalogObject.LogicalTable table) throws InterruptedException {
+        try {
+            var physical = cache.table(table.physical());
+            if (physical.isPresent() && level().has(FormatLevel.SERIES)) {
+                var note =
+                        new DroppedMetric(
+                                table.dataId(), table.physical(), clock.now().toEpochMilli());
+                var request =
+                        new AlterTable(physical.get().name(), note.addTo(physical.get().schema()));
+                var _ = metasrv.call(request, request.repeat(), NOTE_TIMEOUT);
+                cache.refresh(NOTE_TIMEOUT);
+            }
+        } catch (TerraneException e) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the rows of a dropped table may stay until they expire: table={0} cause={1}",
+                    table.name(),
+                    e.text());
         }
     }
 

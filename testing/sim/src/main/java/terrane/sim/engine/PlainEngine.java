@@ -15,6 +15,7 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
+import terrane.engine.compaction.ObsoleteRows;
 import terrane.engine.compaction.RowSieve;
 import terrane.engine.compaction.TimeWindow;
 import terrane.engine.memtable.BatchColumns;
@@ -96,8 +97,23 @@ public final class PlainEngine implements RegionEngine {
             List<TimeRange> older,
             RowSieve sieve,
             TableSchema schema,
-            Path target) {
-        throw new UnsupportedOperationException("the simulation has no physical tables");
+            Path target)
+            throws InterruptedException {
+        if (!(sieve instanceof ObsoleteRows.Sieve obsolete)) {
+            throw new UnsupportedOperationException("the simulation has no physical tables");
+        }
+        process.clock().sleep(process.world().random().between(Duration.ZERO, MERGE_MAX));
+        var rows =
+                files.stream()
+                        .flatMap(file -> read(file.path()).stream())
+                        .filter(row -> obsolete.keeps(row.time()))
+                        .toList();
+        return Optional.of(
+                new Merged(
+                        rows.isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(write(rows, schema, target)),
+                        0));
     }
 
     private FlushedFile write(List<PlainRow> rows, TableSchema schema, Path target)
