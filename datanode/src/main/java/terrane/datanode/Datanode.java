@@ -233,6 +233,12 @@ public final class Datanode implements AutoCloseable {
         return node;
     }
 
+    /// Forgets all that it has of data files that no query uses, as if its regions had just come
+    /// here. For benchmarks.
+    public void dropCaches() {
+        Objects.requireNonNull(regionServer).dropCaches();
+    }
+
     /// Blocks until this datanode can never lead again, because another process has taken its peer
     /// id.
     ///

@@ -75,7 +75,7 @@ final class AllCommand implements Callable<Integer> {
         Consumer<String> progress = System.err::println;
         try (var bench = new QueryBench(cluster, rows, progress)) {
             bench.load();
-            var report = bench.run(bench.names(List.of()), QUERIES);
+            var report = bench.run(bench.names(List.of(), QueryBench.Suite.TSBS), QUERIES);
             System.out.println(report.text());
             return report.isClean();
         }

@@ -5,16 +5,21 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import terrane.cli.bench.query.RemoteStorage;
 import terrane.cli.local.ClusterOptions;
 import terrane.cli.local.LocalCluster;
 import terrane.core.Address;
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.core.time.SystemClock;
+import terrane.engine.storage.ObjectStore;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// Options that say which cluster a benchmark measures: one that runs already, or a new one with an
 /// embedded broker that acknowledges after fsync.
@@ -41,6 +46,7 @@ public final class BenchClusterOptions {
         private final Clock clock;
         private final Optional<Path> temporary;
         private Optional<LocalCluster> started;
+        private Optional<RemoteStorage> storage = Optional.empty();
 
         /// @param temporary the folder to delete afterwards
         private BenchCluster(
@@ -73,6 +79,16 @@ public final class BenchClusterOptions {
             return clock;
         }
 
+        /// Empties the caches of the datanodes, if this comes from [#openCold].
+        void dropCachesIfCold() {
+            storage.flatMap(_ -> started).ifPresent(LocalCluster::dropCaches);
+        }
+
+        /// What the cluster has fetched so far; empty unless this comes from [#openCold].
+        Optional<RemoteStorage.Fetched> fetched() {
+            return storage.map(RemoteStorage::fetched);
+        }
+
         /// Stops the cluster and starts it again with its data. See [#canRestart].
         void restart() throws InterruptedException {
             var running = started.orElseThrow();
@@ -92,6 +108,20 @@ public final class BenchClusterOptions {
         return frontend == null && options.plan(options.folder()).processes();
     }
 
+    /// Starts a cluster whose shared storage is as slow as a remote one.
+    BenchCluster openCold() throws InterruptedException {
+        if (frontend != null || canRestart()) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "--cold needs the cluster in the benchmark's own process; leave out --frontend"
+                            + " and --processes");
+        }
+        var storage = new RemoteStorage(new SystemClock());
+        var cluster = start(storage::wrap);
+        cluster.storage = Optional.of(storage);
+        return cluster;
+    }
+
     public BenchCluster open() throws InterruptedException {
         var running = frontend;
         if (running != null) {
@@ -102,12 +132,19 @@ public final class BenchClusterOptions {
                     Optional.empty(),
                     Optional.empty());
         }
+        return start(store -> store);
+    }
+
+    private BenchCluster start(UnaryOperator<ObjectStore> storeWrapper)
+            throws InterruptedException {
         var temporary =
                 options.givenFolder().isPresent()
                         ? Optional.<Path>empty()
                         : Optional.of(TemporaryFolder.create("terrane-bench-"));
         var folder = temporary.orElseGet(options::folder);
-        var started = LocalCluster.start(options.plan(folder), System.err::println);
+        var started =
+                LocalCluster.start(
+                        options.plan(folder).withStoreWrapper(storeWrapper), System.err::println);
         return new BenchCluster(
                 started.shape().frontendHttp(),
                 started.shape().metasrvHttps(),

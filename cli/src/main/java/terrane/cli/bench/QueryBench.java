@@ -3,11 +3,14 @@ package terrane.cli.bench;
 import org.HdrHistogram.ConcurrentHistogram;
 
 import terrane.cli.bench.BenchClusterOptions.BenchCluster;
+import terrane.cli.bench.query.OrdinaryQueries;
+import terrane.cli.bench.query.RemoteStorage;
 import terrane.cli.client.AdminClient;
 import terrane.cli.client.LineProtocolClient;
 import terrane.cli.client.QueryClient;
 import terrane.cli.client.SqlClient;
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
@@ -15,14 +18,16 @@ import terrane.core.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/// Writes the rows of [TsbsCpuStream] into a table and asks [TsbsQueries].
+/// Writes the rows of [TsbsCpuStream] into a table and asks [TsbsQueries] or [OrdinaryQueries].
 final class QueryBench implements AutoCloseable {
     private static final int ROWS_PER_REQUEST = 5_000;
 
@@ -50,6 +55,14 @@ final class QueryBench implements AutoCloseable {
     private final QueryClient client;
     private final LineProtocolClient lines;
     private final TsbsQueries queries;
+    private final Map<String, String> ordinary;
+
+    /// Which queries to ask.
+    enum Suite {
+        TSBS,
+        ORDINARY,
+        ALL
+    }
 
     /// What the table has.
     ///
@@ -104,22 +117,42 @@ final class QueryBench implements AutoCloseable {
         this.lines = new LineProtocolClient(cluster.frontend());
         this.queries =
                 new TsbsQueries(rows.table(), rows.hosts(), rows.ticks(), Randomness.system());
+        this.ordinary = OrdinaryQueries.of(rows.table());
     }
 
     /// Returns the queries to ask.
     ///
-    /// @param wanted all if empty
-    List<String> names(List<String> wanted) {
+    /// @param wanted of any suite; if empty, all of the given one
+    List<String> names(List<String> wanted, Suite suite) {
+        var all = Stream.concat(queries.names().stream(), ordinary.keySet().stream()).toList();
         for (var name : wanted) {
-            if (!queries.names().contains(name)) {
+            if (!all.contains(name)) {
                 throw TerraneException.rejected(
                         ErrorCode.INVALID_ARGUMENT,
                         "--only does not know the query '%s'; there are: %s",
                         name,
-                        String.join(", ", queries.names()));
+                        String.join(", ", all));
             }
         }
-        return wanted.isEmpty() ? queries.names() : wanted;
+        return !wanted.isEmpty()
+                ? wanted
+                : switch (suite) {
+                    case TSBS -> queries.names();
+                    case ORDINARY -> List.copyOf(ordinary.keySet());
+                    case ALL -> all;
+                };
+    }
+
+    private String sql(String name) {
+        var text = ordinary.get(name);
+        return text != null ? text : queries.sql(name);
+    }
+
+    /// Leaves no rows in memory, and nothing to merge while the queries run.
+    void flushAndMerge() throws InterruptedException {
+        for (var function : List.of("flush_table", "compact_table")) {
+            sql.run("ADMIN %s(%s)".formatted(function, Quoting.text(rows.table())), "public");
+        }
     }
 
     /// Writes the rows, unless the table has as many in as many regions.
@@ -174,7 +207,7 @@ final class QueryBench implements AutoCloseable {
     void move(List<String> names) throws InterruptedException {
         for (var name : names) {
             for (int i = 0; i < WARM_UP_RUNS; i++) {
-                client.run(queries.sql(name));
+                client.run(sql(name));
             }
         }
         try (var admin = new AdminClient(cluster.metasrvs(), clock)) {
@@ -267,10 +300,12 @@ final class QueryBench implements AutoCloseable {
         long first = 0;
         try {
             for (int i = 0; i < WARM_UP_RUNS; i++) {
+                cluster.dropCachesIfCold();
                 long began = clock.nanos();
-                client.run(queries.sql(name));
+                client.run(sql(name));
                 first = i == 0 ? clock.nanos() - began : first;
             }
+            var before = cluster.fetched();
             long began = clock.nanos();
             askAtOnce(load.clients(), () -> ask(name, load.runs(), latencies, bytes));
             double seconds = (clock.nanos() - began) / NANOS_PER_SECOND;
@@ -281,7 +316,13 @@ final class QueryBench implements AutoCloseable {
                     LatencySummary.of(latencies),
                     count / seconds,
                     bytes.get() / count,
-                    "");
+                    "",
+                    before.map(earlier -> cluster.fetched().orElseThrow().minus(earlier))
+                            .map(all ->
+                                    new RemoteStorage.Fetched(
+                                            Math.ceilDiv(all.requests(), count),
+                                            all.bytes() / count))
+                            .orElse(null));
         } catch (TerraneException e) {
             return new QueryReport.Query(
                     name,
@@ -289,7 +330,8 @@ final class QueryBench implements AutoCloseable {
                     LatencySummary.of(latencies),
                     0,
                     0,
-                    e.text());
+                    e.text(),
+                    null);
         }
     }
 
@@ -312,7 +354,8 @@ final class QueryBench implements AutoCloseable {
     private void ask(String name, int runs, ConcurrentHistogram latencies, AtomicLong bytes) {
         long end = clock.nanosAfter(QUERY_TIME_MAX);
         for (int i = 0; i < runs && (i == 0 || !clock.passed(end)); i++) {
-            var query = queries.sql(name);
+            var query = sql(name);
+            cluster.dropCachesIfCold();
             long began = clock.nanos();
             long size = client.run(query);
             latencies.recordValue(clock.nanos() - began);

@@ -84,8 +84,29 @@ final class QueryCommand implements Callable<Integer> {
             names = "--only",
             paramLabel = "QUERY",
             split = ",",
-            description = "the queries to ask, by the names that the result shows; default all")
+            description =
+                    "the queries to ask, by the names that the result shows; default all of"
+                            + " --suite")
     private List<String> only = new ArrayList<>();
+
+    @Option(
+            names = "--suite",
+            paramLabel = "NAME",
+            defaultValue = "tsbs",
+            description = {
+                "which queries to ask without --only; default ${DEFAULT-VALUE}",
+                "tsbs: those of dashboards",
+                "ordinary: HAVING, OR, expressions, top-n, subqueries and joins",
+                "all: both"
+            })
+    private QueryBench.Suite suite = QueryBench.Suite.TSBS;
+
+    @Option(
+            names = "--cold",
+            description =
+                    "empty the datanodes' caches before each query, and let each read of a data"
+                            + " file take 30 ms, as from S3")
+    private boolean cold;
 
     @Option(
             names = "--runs",
@@ -130,7 +151,7 @@ final class QueryCommand implements Callable<Integer> {
                             + " restart yours, and run the benchmark without --after");
         }
         var rows = new QueryBench.Rows(table, hosts, ticks, regions);
-        try (var cluster = options.open()) {
+        try (var cluster = cold ? openCold() : options.open()) {
             var names = prepare(cluster, rows);
             if (after == Event.RESTART) {
                 cluster.restart();
@@ -145,13 +166,26 @@ final class QueryCommand implements Callable<Integer> {
         }
     }
 
+    private BenchCluster openCold() throws InterruptedException {
+        if (clients > 1 || writeRate > 0 || after != null) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "--cold measures one query at a time; leave out --clients, --write-rate and"
+                            + " --after");
+        }
+        return options.openCold();
+    }
+
     /// @return the queries to ask
     private List<String> prepare(BenchCluster cluster, QueryBench.Rows rows)
             throws InterruptedException {
         Consumer<String> progress = System.err::println;
         try (var bench = new QueryBench(cluster, rows, progress)) {
-            var names = bench.names(only);
+            var names = bench.names(only, suite);
             bench.load();
+            if (cold) {
+                bench.flushAndMerge();
+            }
             if (after == Event.MOVE) {
                 bench.move(names);
             }

@@ -1,5 +1,11 @@
 package terrane.cli.bench;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.cli.bench.query.RemoteStorage;
+
 import tools.jackson.databind.ObjectMapper;
 
 import java.util.List;
@@ -22,25 +28,34 @@ record QueryReport(
     /// @param queriesPerSecond of all clients together
     /// @param replyBytes on average
     /// @param error of the query that failed; empty if none did
+    /// @param fetched from shared storage, on average; only with `--cold`
     record Query(
             String name,
             double firstMillis,
             LatencySummary latency,
             double queriesPerSecond,
             long replyBytes,
-            String error) {
+            String error,
+            @JsonInclude(JsonInclude.Include.NON_NULL) RemoteStorage.@Nullable Fetched fetched) {
         String text() {
             return error.isEmpty()
                     ? String.format(
-                            Locale.ROOT,
-                            "%-24s %,9.1f %,9.1f %,9.1f %,9.1f %,11.0f %,13d",
-                            name,
-                            firstMillis,
-                            latency.p50(),
-                            latency.p99(),
-                            latency.max(),
-                            queriesPerSecond,
-                            replyBytes)
+                                    Locale.ROOT,
+                                    "%-24s %,9.1f %,9.1f %,9.1f %,9.1f %,11.0f %,13d",
+                                    name,
+                                    firstMillis,
+                                    latency.p50(),
+                                    latency.p99(),
+                                    latency.max(),
+                                    queriesPerSecond,
+                                    replyBytes)
+                            + (fetched == null
+                                    ? ""
+                                    : String.format(
+                                            Locale.ROOT,
+                                            " %,9d %,14d",
+                                            fetched.requests(),
+                                            fetched.bytes()))
                     : "%-24s failed: %s".formatted(name, error);
         }
     }
@@ -73,6 +88,9 @@ record QueryReport(
         }
         text.append("query                     first ms    p50 ms    p99 ms    max ms");
         text.append("   queries/s   reply bytes");
+        if (queries.stream().anyMatch(query -> query.fetched() != null)) {
+            text.append("  requests  fetched bytes");
+        }
         queries.forEach(query -> text.append('\n').append(query.text()));
         return text.toString();
     }

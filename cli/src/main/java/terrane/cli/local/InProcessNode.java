@@ -27,6 +27,10 @@ final class InProcessNode implements LocalNode {
         return new InProcessNode(name, role, events);
     }
 
+    ServerRole role() {
+        return role;
+    }
+
     private void watch() {
         try {
             var failure = role.awaitFailure();

@@ -14,6 +14,7 @@ import terrane.core.Address;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
+import terrane.engine.storage.ObjectStore;
 import terrane.engine.wal.broker.BrokerProcess;
 
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /// Starts and stops a whole cluster on this machine.
@@ -45,8 +47,21 @@ public final class LocalCluster implements AutoCloseable {
 
     /// @param processes whether every node gets a JVM of its own, instead of one for all
     /// @param settings for all nodes, each as `key=value`
+    /// @param storeWrapper for the shared storage of the nodes in this process
     public record Plan(
-            Path folder, RequestedShape shape, boolean processes, List<String> settings) {
+            Path folder,
+            RequestedShape shape,
+            boolean processes,
+            List<String> settings,
+            UnaryOperator<ObjectStore> storeWrapper) {
+        public Plan(Path folder, RequestedShape shape, boolean processes, List<String> settings) {
+            this(folder, shape, processes, settings, store -> store);
+        }
+
+        public Plan withStoreWrapper(UnaryOperator<ObjectStore> wrapper) {
+            return new Plan(folder, shape, processes, settings, wrapper);
+        }
+
         public Plan {
             settings = List.copyOf(settings);
         }
@@ -79,7 +94,8 @@ public final class LocalCluster implements AutoCloseable {
         this.shape = shape;
         this.events = events;
         this.settings = settings;
-        this.resources = SharedResources.open(Settings.defaults());
+        this.resources =
+                SharedResources.open(Settings.defaults()).withStoreWrapper(plan.storeWrapper());
     }
 
     /// Starts all nodes and blocks until they serve.
@@ -258,6 +274,18 @@ public final class LocalCluster implements AutoCloseable {
     private void add(RunningNode node) {
         synchronized (nodes) {
             nodes.add(node);
+        }
+    }
+
+    /// Empties the caches of the datanodes that run in this process.
+    public void dropCaches() {
+        synchronized (nodes) {
+            for (var running : nodes) {
+                if (running.node() instanceof InProcessNode node
+                        && node.role() instanceof DatanodeRole role) {
+                    role.datanode().dropCaches();
+                }
+            }
         }
     }
 

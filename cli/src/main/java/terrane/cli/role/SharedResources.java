@@ -19,14 +19,19 @@ import terrane.wire.LocalTransport;
 import terrane.wire.TcpTransport;
 import terrane.wire.Transport;
 
+import java.util.function.UnaryOperator;
+
 /// What all roles in one process share: the clock, the connections to other nodes, and compiled
 /// code.
+///
+/// @param storeWrapper lets a benchmark slow the shared storage down
 public record SharedResources(
         Settings settings,
         Clock clock,
         Randomness randomness,
         Transport transport,
-        JvmWarmUp warmUp)
+        JvmWarmUp warmUp,
+        UnaryOperator<ObjectStore> storeWrapper)
         implements AutoCloseable {
     public static SharedResources open(Settings settings) {
         var clock = new SystemClock();
@@ -34,12 +39,16 @@ public record SharedResources(
                 new LocalTransport(new TcpTransport(clock, settings.clusterTls(clock)), clock);
         var randomness = Randomness.system();
         var warmUp = new JvmWarmUp(HostPlatform.system(clock), clock, randomness);
-        return new SharedResources(settings, clock, randomness, transport, warmUp);
+        return new SharedResources(settings, clock, randomness, transport, warmUp, store -> store);
     }
 
     /// Returns the same resources for a role with other settings.
     public SharedResources with(Settings other) {
-        return new SharedResources(other, clock, randomness, transport, warmUp);
+        return new SharedResources(other, clock, randomness, transport, warmUp, storeWrapper);
+    }
+
+    public SharedResources withStoreWrapper(UnaryOperator<ObjectStore> wrapper) {
+        return new SharedResources(settings, clock, randomness, transport, warmUp, wrapper);
     }
 
     /// Opens the log that `kafka.*` names.
@@ -56,7 +65,7 @@ public record SharedResources(
     ///
     /// @throws TerraneException.Unavailable if it does not reply
     public ObjectStore store() throws InterruptedException {
-        return ObjectStore.open(storage(settings));
+        return storeWrapper.apply(ObjectStore.open(storage(settings)));
     }
 
     /// Returns where the shared storage is that `storage.*` names.

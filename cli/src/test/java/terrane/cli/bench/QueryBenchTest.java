@@ -26,7 +26,7 @@ class QueryBenchTest {
     @Test
     void jsonHasTheFieldsOfTheRecordAndNoOthers() {
         var latency = new LatencySummary(1, 2, 3, 4, 5);
-        var query = new QueryReport.Query("count", 6, latency, 7, 8, "");
+        var query = new QueryReport.Query("count", 6, latency, 7, 8, "", null);
 
         assertThat(new QueryReport(100, 10, 4, 1, 9, 0, List.of(query)).json())
                 .isEqualTo(

@@ -155,6 +155,13 @@ public final class RegionRequestHandler implements RequestHandler {
             case RegionRequest.Scan scan -> scan(scan, parts);
             case RegionRequest.DirectQuery query -> answer(query, parts);
             case RegionRequest.Query query -> query(query, parts);
+            case RegionRequest.AnalyzeFetches(var analyzed) -> {
+                var replies = new AnalyzedReplies(parts, clock);
+                read(analyzed, replies);
+                var fetched = replies.traffic();
+                parts.send(new RegionRequest.FetchStatistics(fetched.requests(), fetched.bytes()));
+                parts.send(replies.statistics());
+            }
             case RegionRequest.Analyze(var analyzed) -> {
                 var replies = new AnalyzedReplies(parts, clock);
                 read(analyzed, replies);
@@ -447,6 +454,10 @@ public final class RegionRequestHandler implements RequestHandler {
                 return;
             }
         }
+    }
+
+    void dropCaches() {
+        fetcher.clear();
     }
 
     private long stepBytesMax() {

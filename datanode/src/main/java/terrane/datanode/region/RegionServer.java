@@ -43,6 +43,7 @@ import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestStore;
 import terrane.engine.region.RegionData;
 import terrane.engine.region.RegionEngine;
+import terrane.engine.series.FileCaches;
 import terrane.engine.storage.FileCache;
 import terrane.wire.message.DatanodeRequest;
 import terrane.wire.rpc.RequestHandler;
@@ -87,6 +88,7 @@ public final class RegionServer
     private final IdleLogReleaser idleLogReleaser;
     private final DeadlineFlusher deadlineFlusher;
     private final FilePrefetcher filePrefetcher;
+    private final RegionRequestHandler requestHandler;
     private final InstructionHandler instructionHandler;
     private final DatanodeMetrics metrics;
     private final LoadMeter loadMeter;
@@ -208,6 +210,7 @@ public final class RegionServer
         deadlineFlusher = createDeadlineFlusher(config.flush());
         followerManager = createFollowerManager(config, regionOpener);
         filePrefetcher = new FilePrefetcher(regionMap, engine.cache(), engine.engine());
+        requestHandler = createRequestHandler();
         instructionHandler = createInstructionHandler(regionOpener);
         housekeeping = createHousekeeping(config.cleanup());
         loadMeter =
@@ -312,7 +315,7 @@ public final class RegionServer
                 compactionScheduler,
                 followerManager,
                 filePrefetcher,
-                new CacheWarmer(createRequestHandler()::warm, dependencies.clock()),
+                new CacheWarmer(requestHandler::warm, dependencies.clock()),
                 new HoldManager(flushScheduler, identity.node()));
     }
 
@@ -344,7 +347,13 @@ public final class RegionServer
 
     /// Handles the requests of frontends.
     public RequestHandler requestHandler() {
-        return createRequestHandler();
+        return requestHandler;
+    }
+
+    /// See [terrane.datanode.Datanode#dropCaches].
+    public void dropCaches() {
+        requestHandler.dropCaches();
+        FileCaches.ofThisProcess().clear();
     }
 
     private RegionRequestHandler createRequestHandler() {

@@ -37,6 +37,15 @@ final class BlockCache {
         this.blocksMax = bytesMax / BLOCK_BYTES;
     }
 
+    void clear() {
+        lock.lock();
+        try {
+            blocks.clear();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     boolean has(String object, long position) {
         lock.lock();
         try {

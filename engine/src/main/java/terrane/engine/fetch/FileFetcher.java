@@ -44,6 +44,13 @@ public final class FileFetcher {
         this.blocks = new BlockCache(cache.store(), HeapLimit.of(128L << 20, 32));
     }
 
+    /// Empties the caches, but for the files that are open.
+    public synchronized void clear() {
+        cache.evictUnused();
+        blocks.clear();
+        ranges.clear();
+    }
+
     FileCache cache() {
         return cache;
     }

@@ -126,6 +126,17 @@ public final class DataFileIndexCache {
         }
     }
 
+    void clear() {
+        lock.lock();
+        try {
+            indexes.clear();
+            distinctSeries.clear();
+            sizeBytes = 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// The caller holds the lock.
     private DataFileIndex add(String name, DataFileIndex read, SharedSeries own) {
         var shared = distinctSeries.computeIfAbsent(own, _ -> own);

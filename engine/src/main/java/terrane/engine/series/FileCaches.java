@@ -45,6 +45,11 @@ public final class FileCaches {
         return OF_THIS_PROCESS;
     }
 
+    public void clear() {
+        indexes.clear();
+        pages.clear();
+    }
+
     public DataFileIndexCache indexes() {
         return indexes;
     }

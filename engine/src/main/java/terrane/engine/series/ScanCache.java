@@ -62,6 +62,16 @@ public final class ScanCache {
         }
     }
 
+    void clear() {
+        lock.lock();
+        try {
+            entries.clear();
+            sizeBytes = 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// With the key and the place in the map.
     private static long size(Entry entry) {
         return entry.sizeBytes() + 150;

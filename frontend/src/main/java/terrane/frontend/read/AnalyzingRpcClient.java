@@ -9,7 +9,9 @@ import terrane.frontend.catalog.RpcClient;
 import terrane.wire.Reply;
 import terrane.wire.Request;
 import terrane.wire.message.RegionRequest.Analyze;
+import terrane.wire.message.RegionRequest.AnalyzeFetches;
 import terrane.wire.message.RegionRequest.AnalyzeReply;
+import terrane.wire.message.RegionRequest.FetchStatistics;
 import terrane.wire.message.RegionRequest.ReadRequest;
 import terrane.wire.message.RegionRequest.ReadStatistics;
 import terrane.wire.message.RegionRequest.ScanChunk;
@@ -29,22 +31,26 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
     private static final int UNUSED_PARTS_MAX = 16;
 
     private final RpcClient client;
+    private final boolean countsFetches;
     private final Clock clock;
     private final Queue<AnalyzedStream> streams = new ConcurrentLinkedQueue<>();
 
     /// What a request has taken.
     ///
+    /// @param fetches empty if the format level is too low to ask for them
     /// @param bytes of the replies
     /// @param elapsed until the last reply had arrived
     record AnalyzedRequest(
             Address address,
             ReadRequest request,
             ReadStatistics statistics,
+            Optional<FetchStatistics> fetches,
             long rows,
             long bytes,
             Duration elapsed) {}
 
-    AnalyzingRpcClient(RpcClient client, Clock clock) {
+    AnalyzingRpcClient(RpcClient client, boolean countsFetches, Clock clock) {
+        this.countsFetches = countsFetches;
         this.client = client;
         this.clock = clock;
     }
@@ -63,7 +69,9 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
             return client.stream(to, request, atMost);
         }
         long beganNanos = clock.nanos();
-        var replies = client.stream(to, new Analyze(read), atMost);
+        Request<AnalyzeReply> analyze =
+                countsFetches ? new AnalyzeFetches(read) : new Analyze(read);
+        var replies = client.stream(to, analyze, atMost);
         var stream = new AnalyzedStream(to, read, replies, beganNanos);
         streams.add(stream);
         return (ReplyStream<R>) stream;
@@ -76,6 +84,7 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
         private final long beganNanos;
         private long rows;
         private long bytes;
+        private Optional<FetchStatistics> fetches = Optional.empty();
         private @Nullable AnalyzedRequest result;
 
         AnalyzedStream(
@@ -101,11 +110,18 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
                         bytes += chunk.arrow().length;
                         return Optional.of(chunk);
                     }
+                    case FetchStatistics fetched -> fetches = Optional.of(fetched);
                     case ReadStatistics statistics -> {
                         var elapsed = Duration.ofNanos(clock.nanos() - beganNanos);
                         result =
                                 new AnalyzedRequest(
-                                        address, request, statistics, rows, bytes, elapsed);
+                                        address,
+                                        request,
+                                        statistics,
+                                        fetches,
+                                        rows,
+                                        bytes,
+                                        elapsed);
                     }
                 }
             }

@@ -5,6 +5,7 @@ import org.apache.arrow.vector.dictionary.DictionaryProvider;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.FormatLevel;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.ColumnType;
@@ -58,7 +59,9 @@ public final class ExplainExecutor {
                     new ResultColumn("reading_ms", "Float64"),
                     new ResultColumn("sending_ms", "Float64"),
                     new ResultColumn("elapsed_ms", "Float64"),
-                    new ResultColumn("notes", "String"));
+                    new ResultColumn("notes", "String"),
+                    new ResultColumn("storage_requests", "Int64"),
+                    new ResultColumn("storage_bytes", "Int64"));
 
     private final SelectRunner selects;
     private final QueryPlanner planner;
@@ -202,7 +205,8 @@ public final class ExplainExecutor {
         var excluded = new EnumMap<Method, String>(Method.class);
         var result = new CountedRows();
         var rows = new ArrayList<List<@Nullable Object>>();
-        try (var client = new AnalyzingRpcClient(sources.rpcClient(), clock)) {
+        boolean countsFetches = sources.level().has(FormatLevel.SERIES);
+        try (var client = new AnalyzingRpcClient(sources.rpcClient(), countsFetches, clock)) {
             began = clock.nanos();
             var plan = selects.with(client).run(select, session, result, excluded);
             var elapsed = Duration.ofNanos(clock.nanos() - began);
@@ -239,7 +243,9 @@ public final class ExplainExecutor {
                 null,
                 null,
                 millis(elapsed),
-                notes.isEmpty() ? null : notes);
+                notes.isEmpty() ? null : notes,
+                null,
+                null);
     }
 
     /// Adds a row for each region. What was measured for all of them together stands in the first.
@@ -266,7 +272,13 @@ public final class ExplainExecutor {
                             shared.map(_ -> millis(statistics.reading())).orElse(null),
                             shared.map(_ -> millis(statistics.sending())).orElse(null),
                             shared.map(each -> millis(each.elapsed())).orElse(null),
-                            null));
+                            null,
+                            shared.flatMap(AnalyzedRequest::fetches)
+                                    .map(each -> each.requests())
+                                    .orElse(null),
+                            shared.flatMap(AnalyzedRequest::fetches)
+                                    .map(each -> each.bytes())
+                                    .orElse(null)));
             shared = Optional.empty();
         }
     }

@@ -86,6 +86,20 @@ class ExplainE2E {
     }
 
     @Test
+    void filesThatAreNotCachedCountAsFetchedOnce(TestCluster cluster) throws Exception {
+        cluster.sql("CREATE TABLE explained_cold CLONE explained");
+        var query = "SELECT sum(used) FROM explained_cold WHERE host = 'x'";
+
+        var cold = analyze(cluster, query).getLast();
+        var warm = analyze(cluster, query).getLast();
+
+        cluster.sql("DROP TABLE explained_cold");
+        assertThat(numbers(cold, "storage_requests")).containsExactly(2L);
+        assertThat(cold.path("storage_bytes").asLong()).isPositive();
+        assertThat(warm.path("storage_requests").toString()).isEqualTo("0");
+    }
+
+    @Test
     void limitedRowsAreReportedToo(TestCluster cluster) throws Exception {
         var rows = analyze(cluster, "SELECT * FROM explained ORDER BY ts DESC LIMIT 1");
         assertThat(numbers(rows.getFirst(), "rows_sent")).containsExactly(1L);

@@ -143,6 +143,14 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
         }
     }
 
+    /// As [Analyze], with a [FetchStatistics] before the last reply. From format level 6 on.
+    record AnalyzeFetches(ReadRequest request) implements RegionRequest<AnalyzeReply> {
+        @Override
+        public RegionId region() {
+            return request.region();
+        }
+    }
+
     /// Asks what the datanode knows about the region. Leaders and followers reply.
     record Describe(RegionId region) implements RegionRequest<Described> {}
 
@@ -174,7 +182,11 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
     record TextChunk(long rowCount, ByteBuffer text) implements Reply {}
 
     /// A reply to [Analyze].
-    sealed interface AnalyzeReply extends Reply permits ScanChunk, ReadStatistics {}
+    sealed interface AnalyzeReply extends Reply
+            permits ScanChunk, FetchStatistics, ReadStatistics {}
+
+    /// What a request has fetched from shared storage.
+    record FetchStatistics(long requests, long bytes) implements AnalyzeReply {}
 
     /// What a datanode has done for a request.
     ///

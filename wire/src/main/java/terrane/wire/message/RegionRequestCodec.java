@@ -156,6 +156,14 @@ final class RegionRequestCodec {
                                 new RegionRequest.Analyze(
                                         MessageCodec.decode(in, RegionRequest.ReadRequest.class))),
                 MessageType.request(
+                        175,
+                        RegionRequest.AnalyzeFetches.class,
+                        RegionRequest.AnalyzeReply.class,
+                        (out, m) -> MessageCodec.encode(out, m.request()),
+                        in ->
+                                new RegionRequest.AnalyzeFetches(
+                                        MessageCodec.decode(in, RegionRequest.ReadRequest.class))),
+                MessageType.request(
                         42,
                         RegionRequest.Describe.class,
                         RegionRequest.Described.class,
@@ -235,6 +243,7 @@ final class RegionRequestCodec {
                                         CoreTypeCodec.duration(in),
                                         CoreTypeCodec.duration(in),
                                         CoreTypeCodec.duration(in))),
+                fetchStatistics(),
                 MessageType.reply(
                         52,
                         RegionRequest.Described.class,
@@ -250,6 +259,14 @@ final class RegionRequestCodec {
                                         in.bool(),
                                         CoreTypeCodec.offset(in),
                                         in.optional(CoreTypeCodec::hint))));
+    }
+
+    private static MessageType<?> fetchStatistics() {
+        return MessageType.reply(
+                176,
+                RegionRequest.FetchStatistics.class,
+                (out, m) -> out.varint(m.requests()).varint(m.bytes()),
+                in -> new RegionRequest.FetchStatistics(in.varint(), in.varint()));
     }
 
     private static void write(ByteWriter out, RegionRequest.Write m) {

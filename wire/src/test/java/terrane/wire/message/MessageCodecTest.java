@@ -33,6 +33,7 @@ class MessageCodecTest {
                     "messages-1.golden",
                     "messages-3.golden",
                     "messages-series-limits.golden",
+                    "messages-fetches.golden",
                     "messages-catalog-pages.golden",
                     "messages-pieces.golden",
                     "messages-refused-rows.golden");

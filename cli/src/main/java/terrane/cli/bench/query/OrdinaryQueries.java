@@ -1,0 +1,62 @@
+package terrane.cli.bench.query;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// Queries that people write by hand about the table of `terrane bench query`: one step beside
+/// those of dashboards. Most read all rows, and all have small results.
+public final class OrdinaryQueries {
+    private OrdinaryQueries() {}
+
+    /// Their names and texts, in which `%1$s` stands for the table.
+    private static final String QUERIES =
+            """
+            having: SELECT hostname, avg(usage_system) AS mean FROM %1$s GROUP BY hostname \
+              HAVING max(usage_iowait) - min(usage_iowait) > 95 AND avg(usage_system) > 60 \
+              ORDER BY hostname
+            or-of-tags: SELECT team, count(*), max(usage_user) FROM %1$s WHERE rack = '7' OR \
+              service_environment = 'staging' GROUP BY team ORDER BY team
+            or-of-fields: SELECT os, count(*) FROM %1$s WHERE usage_steal > 97 OR (usage_idle \
+              < 3 AND usage_user > 50) GROUP BY os ORDER BY os
+            expression: SELECT datacenter, avg(usage_user + usage_system + usage_nice), \
+              max(abs(usage_irq - usage_softirq)) FROM %1$s GROUP BY datacenter ORDER BY \
+              datacenter
+            conditional: SELECT date_trunc('hour', greptime_timestamp) AS hour, sum(CASE WHEN \
+              usage_idle < 10 THEN 1 ELSE 0 END) * 100.0 / count(*) AS busy, count(*) FILTER \
+              (WHERE usage_iowait >= 90) AS waiting FROM %1$s GROUP BY hour ORDER BY hour
+            spread: SELECT service, stddev(usage_guest), count(DISTINCT hostname) FROM %1$s \
+              WHERE hostname LIKE '%%5' GROUP BY service ORDER BY service
+            histogram: SELECT floor(usage_user / 20) AS band, count(*) FROM %1$s GROUP BY band \
+              ORDER BY band
+            distinct: SELECT DISTINCT region, team FROM %1$s WHERE usage_nice = 100 ORDER BY \
+              region, team
+            top-groups: SELECT hostname, sum(usage_irq) AS total FROM %1$s GROUP BY hostname \
+              ORDER BY total DESC, hostname LIMIT 7
+            top-rows: SELECT hostname, greptime_timestamp, usage_user + usage_system AS used \
+              FROM %1$s ORDER BY used DESC, greptime_timestamp DESC, hostname LIMIT 25
+            newest-row: SELECT * FROM %1$s ORDER BY greptime_timestamp DESC LIMIT 1
+            scalar-subquery: SELECT arch, count(*) FROM %1$s WHERE usage_system > (SELECT \
+              avg(usage_system) + 40 FROM %1$s) GROUP BY arch ORDER BY arch
+            in-subquery: SELECT hostname, min(usage_idle) FROM %1$s WHERE hostname IN (SELECT \
+              hostname FROM %1$s GROUP BY hostname ORDER BY avg(usage_steal) DESC, hostname \
+              LIMIT 3) GROUP BY hostname ORDER BY hostname
+            nested-aggregate: SELECT region, avg(peak) FROM (SELECT region, hostname, \
+              date_trunc('hour', greptime_timestamp) AS hour, max(usage_user) AS peak FROM \
+              %1$s GROUP BY region, hostname, hour) GROUP BY region ORDER BY region
+            join-of-aggregates: WITH hosts AS (SELECT rack, hostname, avg(usage_user) AS mean \
+              FROM %1$s GROUP BY rack, hostname), racks AS (SELECT rack, avg(usage_user) AS \
+              mean FROM %1$s GROUP BY rack) SELECT hostname, hosts.mean - racks.mean AS excess \
+              FROM hosts JOIN racks USING (rack) ORDER BY excess DESC, hostname LIMIT 10
+            one-host-window: SELECT max(step) FROM (SELECT usage_user - lag(usage_user) OVER \
+              (ORDER BY greptime_timestamp) AS step FROM %1$s WHERE hostname = 'host_0')
+            """;
+
+    /// The queries by their names, in the order in which they are asked.
+    public static Map<String, String> of(String table) {
+        var queries = new LinkedHashMap<String, String>();
+        QUERIES.lines()
+                .map(line -> line.split(": ", 2))
+                .forEach(parts -> queries.put(parts[0], parts[1].formatted(table)));
+        return queries;
+    }
+}
