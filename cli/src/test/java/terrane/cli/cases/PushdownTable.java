@@ -75,7 +75,9 @@ record PushdownTable(String name, String plainName) {
         table.fill(session, model);
         insert(session, table.plainName, List.copyOf(model.rows.values()));
         for (var each : List.of(table.name, table.plainName)) {
-            session.execute("ALTER TABLE %s ADD COLUMN late BIGINT DEFAULT 7".formatted(each));
+            // With last_non_null, older rows get no default.
+ String value = mode.equals("last_non_null") ? "NULL" : "7";
+ session.execute("ALTER TABLE %s ADD COLUMN late BIGINT DEFAULT %s".formatted(each, value));
         }
         return table;
     }

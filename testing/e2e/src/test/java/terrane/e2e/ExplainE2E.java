@@ -107,8 +107,15 @@ class ExplainE2E {
     }
 
     @Test
+    void piecesAreReportedToo(TestCluster cluster) throws Exception {
+        var rows = analyze(cluster, "SELECT max(used + 1) FROM explained");
+        assertThat(rows).hasSize(3).allMatch(row -> row.path("method").asString().equals("PUSHDOWN"));
+        assertThat(rows).allMatch(row -> row.path("rows_sent").asLong() == 1);
+    }
+
+    @Test
     void duckDbReadsEveryRegion(TestCluster cluster) throws Exception {
-        var rows = analyze(cluster, "SELECT median(used) FROM explained");
+        var rows = analyze(cluster, "SELECT mad(used) FROM explained");
         assertThat(rows).hasSize(3);
         assertThat(rows.getFirst().path("notes").asString())
                 .contains("AGGREGATES is not possible", "ROWS is not possible");
