@@ -76,8 +76,9 @@ record PushdownTable(String name, String plainName) {
         insert(session, table.plainName, List.copyOf(model.rows.values()));
         for (var each : List.of(table.name, table.plainName)) {
             // With last_non_null, older rows get no default.
- String value = mode.equals("last_non_null") ? "NULL" : "7";
- session.execute("ALTER TABLE %s ADD COLUMN late BIGINT DEFAULT %s".formatted(each, value));
+            String value = mode.equals("last_non_null") ? "NULL" : "7";
+            session.execute(
+                    "ALTER TABLE %s ADD COLUMN late BIGINT DEFAULT %s".formatted(each, value));
         }
         return table;
     }

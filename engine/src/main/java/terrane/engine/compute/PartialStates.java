@@ -215,8 +215,8 @@ final class PartialStates {
         boolean wantsLeast = wantsLeast();
         if (counts[group] > 0
                 && (wantsLeast
-                        ? values.least() > seconds[group]
-                        : values.most() < seconds[group])) {
+                        ? values.least() >= seconds[group]
+                        : values.most() <= seconds[group])) {
             return;
         }
         var page = values.page();

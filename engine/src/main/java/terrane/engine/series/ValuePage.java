@@ -191,10 +191,38 @@ public final class ValuePage implements ScanCache.Entry {
         return switch (function) {
             case COUNT -> to - from;
             case SUM -> Math.addExact(Math.multiplyExact(base, (long) (to - from)), sum(from, to));
-            case MIN -> base + least(from, to);
-            case MAX -> base + greatest(from, to);
+            case MIN -> extreme(from, to, true);
+            case MAX -> extreme(from, to, false);
             case FIRST, LAST, FIRST_TIME, LAST_TIME -> throw function.unexpected();
         };
+    }
+
+    /// Uses the bounds if some query has computed them.
+    private long extreme(int from, int to, boolean isLeast) {
+        long[] known = to - from < BOUND_ROWS / 4 ? null : bounds;
+        if (known == null) {
+            return base + (isLeast ? least(from, to) : greatest(from, to));
+        }
+        long flip = isLeast ? 0 : -1; // turns the order round
+        int side = isLeast ? 0 : 1;
+        int first = Math.ceilDiv(from, BOUND_ROWS);
+        int end = to / BOUND_ROWS;
+        long best = Long.MAX_VALUE;
+        for (int i = first; i < end; i++) {
+            best = Math.min(best, known[2 * i + side] ^ flip);
+        }
+        int head = Math.min(to, first * BOUND_ROWS);
+        if (from < head && (known[2 * (first - 1) + side] ^ flip) < best) {
+            best =
+                    Math.min(
+                            best,
+                            (base + (isLeast ? least(from, head) : greatest(from, head))) ^ flip);
+        }
+        int tail = Math.max(head, end * BOUND_ROWS);
+        if (tail < to && (known[2 * end + side] ^ flip) < best) {
+            best = Math.min(best, (base + (isLeast ? least(tail, to) : greatest(tail, to))) ^ flip);
+        }
+        return best ^ flip;
     }
 
     /// The value of a row that is not null: an integer or the bits of a double.

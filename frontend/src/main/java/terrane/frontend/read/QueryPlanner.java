@@ -84,11 +84,15 @@ public final class QueryPlanner {
         if (!session.hasDatanodeQuery()) {
             var _ = notOnDatanodes("datanode_query is off", excluded);
         }
-        var plan = select(select, session);
-        var pushdown = pushdown(plan, excluded);
+        var analyzed = analyze(select, session);
+        var pushdown = pushdown(analyzed, excluded);
         if (pushdown.isPresent()) {
             return pushdown.get();
         }
+        if (!analyzed.readsOnlyTables()) {
+            var _ = notOnDatanodes(NOT_ONLY_TABLES, excluded);
+        }
+        var plan = planner.plan(analyzed);
         var remote = onDatanodes(plan, excluded);
         return remote.isPresent() ? remote.get() : new QueryPlan.OnFrontend(plan);
     }
@@ -104,8 +108,13 @@ public final class QueryPlanner {
 
     /// Plans a statement for DuckDB, wherever that runs.
     public SelectPlan select(Select select, Session session) throws InterruptedException {
+        return planner.plan(analyze(select, session));
+    }
+
+    private SelectPlanner.AnalyzedSelect analyze(Select select, Session session)
+            throws InterruptedException {
         var tables = new TqlTables(ReadableTables.of(cache, session.client()), select.schema());
-        return planner.plan(
+        return planner.analyze(
                 tables.rewrite(select.sql()),
                 select.schema(),
                 session.timeZone(),
@@ -205,9 +214,10 @@ public final class QueryPlanner {
         return Optional.empty();
     }
 
-    private Optional<QueryPlan> pushdown(SelectPlan select, Map<Method, String> excluded)
+    private Optional<QueryPlan> pushdown(
+            SelectPlanner.AnalyzedSelect select, Map<Method, String> excluded)
             throws InterruptedException {
-        if (!readsOnlyTables(select)) {
+        if (!select.readsOnlyTables()) {
             excluded.putIfAbsent(Method.PUSHDOWN, NOT_ONLY_TABLES);
         } else if (!excluded.containsKey(Method.PUSHDOWN)
                 && !cache.level().hasIfAvailable(FormatLevel.SERIES)) {
@@ -230,10 +240,6 @@ public final class QueryPlanner {
             leaders.put(piece.relation(), known.get());
         }
         return cut.map(each -> new QueryPlan.Pushdown(each, leaders));
-    }
-
-    private static boolean readsOnlyTables(SelectPlan select) {
-        return select.virtual().isEmpty() && !select.scans().isEmpty() && select.tql().isEmpty();
     }
 
     private static <Q> Optional<Q> found(
@@ -269,9 +275,7 @@ public final class QueryPlanner {
         if (excluded.containsKey(Method.DATANODE) && excluded.containsKey(Method.DISTRIBUTED)) {
             return Optional.empty();
         }
-        if (!readsOnlyTables(select)) {
-            return notOnDatanodes(NOT_ONLY_TABLES, excluded);
-        }
+
         var leaders = new ArrayList<List<LeaderHint>>();
         for (var scan : select.scans()) {
             var known = leaders(scan.table(), scan.spec().predicates());

@@ -63,14 +63,21 @@ public final class ArrowLoad {
     /// @param view a name that this query has not used
     static void insert(DuckSession session, String relation, String view, byte[] arrow)
             throws SQLException, IOException {
+        read(session, view, arrow, "INSERT INTO temp.main." + relation + " SELECT * FROM " + view);
+        session.execute("DROP VIEW IF EXISTS " + view);
+    }
+
+    /// Within a step: runs a statement that reads some rows once, as a temporary view. Nothing may
+    /// read that view afterwards.
+    static void read(DuckSession session, String view, byte[] arrow, String sql)
+            throws SQLException, IOException {
         try (var reader =
                         new ArrowStreamReader(
                                 new ByteArrayInputStream(arrow), session.allocator());
                 var stream = ArrowArrayStream.allocateNew(session.allocator())) {
             Data.exportArrayStream(session.allocator(), reader, stream);
             session.connection().registerArrowStream(view, stream);
-            session.execute("INSERT INTO temp.main." + relation + " SELECT * FROM " + view);
-            session.execute("DROP VIEW IF EXISTS " + view);
+            session.execute(sql);
         }
     }
 

@@ -70,6 +70,7 @@ public final class CutExecutor {
         return new CutSelect.Piece(
                 piece.relation(),
                 piece.table(),
+                piece.namedIds(),
                 request,
                 piece.partTypes(),
                 List.of(),
@@ -80,12 +81,6 @@ public final class CutExecutor {
             throws InterruptedException {
         var loads = pieces.stream().map(piece -> new PieceLoad(session, piece)).toList();
         try (var parts = source.compute(pieces)) {
-            session.run(() -> {
-                for (var load : loads) {
-                    session.execute(load.definition());
-                }
-                return true;
-            });
             for (var part = parts.next(); part.isPresent(); part = parts.next()) {
                 session.checkTime();
                 loads.get(part.get().piece()).add(part.get().arrow());

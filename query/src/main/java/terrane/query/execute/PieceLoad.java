@@ -1,6 +1,7 @@
 package terrane.query.execute;
 
 import terrane.core.Quoting;
+import terrane.core.table.ColumnType;
 import terrane.duckdb.DuckSession;
 import terrane.query.plan.CutSelect;
 
@@ -10,12 +11,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.sql.SQLException;
 import java.util.Arrays;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.StringJoiner;
 
-/// Fills the relation of a piece. Each INSERT takes most of a millisecond, so the small parts of
-/// threads and regions go in as one stream.
+/// Fills the relation of a piece. Each statement takes a millisecond, so the small parts of threads
+/// and regions go in as one stream.
 final class PieceLoad {
     private static final int BYTES_MAX = 8 << 20;
 
@@ -31,21 +30,6 @@ final class PieceLoad {
     PieceLoad(DuckSession session, CutSelect.Piece piece) {
         this.session = session;
         this.piece = piece;
-    }
-
-    /// The statement that makes the relation.
-    String definition() {
-        var columns =
-                piece.table().schema().columns().stream()
-                        .map(each -> Quoting.name(each.name()) + " " + each.type().duckType());
-        var parts =
-                IntStream.range(0, piece.partTypes().size())
-                        .mapToObj(i ->
-                                CutSelect.partName(i) + " " + piece.partTypes().get(i).duckType());
-        return Stream.concat(columns, parts)
-                .collect(
-                        Collectors.joining(
-                                ", ", "CREATE TEMP TABLE " + piece.relation() + " (", ")"));
     }
 
     /// Regions may differ in their types for a moment, after a change of schema.
@@ -64,26 +48,51 @@ final class PieceLoad {
         stream.write(arrow, length, arrow.length - length - PREFIX_BYTES);
     }
 
-    /// Within a step: inserts what was added.
+    /// Within a step: makes the relation if it is not there, and inserts what was added.
     boolean flush() throws SQLException, IOException {
-        if (stream.size() > 0) {
-            var columns =
-                    piece.request().rows().columnIds().stream()
-                            .map(id ->
-                                    Quoting.name(
-                                            piece.table()
-                                                    .schema()
-                                                    .column(id)
-                                                    .orElseThrow()
-                                                    .name()));
-            var parts = IntStream.range(0, piece.partTypes().size()).mapToObj(CutSelect::partName);
-            String target =
-                    Stream.concat(columns, parts)
-                            .collect(Collectors.joining(", ", piece.relation() + " (", ")"));
-            ArrowLoad.insert(
-                    session, target, piece.relation() + "_" + views++, stream.toByteArray());
-            stream.reset();
+        boolean hasRows = stream.size() > 0;
+        String view = piece.relation() + "_" + views;
+        String select = "SELECT " + items(hasRows) + (hasRows ? " FROM " + view : " LIMIT 0");
+        String sql =
+                (views++ == 0 ? "CREATE TEMP TABLE %s AS %s" : "INSERT INTO temp.main.%s %s")
+                        .formatted(piece.relation(), select);
+        if (hasRows) {
+            ArrowLoad.read(session, view, stream.toByteArray(), sql);
+        } else {
+            session.execute(sql);
         }
+        stream.reset();
         return true;
+    }
+
+    private String items(boolean hasRows) {
+        var sent = piece.request().rows().columnIds();
+        var items = new StringJoiner(", ");
+        for (var column : piece.table().schema().columns()) {
+            if (sent.contains(column.id()) || piece.namedIds().contains(column.id())) {
+                items.add(
+                        item(
+                                hasRows ? sent.indexOf(column.id()) : -1,
+                                column.type(),
+                                column.name()));
+            }
+        }
+        for (int i = 0; i < piece.partTypes().size(); i++) {
+            items.add(
+                    item(
+                            hasRows ? sent.size() + i : -1,
+                            piece.partTypes().get(i),
+                            CutSelect.partName(i)));
+        }
+        return items.toString();
+    }
+
+    /// @param place negative for null
+    private static String item(int place, ColumnType type, String name) {
+        return "%s::%s AS %s"
+                .formatted(
+                        place < 0 ? "NULL" : "#" + (place + 1),
+                        type.duckType(),
+                        Quoting.name(name));
     }
 }

@@ -19,14 +19,17 @@ public record CutSelect(String sql, List<Piece> pieces) {
         pieces = List.copyOf(pieces);
     }
 
-    /// @param relation has all columns of the table, of which only those of the request have
-    ///   values, and then the columns of the partial aggregates
+    /// @param relation has the named columns and those of the request, in the table's order, and
+    ///   then the columns of the partial aggregates
+    /// @param namedIds the columns that the statement may name; they are null unless the request
+    ///   has them
     /// @param partTypes of these columns, whose names are [#partName]
     /// @param givens by [RowExpr.Given#index]
     /// @param reason why the piece is not larger
     public record Piece(
             String relation,
             Table table,
+            List<Integer> namedIds,
             PieceRequest request,
             List<ColumnType> partTypes,
             List<ConstantQuery> givens,

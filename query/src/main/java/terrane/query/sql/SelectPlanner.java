@@ -39,6 +39,7 @@ import terrane.query.sql.system.CatalogExpansion;
 import terrane.query.sql.system.InformationSchemaTable;
 import terrane.query.sql.system.SystemCatalog;
 import terrane.query.sql.tree.FunctionKinds;
+import terrane.query.sql.tree.KnownTrees;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.SqlAst;
 
@@ -65,6 +66,7 @@ public final class SelectPlanner {
     private final DuckDatabase database;
     private final SystemCatalog catalog = new SystemCatalog();
     private final Binder.Answers answers = new Binder.Answers();
+    private final KnownTrees trees = new KnownTrees();
     private volatile @Nullable FunctionKinds functions;
 
     public SelectPlanner(DuckDatabase database) {
@@ -92,10 +94,52 @@ public final class SelectPlanner {
     public SelectPlan plan(
             String sql, String schema, ZoneId zone, TableLookup tables, SessionVariables variables)
             throws InterruptedException {
+        return plan(analyze(sql, schema, zone, tables, variables));
+    }
+
+    /// A SELECT whose tree is ready for DuckDB.
+    public static final class AnalyzedSelect {
+        /// Has the text as it was written.
+        private final SelectPlan unprinted;
+
+        /// Empty if that text is ready too.
+        private final Optional<JsonNode> tree;
+
+        private AnalyzedSelect(SelectPlan unprinted, Optional<JsonNode> tree) {
+            this.unprinted = unprinted;
+            this.tree = tree;
+        }
+
+        /// Whether it reads stored tables, and nothing else.
+        public boolean readsOnlyTables() {
+            return !unprinted.scans().isEmpty()
+                    && unprinted.virtual().isEmpty()
+                    && unprinted.tql().isEmpty();
+        }
+    }
+
+    /// The second half of planning, for a DuckDB that gets the rows of the tables.
+    public SelectPlan plan(AnalyzedSelect select) throws InterruptedException {
+        try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
+            return print(session, select);
+        }
+    }
+
+    private SelectPlan print(DuckSession session, AnalyzedSelect select)
+            throws InterruptedException {
+        var plan = select.unprinted;
+        String sql = select.tree.isEmpty() ? plan.sql() : trees.print(session, select.tree.get());
+        return new SelectPlan(sql, plan.scans(), plan.virtual(), plan.tql(), plan.isReadOnce());
+    }
+
+    /// The first half of planning. It takes and throws what the whole does.
+    public AnalyzedSelect analyze(
+            String sql, String schema, ZoneId zone, TableLookup tables, SessionVariables variables)
+            throws InterruptedException {
         long deadline = database.clock().nanosAfter(TIMEOUT);
         try (var session = database.session(deadline)) {
             String text = QuerySyntax.toDuck(TqlQuery.replaceAll(sql, SelectPlanner::refuse));
-            var tree = SqlAst.parse(session, text);
+            var tree = trees.parse(session, text);
             boolean isExpanded = expand(session, tree, schema, tables, variables);
             var _ = walk(tree, schema, tables); // refuses what may not even be bound
             var binder = new Binder(session, functions(session), answers);
@@ -104,17 +148,17 @@ public final class SelectPlanner {
                     new Analyzer(binder, tables, schema, rules).analyze(QueryNode.root(tree), zone);
             var walk = walk(tree, schema, tables);
             boolean isUnchanged = !isExpanded && !analysis.isChanged() && walk.mentions().isEmpty();
-            var plan =
-                    isUnchanged
-                            ? new SelectPlan(text, List.of(), List.of(), true)
-                            : replace(walk)
-                                    .plan(SqlAst.print(session, tree), !walk.hasCommonTables());
+            var select =
+                    new AnalyzedSelect(
+                            replace(walk).plan(text, isUnchanged || !walk.hasCommonTables()),
+                            isUnchanged ? Optional.empty() : Optional.of(tree));
             // A query with parameters is only described, and planned again with their values.
             if (analysis.untyped().isPresent() && !QueryNode.hasParameters(tree)) {
+                var plan = print(session, select);
                 session.run(() -> resultColumns(session, plan)); // DuckDB says what is wrong
                 throw untyped(binder.heading(analysis.untyped().get()));
             }
-            return plan;
+            return select;
         } catch (Binder.Interrupted e) {
             throw e.original();
         }
@@ -177,12 +221,13 @@ public final class SelectPlanner {
 
     /// Cuts a SELECT into pieces that the scans of regions compute, and the rest.
     ///
-    /// @param plan reads only stored tables
-    public ParsedQuery<CutSelect> cut(SelectPlan plan) throws InterruptedException {
+    /// @param select reads only stored tables
+    public ParsedQuery<CutSelect> cut(AnalyzedSelect select) throws InterruptedException {
         try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
             var binder = new Binder(session, functions(session), answers);
+            var cutter = new SelectCutter(session, binder, trees, select.unprinted.scans());
             return new ParsedQuery<>(
-                    Optional.of(new SelectCutter(session, binder, plan).cut()), "");
+                    Optional.of(cutter.cut(select.tree.orElseThrow().deepCopy())), "");
         } catch (OtherQueryException e) {
             return new ParsedQuery<>(Optional.empty(), e.reason());
         } catch (TerraneException.Rejected e) {

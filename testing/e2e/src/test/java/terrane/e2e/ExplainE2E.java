@@ -109,7 +109,9 @@ class ExplainE2E {
     @Test
     void piecesAreReportedToo(TestCluster cluster) throws Exception {
         var rows = analyze(cluster, "SELECT max(used + 1) FROM explained");
-        assertThat(rows).hasSize(3).allMatch(row -> row.path("method").asString().equals("PUSHDOWN"));
+        assertThat(rows)
+                .hasSize(3)
+                .allMatch(row -> row.path("method").asString().equals("PUSHDOWN"));
         assertThat(rows).allMatch(row -> row.path("rows_sent").asLong() == 1);
     }
 

@@ -14,9 +14,9 @@ import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.KnownTrees;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
-import terrane.query.sql.tree.SqlAst;
 import terrane.query.sql.tree.SqlNodes;
 
 import tools.jackson.databind.JsonNode;
@@ -36,26 +36,26 @@ public final class SelectCutter {
 
     private final DuckSession session;
     private final Binder binder;
-    private final SelectPlan plan;
+    private final KnownTrees trees;
     private final Map<String, TableScan> scans;
     private final List<CutSelect.Piece> pieces = new ArrayList<>();
 
     /// What DuckDB has said of subqueries that stand alone.
     private final Map<JsonNode, Optional<SqlType>> subqueries = new HashMap<>();
 
-    /// @param plan reads only stored tables
-    public SelectCutter(DuckSession session, Binder binder, SelectPlan plan) {
+    /// @param scans all that the SELECT reads
+    public SelectCutter(
+            DuckSession session, Binder binder, KnownTrees trees, List<TableScan> scans) {
         this.session = session;
         this.binder = binder;
-        this.plan = plan;
-        this.scans =
-                plan.scans().stream().collect(Collectors.toMap(TableScan::relation, scan -> scan));
+        this.trees = trees;
+        this.scans = scans.stream().collect(Collectors.toMap(TableScan::relation, scan -> scan));
     }
 
+    /// @param tree has the relations of the scans in the places of tables; it is changed
     /// @throws OtherQueryException if no piece would be smaller than its table
     /// @throws Binder.Interrupted if this thread is interrupted
-    public CutSelect cut() throws InterruptedException {
-        var tree = SqlAst.parse(session, plan.sql());
+    public CutSelect cut(JsonNode tree) throws InterruptedException {
         SqlNodes.removePositions(tree);
         unless(!QueryNode.hasParameters(tree), "it has parameters");
         unless(tree.findValue("cte_name") == null, "it is recursive");
@@ -66,7 +66,7 @@ public final class SelectCutter {
         unless(
                 pieces.stream().map(CutSelect.Piece::request).anyMatch(SelectCutter::isSelective),
                 pieces.getFirst().reason());
-        return new CutSelect(SqlAst.print(session, tree), pieces);
+        return new CutSelect(trees.print(session, tree), pieces);
     }
 
     private CutScope newScope() {
@@ -207,6 +207,7 @@ public final class SelectCutter {
                 new CutSelect.Piece(
                         relation,
                         cut.scan().table(),
+                        cut.scan().spec().columnIds(),
                         cut.request(),
                         cut.partTypes(),
                         givens,
@@ -215,7 +216,7 @@ public final class SelectCutter {
 
     private String print(QueryNode query) {
         try {
-            return SqlAst.print(session, SqlNodes.statement(query.node()));
+            return trees.print(session, SqlNodes.statement(query.node()));
         } catch (InterruptedException e) {
             throw new Binder.Interrupted(e);
         }
@@ -233,7 +234,15 @@ public final class SelectCutter {
     private Optional<SqlType> describe(String sql, boolean isFirst) {
         try {
             return session.run(() -> {
-                var _ = isFirst && SelectExecutor.makeEmpty(session, plan);
+                var _ =
+                        isFirst
+                                && SelectExecutor.makeEmpty(
+                                        session,
+                                        new SelectPlan(
+                                                sql,
+                                                List.copyOf(scans.values()),
+                                                List.of(),
+                                                false));
                 try (var statement = session.statement();
                         var rows = statement.executeQuery("DESCRIBE " + sql)) {
                     return rows.next()

@@ -39,8 +39,11 @@ public final class SqlAst {
     /// @return the whole document: `statements`, of which there is one
     /// @throws TerraneException.Rejected if the text is not one SELECT
     public static ObjectNode parse(DuckSession session, String sql) throws InterruptedException {
-        String json = session.run(() -> scalar(session, DuckSetup.SYNTAX_TREE, sql));
-        return read(sql, json);
+        return read(sql, json(session, sql));
+    }
+
+    static String json(DuckSession session, String sql) throws InterruptedException {
+        return session.run(() -> scalar(session, DuckSetup.SYNTAX_TREE, sql));
     }
 
     /// As [#parse], but returns the node of the query.
@@ -77,7 +80,14 @@ public final class SqlAst {
     }
 
     public static String print(DuckSession session, JsonNode tree) throws InterruptedException {
-        String json = JSON.writeValueAsString(tree);
+        return text(session, json(tree));
+    }
+
+    static String json(JsonNode tree) {
+        return JSON.writeValueAsString(tree);
+    }
+
+    static String text(DuckSession session, String json) throws InterruptedException {
         return session.run(() -> scalar(session, "SELECT json_deserialize_sql(?::JSON)", json));
     }
 
