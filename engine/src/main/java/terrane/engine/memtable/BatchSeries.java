@@ -1,6 +1,7 @@
 package terrane.engine.memtable;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
 /// The memtable's numbers of the series of one record, by their places in it. Clients send their
 /// series in the same order each time, and a memtable numbers them in that order. So the numbers
@@ -77,6 +78,12 @@ final class BatchSeries {
         int found = Arrays.binarySearch(ends, place);
         int run = found >= 0 ? found + 1 : -found - 1;
         return firsts[run] + place - start(run);
+    }
+
+    void addTo(BitSet numbers) {
+        for (int run = 0; run < firsts.length; run++) {
+            numbers.set(firsts[run], firsts[run] + end(run) - start(run));
+        }
     }
 
     boolean hasAny(SeriesSet wanted) {

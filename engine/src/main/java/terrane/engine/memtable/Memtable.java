@@ -48,6 +48,7 @@ public final class Memtable {
     private TableSchema schema;
     private long rowCount;
     private long batchBytes;
+    private long strippedBytes;
 
     /// Neighbouring records whose times ascend in each series. Late rows begin another part, so
     /// that only they are merged with others.
@@ -70,6 +71,7 @@ public final class Memtable {
     /// @param tagsTo where its tags end
     /// @param isDelete whether the rows delete what has their tags and time
     /// @param series the memtable's numbers of the batch's series
+    /// @param strippedBytes by how much a record with tags is longer than `bytes`
     record Batch(
             WalOffset offset,
             byte[] bytes,
@@ -77,8 +79,14 @@ public final class Memtable {
             int tagsTo,
             boolean isDelete,
             BatchSeries series,
-            TimeRange times) {
-        static Batch of(WalOffset offset, PackedBatch rows, int[] series, TimeRange times) {
+            TimeRange times,
+            int strippedBytes) {
+        static Batch of(
+                WalOffset offset,
+                PackedBatch rows,
+                int[] series,
+                TimeRange times,
+                int strippedBytes) {
             return new Batch(
                     offset,
                     rows.bytes(),
@@ -86,7 +94,8 @@ public final class Memtable {
                     rows.tagsTo(),
                     rows.isDelete(),
                     new BatchSeries(series),
-                    times);
+                    times,
+                    strippedBytes);
         }
 
         PackedBatch packed() {
@@ -129,7 +138,8 @@ public final class Memtable {
             checkAscends(offset);
             if (rows.rowCount() > 0) {
                 int[] numbers = series.numbers(rows);
-                add(offset, SeriesFilter.hasLabels(schema) ? rows.withoutTags() : rows, numbers);
+                var kept = SeriesFilter.hasLabels(schema) ? rows.withoutTags() : rows;
+                add(offset, kept, numbers, rows.bytes().length - kept.bytes().length);
             }
         } finally {
             lock.unlock();
@@ -156,7 +166,7 @@ public final class Memtable {
             int[] numbers = new int[batch.numbers().length];
             Arrays.setAll(numbers, i -> dictionary.series(batch.numbers()[i]));
             if (batch.rows().rowCount() > 0) {
-                add(offset, batch.rows(), numbers);
+                add(offset, batch.rows(), numbers, 0);
             }
             return record.rows().rowCount() - batch.rows().rowCount();
         } finally {
@@ -203,11 +213,12 @@ public final class Memtable {
     }
 
     /// @param numbers this memtable's, for each series of the rows
-    private void add(WalOffset offset, PackedBatch rows, int[] numbers) {
+    private void add(WalOffset offset, PackedBatch rows, int[] numbers, int stripped) {
         long[] times = new long[rows.rowCount()];
         rows.readTimes(times, 0);
         snapshot = null;
-        var batch = Batch.of(offset, rows, numbers, range(times));
+        var batch = Batch.of(offset, rows, numbers, range(times), stripped);
+        strippedBytes += stripped;
         batches.add(batch);
         addToPart(batches.size() - 1, rows, times);
         rowCount += batch.rowCount;
@@ -265,7 +276,11 @@ public final class Memtable {
             while (below < batches.size() && batches.get(below).offset.isBelow(offset)) {
                 rowCount -= batches.get(below).rowCount;
                 batchBytes -= batches.get(below).sizeBytes();
+                strippedBytes -= batches.get(below).strippedBytes;
                 below++;
+            }
+            if (below == 0) {
+                return;
             }
             batches.subList(0, below).clear();
             snapshot = null;
@@ -284,7 +299,7 @@ public final class Memtable {
     /// @return whether it did
     private boolean forgetSeries() {
         var used = new BitSet();
-        batches.forEach(batch -> Arrays.stream(batch.series.toArray()).forEach(used::set));
+        batches.forEach(batch -> batch.series.addTo(used));
         if (series.count() <= 2L * used.cardinality()) {
             return false;
         }
@@ -301,7 +316,14 @@ public final class Memtable {
             var batch = batches.get(i);
             int[] numbers =
                     Arrays.stream(batch.series.toArray()).map(old -> renumbered[old]).toArray();
-            batches.set(i, Batch.of(batch.offset, batch.packed(), numbers, batch.times));
+            batches.set(
+                    i,
+                    Batch.of(
+                            batch.offset,
+                            batch.packed(),
+                            numbers,
+                            batch.times,
+                            batch.strippedBytes));
             batchBytes += batches.get(i).sizeBytes();
         }
         return true;
@@ -342,6 +364,9 @@ public final class Memtable {
     /// What counts against the size at which a region is flushed: [#sizeBytes], except for metrics.
     /// Their series count less, because the next memtable will have the same ones. Their samples
     /// count more once each series has many, because queries read them faster from a file.
+    ///
+    /// A record with tags counts as it is in the log: a replay reads it all, and a datanode of an
+    /// older release keeps it all.
     public long flushWeightBytes() {
         lock.lock();
         try {
@@ -350,7 +375,7 @@ public final class Memtable {
             }
             boolean hasMany = rowCount >= (long) SAMPLES_OF_SERIES * series.count();
             return Math.max(
-                    Math.max(batchBytes, series.sizeBytes() / SERIES_DISCOUNT),
+                    Math.max(batchBytes + strippedBytes, series.sizeBytes() / SERIES_DISCOUNT),
                     hasMany ? SAMPLE_WEIGHT_BYTES * rowCount : 0);
         } finally {
             lock.unlock();

@@ -235,8 +235,17 @@ class NumberedReplayTest {
         write(series);
         long before = leader.memoryBytes();
         write(series);
+        assertThat(leader.flushWeightBytes()).isLessThan(leader.memoryBytes() / 2);
         append(scrape(series).bytes());
         assertThat(leader.memoryBytes() - before).isLessThan(2 * 4L * series.length);
-        assertThat(leader.flushWeightBytes()).isLessThan(leader.memoryBytes() / 2);
+    }
+
+    @Test
+    void recordsWithTagsCountTowardsAFlushAsTheyAreInTheLog() {
+        for (int i = 0; i < 10; i++) {
+            append(scrape(IntStream.range(0, 2_000).toArray()).bytes());
+        }
+        assertThat(leader.flushWeightBytes())
+                .isGreaterThan(log.stream().mapToLong(record -> record.batch().length).sum());
     }
 }
