@@ -1,17 +1,18 @@
 package terrane.datanode.read;
 
 import terrane.core.RegionId;
-import terrane.core.partition.PartitionExpr;
-import terrane.core.scan.Predicate;
+import terrane.core.scan.RowRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.TableSchema;
 import terrane.engine.fetch.FileFetcher;
 import terrane.engine.fetch.QueryFiles;
-import terrane.engine.manifest.RegionPaths;
+import terrane.engine.fetch.WantedRows;
 import terrane.engine.region.SourceFile;
 import terrane.engine.scan.ScanStep;
 import terrane.engine.storage.StoreTraffic;
-import terrane.engine.storage.StoredFile;
+import terrane.query.promql.FragmentCodec;
+import terrane.query.promql.select.MatcherPushdown;
+import terrane.wire.message.RegionRequest;
 import terrane.wire.rpc.ReplySink;
 
 import java.util.List;
@@ -39,40 +40,62 @@ public final class ReadFiles implements AutoCloseable {
     ///
     /// @param hasSteps see [QueryFiles.Need]
     public static QueryFiles.Need ofJava(ScanRequest rows, TableSchema schema, boolean hasSteps) {
-        boolean namesSeries =
-                rows.predicates().stream()
-                        .anyMatch(predicate ->
-                                isEquality(predicate)
-                                        && schema.tags().stream()
-                                                .anyMatch(tag -> tag.id() == predicate.columnId()));
         return new QueryFiles.Need(
-                ScanStep.columns(rows, schema),
-                namesSeries ? QueryFiles.Access.FEW_SERIES : QueryFiles.Access.ALL_SERIES,
-                hasSteps);
+                schema, () -> List.of(WantedRows.of(rows)), QueryFiles.Access.JAVA, hasSteps);
     }
 
-    /// What a scan needs for which DuckDB reads, or which fills the cache.
-    public static QueryFiles.Need ofLocal(ScanRequest rows, TableSchema schema) {
-        return new QueryFiles.Need(ScanStep.columns(rows, schema), QueryFiles.Access.LOCAL, true);
+    /// What the scan of a direct query needs.
+    ///
+    /// @param rows its columns, times and conditions
+    public static QueryFiles.Need ofQuery(
+            RegionRequest.DirectQuery query, ScanRequest rows, TableSchema schema) {
+        // Only SQL can be answered by a scan in steps instead.
+        boolean hasSteps = !(query instanceof RegionRequest.Evaluate);
+        return new QueryFiles.Need(
+                schema, () -> wanted(query, rows), QueryFiles.Access.JAVA, hasSteps);
     }
 
-    private static boolean isEquality(Predicate predicate) {
-        return predicate instanceof Predicate.In
-                || (predicate instanceof Predicate.Compare compare
-                        && compare.operator() == PartitionExpr.Operator.EQ);
+    private static List<WantedRows> wanted(RegionRequest.DirectQuery query, ScanRequest rows) {
+        return switch (query) {
+            case RegionRequest.Aggregate _ -> List.of(WantedRows.of(rows));
+            case RegionRequest.Compute compute ->
+                    compute.pieces().stream().map(WantedRows::of).toList();
+            case RegionRequest.Evaluate evaluate -> {
+                var fragment = FragmentCodec.decode(evaluate.fragment());
+                long rowsMax = fragment.task().needsSamples() ? ScanRequest.NO_LIMIT : 0;
+                yield List.of(
+                        new WantedRows(rows, MatcherPushdown.choice(fragment), List.of(), rowsMax));
+            }
+            case RegionRequest.SelectRows select -> List.of(wanted(select.request()));
+            case RegionRequest.SelectText select -> List.of(wanted(select.request()));
+        };
+    }
+
+    private static WantedRows wanted(RowRequest request) {
+        return request.selection() instanceof RowRequest.Selection.All
+                ? WantedRows.unordered(request.rows())
+                : WantedRows.of(request.rows());
+    }
+
+    /// What a scan needs for which DuckDB reads.
+    public static QueryFiles.Need ofDuckDb(ScanRequest rows, TableSchema schema) {
+        return new QueryFiles.Need(
+                schema, () -> List.of(WantedRows.unordered(rows)), QueryFiles.Access.DUCKDB, true);
+    }
+
+    /// What fills the cache for later scans like this one.
+    public static QueryFiles.Need ofCache(ScanRequest rows, TableSchema schema) {
+        return new QueryFiles.Need(
+                schema, () -> List.of(WantedRows.of(rows)), QueryFiles.Access.CACHE, true);
     }
 
     /// @throws terrane.core.TerraneException as [QueryFiles#open]
     public List<SourceFile> open(RegionId region, ScanStep step, QueryFiles.Need need)
             throws InterruptedException {
-        var objects = new RegionPaths(region);
-        var stored =
-                step.files().stream()
-                        .map(file -> new StoredFile(objects.object(file), file.sizeBytes()))
-                        .toList();
         var paths =
                 files.open(
-                        stored,
+                        region,
+                        step.files(),
                         need,
                         fetches ->
                                 replies.runWhileOpen(() -> {

@@ -258,12 +258,10 @@ public final class RegionRequestHandler implements RequestHandler {
                     case RegionRequest.SelectRows select -> select.request().rows();
                     case RegionRequest.SelectText select -> select.request().rows();
                 };
-        // Only SQL can be answered by a scan in steps instead.
-        boolean hasSteps = !(read.request() instanceof RegionRequest.Evaluate);
         var need =
                 isWarming
-                        ? ReadFiles.ofLocal(rows, view.schema())
-                        : ReadFiles.ofJava(rows, view.schema(), hasSteps);
+                        ? ReadFiles.ofCache(rows, view.schema())
+                        : ReadFiles.ofQuery(read.request(), rows, view.schema());
         var files = openAll(read.replica(), rows, view, need, open);
         return new RegionEngine.RegionSources(view.schema(), files, view.memtables());
     }
@@ -358,7 +356,7 @@ public final class RegionRequestHandler implements RequestHandler {
                                     replica,
                                     spec,
                                     view,
-                                    ReadFiles.ofLocal(spec, view.schema()),
+                                    ReadFiles.ofDuckDb(spec, view.schema()),
                                     open);
                     replica.traffic().countScanned(rowCount(files, view));
                     if (parts instanceof AnalyzedReplies analyzed) {
@@ -430,7 +428,7 @@ public final class RegionRequestHandler implements RequestHandler {
         var read = RegionRead.ofLeader(replica, scan.epoch(), scan.spec());
         var view = read.view();
         var spec = read.request();
-        var need = ReadFiles.ofLocal(spec, view.schema());
+        var need = ReadFiles.ofDuckDb(spec, view.schema());
         var steps =
                 limits.canSaveFetches(read, spec)
                         ? ScanStep.growing(spec.times(), view.files(), stepBytesMax(), false)
@@ -456,8 +454,8 @@ public final class RegionRequestHandler implements RequestHandler {
         }
     }
 
-    void dropCaches() {
-        fetcher.clear();
+    FileFetcher fetcher() {
+        return fetcher;
     }
 
     private long stepBytesMax() {

@@ -43,7 +43,6 @@ import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestStore;
 import terrane.engine.region.RegionData;
 import terrane.engine.region.RegionEngine;
-import terrane.engine.series.FileCaches;
 import terrane.engine.storage.FileCache;
 import terrane.wire.message.DatanodeRequest;
 import terrane.wire.rpc.RequestHandler;
@@ -352,8 +351,7 @@ public final class RegionServer
 
     /// See [terrane.datanode.Datanode#dropCaches].
     public void dropCaches() {
-        requestHandler.dropCaches();
-        FileCaches.ofThisProcess().clear();
+        requestHandler.fetcher().clear();
     }
 
     private RegionRequestHandler createRequestHandler() {
@@ -443,6 +441,7 @@ public final class RegionServer
         compactionScheduler.close();
         followerManager.close();
         filePrefetcher.close();
+        requestHandler.fetcher().stopDownloads();
         housekeeping.close();
         regionMap.close();
         walClients.close();

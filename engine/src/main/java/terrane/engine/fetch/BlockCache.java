@@ -3,13 +3,16 @@ package terrane.engine.fetch;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.storage.StoreTraffic;
 import terrane.engine.storage.StoredFile;
+import terrane.engine.storage.Transfers;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.LongStream;
@@ -20,7 +23,14 @@ final class BlockCache {
     /// About a page of a column.
     static final int BLOCK_BYTES = 16 << 10;
 
+    /// A gap of so many blocks costs less than another request.
+    private static final int GAP_BLOCKS_MAX = 4;
+
+    /// Longer ranges come faster in several requests at once.
+    private static final int REQUEST_BLOCKS_MAX = (2 << 20) / BLOCK_BYTES;
+
     private final ObjectStore store;
+    private final Semaphore places;
     private final long blocksMax;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition fetchEnded = lock.newCondition();
@@ -32,7 +42,9 @@ final class BlockCache {
 
     private record Key(String object, long number) {}
 
-    BlockCache(ObjectStore store, long bytesMax) {
+    /// @param places each request takes one
+    BlockCache(ObjectStore store, Semaphore places, long bytesMax) {
+        this.places = places;
         this.store = store;
         this.blocksMax = bytesMax / BLOCK_BYTES;
     }
@@ -46,13 +58,66 @@ final class BlockCache {
         }
     }
 
-    boolean has(String object, long position) {
+    static int numberOf(long position) {
+        return Math.toIntExact(position / BLOCK_BYTES);
+    }
+
+    long bytesMax() {
+        return blocksMax * BLOCK_BYTES;
+    }
+
+    /// Fetches those of some blocks that are not here, with all requests at once. Blocks that lie
+    /// close share a request.
+    ///
+    /// @throws TerraneException.Corrupt as [#read]
+    void load(StoredFile file, BitSet numbers, StoreTraffic traffic) throws InterruptedException {
+        var missing = missing(file, numbers);
+        var requests = new ArrayList<Transfers.Transfer>();
+        for (int next = missing.nextSetBit(0); next >= 0; ) {
+            int first = next;
+            int last = first;
+            while (next >= 0
+                    && next - last <= GAP_BLOCKS_MAX + 1
+                    && next - first < REQUEST_BLOCKS_MAX) {
+                last = next;
+                next = missing.nextSetBit(next + 1);
+            }
+            var found = new byte[last - first + 1][];
+            requests.add(() -> load(file, first, found, 0, traffic));
+        }
+        if (!requests.isEmpty()) {
+            Transfers.runAll(requests, FileFetcher.FETCHES_MAX);
+        }
+    }
+
+    private BitSet missing(StoredFile file, BitSet numbers) {
+        var missing = new BitSet();
         lock.lock();
         try {
-            return blocks.get(new Key(object, position / BLOCK_BYTES)) != null;
+            numbers.stream()
+                    .filter(number -> blocks.get(new Key(file.object(), number)) == null)
+                    .forEach(missing::set);
+            return missing;
         } finally {
             lock.unlock();
         }
+    }
+
+    /// Fills `found` with the blocks from `first` on.
+    ///
+    /// @return whether it sent a request
+    private boolean load(
+            StoredFile file, long first, byte[][] found, int aheadBlocks, StoreTraffic traffic)
+            throws InterruptedException {
+        var claimed = findOrClaim(file, first, found, aheadBlocks);
+        if (!claimed.isEmpty()) {
+            var fetched = fetch(file, claimed, traffic);
+            int from = (int) (claimed.getFirst().number() - first);
+            for (int i = 0; i < fetched.size() && from + i < found.length; i++) {
+                found[from + i] = fetched.get(i);
+            }
+        }
+        return !claimed.isEmpty();
     }
 
     /// Reads `length` bytes, above 0, into the begin of `target`.
@@ -70,14 +135,7 @@ final class BlockCache {
             throws InterruptedException {
         long first = position / BLOCK_BYTES;
         var found = new byte[(int) ((position + length - 1) / BLOCK_BYTES - first + 1)][];
-        var claimed = findOrClaim(file, first, found, aheadBytes / BLOCK_BYTES);
-        if (!claimed.isEmpty()) {
-            var fetched = fetch(file, claimed, traffic);
-            int from = (int) (claimed.getFirst().number() - first);
-            for (int i = 0; i < fetched.size() && from + i < found.length; i++) {
-                found[from + i] = fetched.get(i);
-            }
-        }
+        boolean isFetched = load(file, first, found, aheadBytes / BLOCK_BYTES, traffic);
         int from = (int) (position % BLOCK_BYTES);
         int done = 0;
         for (byte[] block : found) {
@@ -86,7 +144,7 @@ final class BlockCache {
             done += count;
             from = 0;
         }
-        return !claimed.isEmpty();
+        return isFetched;
     }
 
     /// Fills `found` with the blocks that are here.
@@ -136,7 +194,13 @@ final class BlockCache {
             long start = claimed.getFirst().number() * BLOCK_BYTES;
             int length =
                     (int) Math.min((long) claimed.size() * BLOCK_BYTES, file.sizeBytes() - start);
-            byte[] bytes = file.read(store, start, length, traffic);
+            byte[] bytes;
+            places.acquire();
+            try {
+                bytes = file.read(store, start, length, traffic);
+            } finally {
+                places.release();
+            }
             for (int at = 0; at < length; at += BLOCK_BYTES) {
                 fetched.add(Arrays.copyOfRange(bytes, at, Math.min(length, at + BLOCK_BYTES)));
             }

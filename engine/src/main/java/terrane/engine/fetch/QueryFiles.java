@@ -1,22 +1,41 @@
 package terrane.engine.fetch;
 
 import terrane.core.ErrorCode;
+import terrane.core.RegionId;
 import terrane.core.TerraneException;
+import terrane.core.table.TableSchema;
+import terrane.engine.manifest.Manifest;
+import terrane.engine.manifest.RegionPaths;
+import terrane.engine.scan.ScanStep;
 import terrane.engine.storage.FileCache;
 import terrane.engine.storage.StoreTraffic;
 import terrane.engine.storage.StoredFile;
 import terrane.engine.storage.Transfers;
 
+import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// The files that one query has open. It fetches those that are not in the cache many at a time.
 /// For one thread.
 public final class QueryFiles implements AutoCloseable {
+    /// A query that needs a larger part of a file gets all of it, which the next one then has.
+    private static final int BYTES_SHARE = 3;
+
+    /// Of a larger part of the rows, DuckDB reads the columns faster itself.
+    private static final int ROWS_SHARE = 8;
+
     private final FileFetcher fetcher;
     private final FileCache cache;
     private final StoreTraffic traffic;
@@ -24,20 +43,25 @@ public final class QueryFiles implements AutoCloseable {
     /// What [#close] does. Fetching threads add to it.
     private final Queue<Runnable> releases = new ConcurrentLinkedQueue<>();
 
-    /// How a scan will read its files.
+    /// Who will read the files.
     public enum Access {
-        /// It needs local files, as DuckDB does.
-        LOCAL,
-        /// It reads through [terrane.engine.parquet.RangeReader#open], and perhaps all rows.
-        ALL_SERIES,
-        /// As [#ALL_SERIES], but probably few of the rows.
-        FEW_SERIES
+        /// Later queries, so the files must come into the cache.
+        CACHE,
+        /// DuckDB, which gets the rows of a file that is not local from a scan in Java. That is
+        /// slow for many rows.
+        DUCKDB,
+        /// A scan that reads through [terrane.engine.parquet.RangeReader#open].
+        JAVA
     }
 
-    /// @param fieldIds of the columns that the scan may read
+    /// @param wanted one for each scan of the files; is asked only if a file is not in the cache
     /// @param hasSteps whether the query can be repeated step by step if the cache has no room for
     ///   all of its files
-    public record Need(Set<Integer> fieldIds, Access access, boolean hasSteps) {}
+    public record Need(
+            TableSchema schema,
+            Supplier<List<WantedRows>> wanted,
+            Access access,
+            boolean hasSteps) {}
 
     /// Runs the fetches of a query, and interrupts them if it is cancelled.
     @FunctionalInterface
@@ -51,59 +75,170 @@ public final class QueryFiles implements AutoCloseable {
         this.traffic = traffic;
     }
 
-    /// Opens files until [#close]. If they would take much of the cache, copies only the needed
-    /// columns of those that are not there yet. When it throws, no fetch runs any more.
+    /// Opens files until [#close]. Of large ones that are not in the cache, it fetches only the
+    /// pages or columns that the scan needs, if that saves much. It does so for all if they would
+    /// take much of the cache. When it throws, no fetch runs any more.
     ///
-    /// @param waiter is not called if all files are at hand
+    /// @param waiter is not called if all files are in the cache
     /// @return the paths, in the order of the files
     /// @throws TerraneException as [FileCache#open]
-    public List<Path> open(List<StoredFile> files, Need need, Waiter waiter)
+    public List<Path> open(RegionId region, List<Manifest.DataFile> files, Need need, Waiter waiter)
             throws InterruptedException {
-        long sizeBytes = files.stream().mapToLong(StoredFile::sizeBytes).sum();
+        var objects = new RegionPaths(region);
+        long sizeBytes = files.stream().mapToLong(Manifest.DataFile::sizeBytes).sum();
         boolean isLarge = sizeBytes > cache.bytesMax() / 2;
         var paths = new Path[files.size()];
-        var fetches = new ArrayList<Transfers.Transfer>();
+        var missing = new ArrayList<Integer>();
         for (int i = 0; i < paths.length; i++) {
-            var file = files.get(i);
-            var cached = cache.openIfReady(file.object(), !isLarge);
+            var cached = cache.openIfReady(objects.object(files.get(i)), !isLarge);
             if (cached.isPresent()) {
                 paths[i] = keep(cached.get());
-            } else if (need.access() == Access.FEW_SERIES && fetcher.isWorthRanges(file)) {
-                var remote = remote(file, false);
-                paths[i] = remote.path();
-                if (!fetcher.blocks().has(file.object(), file.sizeBytes() - 1)) {
-                    fetches.add(() -> fetcher.run(0, remote::fetchTail));
-                }
             } else {
-                int place = i;
-                fetches.add(() ->
-                        fetcher.run(
-                                file.sizeBytes(), () -> paths[place] = fetch(file, need, isLarge)));
+                missing.add(i);
             }
         }
-        if (!fetches.isEmpty()) {
+        if (!missing.isEmpty()) {
+            var round = new Round(objects, need, isLarge);
+            var fetches =
+                    missing.stream()
+                            .<Transfers.Transfer>map(i -> () -> paths[i] = round.open(files.get(i)))
+                            .toList();
             waiter.await(() -> Transfers.runAll(fetches, FileFetcher.FETCHES_MAX));
         }
         return List.of(paths);
     }
 
-    private Path fetch(StoredFile file, Need need, boolean isLarge) throws InterruptedException {
-        try {
-            return keep(
-                    isLarge
-                            ? cache.openColumns(
-                                    file.object(), file.sizeBytes(), need.fieldIds(), traffic)
-                            : cache.open(
-                                    file.object(), file.sizeBytes(), need.fieldIds(), traffic));
-        } catch (TerraneException.Unavailable e) {
-            boolean stepsHelp = need.hasSteps() && file.sizeBytes() <= cache.bytesMax();
-            if (e.code() != ErrorCode.OVERLOADED || need.access() == Access.LOCAL || stepsHelp) {
-                throw e;
+    /// The fetches of one call of [#open]. Thread-safe.
+    private final class Round {
+        private final RegionPaths objects;
+        private final Need need;
+        private final boolean isLarge;
+
+        /// One for each scan; none if there must be no plan.
+        private final List<PagePlanner> planners;
+
+        private final Set<Integer> fieldIds;
+
+        /// How much more may be fetched before the scan begins, without replacing what it needs.
+        private final AtomicLong aheadBytes = new AtomicLong(fetcher.blocks().bytesMax() / 2);
+
+        /// @param isLarge whether the files would take much of the cache
+        Round(RegionPaths objects, Need need, boolean isLarge) {
+            this.objects = objects;
+            this.need = need;
+            this.isLarge = isLarge;
+            var wanted = need.wanted().get();
+            var schema = need.schema();
+            this.fieldIds =
+                    wanted.stream()
+                            .flatMap(each -> ScanStep.columns(each.rows(), schema).stream())
+                            .collect(Collectors.toSet());
+            // The scan refuses columns that the region does not know, and says why.
+            boolean canPlan =
+                    need.access() != Access.CACHE
+                            && wanted.stream().allMatch(each -> each.fits(schema));
+            this.planners =
+                    canPlan
+                            ? wanted.stream()
+                                    .map(each -> new PagePlanner(schema, each, fetcher))
+                                    .toList()
+                            : List.of();
+        }
+
+        Path open(Manifest.DataFile data) throws InterruptedException {
+            var file = new StoredFile(objects.object(data), data.sizeBytes());
+            if (planners.isEmpty()
+                    || !fetcher.isWorthRanges(file)
+                    || !planners.stream().allMatch(planner -> planner.canSaveBytes(data))) {
+                return copy(file, isLarge);
+            }
+            try {
+                return openParts(data, file);
+            } catch (InterruptedIOException e) {
+                Thread.interrupted(); // the new exception reports the interrupt
+                var interrupted =
+                        new InterruptedException("interrupted during a read of " + file.object());
+                interrupted.initCause(e);
+                throw interrupted;
+            } catch (IOException e) {
+                throw new TerraneException.Corrupt(
+                        ErrorCode.CORRUPT_FILE,
+                        "data file is shorter than its footer says: object=" + file.object(),
+                        e);
             }
         }
-        var remote = remote(file, true);
-        remote.fetchTail();
-        return remote.path();
+
+        private Path openParts(Manifest.DataFile data, StoredFile file)
+                throws IOException, InterruptedException {
+            var remote = remote(file, false);
+            var footer = fetcher.learned().head(data.name(), remote.path()).footer();
+            var plan = new PagePlanner.Plan(new BitSet(), 0);
+            for (var planner : planners) {
+                plan = plan.plus(planner.plan(data, footer, remote));
+            }
+            long partBytesMax = file.sizeBytes() / BYTES_SHARE;
+            if (plan.sizeBytes() <= Math.min(partBytesMax, fetcher.planBytesMax())
+                    && (need.access() == Access.JAVA
+                            || plan.rowCount() <= data.rowCount() / ROWS_SHARE)) {
+                remote.expect(plan.blocks());
+                if (aheadBytes.addAndGet(-plan.sizeBytes()) >= 0) {
+                    remote.fetch(plan.blocks());
+                }
+                countParts(file, plan.sizeBytes());
+                return remote.path();
+            }
+            long columnBytes =
+                    fieldIds.stream()
+                            .flatMap(id -> footer.extents(id).stream())
+                            .mapToLong(extent -> extent.end() - extent.start())
+                            .sum();
+            boolean hasFewColumns = columnBytes <= partBytesMax;
+            var path = copy(file, isLarge || hasFewColumns);
+            if (hasFewColumns) {
+                countParts(file, columnBytes);
+            }
+            return path;
+        }
+
+        private void countParts(StoredFile file, long sizeBytes) {
+            if (!isLarge) {
+                fetcher.countParts(file, sizeBytes);
+            }
+        }
+
+        /// Makes a local copy. If there is no room for one, the scan reads from the store.
+        private Path copy(StoredFile file, boolean onlyColumns) throws InterruptedException {
+            var path = new AtomicReference<Path>();
+            try {
+                fetcher.run(
+                        file.sizeBytes(),
+                        () ->
+                                path.set(
+                                        keep(
+                                                onlyColumns
+                                                        ? cache.openColumns(
+                                                                file.object(),
+                                                                file.sizeBytes(),
+                                                                fieldIds,
+                                                                traffic)
+                                                        : cache.open(
+                                                                file.object(),
+                                                                file.sizeBytes(),
+                                                                fieldIds,
+                                                                traffic))));
+                return Objects.requireNonNull(path.get());
+            } catch (TerraneException.Unavailable e) {
+                boolean stepsHelp = need.hasSteps() && file.sizeBytes() <= cache.bytesMax();
+                if (e.code() != ErrorCode.OVERLOADED
+                        || need.access() == Access.CACHE
+                        || stepsHelp) {
+                    throw e;
+                }
+            }
+            var remote = remote(file, true);
+            remote.fetchTail();
+            return remote.path();
+        }
     }
 
     private Path keep(FileCache.Handle handle) {

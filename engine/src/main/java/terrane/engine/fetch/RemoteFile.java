@@ -13,6 +13,9 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Reads, for one query, only those ranges of a file in shared storage that its scan asks for. When
@@ -34,6 +37,9 @@ final class RemoteFile implements RangeReader {
     private volatile boolean hasNoRoom;
     private boolean isReleased;
 
+    /// Blocks that the scan will need, and that come together when it reads the first of them.
+    private final AtomicReference<BitSet> expected = new AtomicReference<>(new BitSet());
+
     /// @param hasNoRoom whether the cache has refused the file already
     RemoteFile(FileFetcher fetcher, StoredFile file, boolean hasNoRoom, StoreTraffic traffic) {
         this.fetcher = fetcher;
@@ -51,16 +57,25 @@ final class RemoteFile implements RangeReader {
 
     /// Fetches what every scan reads first.
     void fetchTail() throws InterruptedException {
-        int length = (int) Math.min(TAIL_BYTES, file.sizeBytes());
-        var _ =
-                fetcher.blocks()
-                        .read(
-                                file,
-                                file.sizeBytes() - length,
-                                new byte[length],
-                                length,
-                                0,
-                                traffic);
+        var tail = new BitSet();
+        tail.set(
+                BlockCache.numberOf(Math.max(0, file.sizeBytes() - TAIL_BYTES)),
+                BlockCache.numberOf(file.sizeBytes() - 1) + 1);
+        fetch(tail);
+    }
+
+    /// Fetches blocks, all at once.
+    ///
+    /// @throws TerraneException.Unavailable if the store does not reply
+    /// @throws TerraneException.Corrupt if the object does not exist or is too short
+    void fetch(BitSet blocks) throws InterruptedException {
+        fetcher.blocks().load(file, blocks, traffic);
+    }
+
+    /// Has these blocks fetched together when the scan first reads one of them, unless they are
+    /// there then.
+    void expect(BitSet blocks) {
+        expected.set(blocks);
     }
 
     @Override
@@ -84,6 +99,11 @@ final class RemoteFile implements RangeReader {
             return;
         }
         try {
+            var blocks = Objects.requireNonNull(expected.get());
+            if (blocks.get(BlockCache.numberOf(position))
+                    && expected.compareAndSet(blocks, new BitSet())) {
+                fetch(blocks);
+            }
             if (length > 0
                     && fetcher.blocks()
                             .read(
@@ -109,9 +129,13 @@ final class RemoteFile implements RangeReader {
         lock.lockInterruptibly();
         try {
             if (copy == null && !isReleased) {
-                var opened = fetcher.cache().open(file.object(), file.sizeBytes(), traffic);
-                copy = opened;
-                local = RangeReader.open(opened.path());
+                fetcher.run(
+                        file.sizeBytes(),
+                        () ->
+                                copy =
+                                        fetcher.cache()
+                                                .open(file.object(), file.sizeBytes(), traffic));
+                local = RangeReader.open(Objects.requireNonNull(copy).path());
                 fetcher.forgetRanges(file);
             }
         } catch (TerraneException.Unavailable e) {

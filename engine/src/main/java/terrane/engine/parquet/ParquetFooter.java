@@ -6,6 +6,7 @@ import terrane.core.table.ColumnType;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -84,6 +85,27 @@ public final class ParquetFooter {
                 ? List.of()
                 : Stream.concat(Arrays.stream(chunks[column]).map(ColumnChunk::extent), words)
                         .toList();
+    }
+
+    /// Where the pages with some rows of a column are, and their dictionaries.
+    ///
+    /// @param to the row behind the last
+    public List<Extent> extents(int fieldId, int from, int to) {
+        var extents = new ArrayList<Extent>();
+        for (int row = from; row < to && hasColumn(fieldId); row = groupEnd(groupOf(row))) {
+            int group = groupOf(row);
+            var chunk = chunk(index(fieldId), group);
+            int first = chunk.pageOf(row - groupStart(group));
+            int last = chunk.pageOf(Math.min(to, groupEnd(group)) - 1 - groupStart(group));
+            if (chunk.dictionaryPosition != 0) {
+                extents.add(new Extent(chunk.dictionaryPosition, chunk.pagePositions[0]));
+            }
+            extents.add(
+                    new Extent(
+                            chunk.pagePositions[first],
+                            chunk.pagePositions[last] + chunk.pageSizes[last]));
+        }
+        return extents;
     }
 
     /// Empty if the column had no index when the file was written.

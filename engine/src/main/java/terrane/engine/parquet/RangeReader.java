@@ -67,6 +67,10 @@ public interface RangeReader extends Closeable {
             READERS.put(path, reader);
         }
 
+        public static boolean has(Path path) {
+            return READERS.containsKey(path);
+        }
+
         public static void remove(Path path) {
             READERS.remove(path);
         }

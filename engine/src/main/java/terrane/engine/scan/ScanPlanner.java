@@ -8,6 +8,7 @@ import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.engine.memtable.StoredColumn;
+import terrane.engine.parquet.RangeReader;
 import terrane.engine.region.ParquetColumns;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
@@ -27,8 +28,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Generates the SQL by which DuckDB scans one region. DuckDB itself reads the times in which a
-/// single file has all rows, unless an index finds the few series that are wanted. It gets the
-/// others from one [SeriesStream], which merges the versions of each row (decision 0041).
+/// single file has all rows, unless it is not local, or an index finds the few series that are
+/// wanted. It gets the others from one [SeriesStream], which merges the versions of each row
+/// (decision 0041).
 ///
 /// Conditions on key and time are applied before merging, because all versions of a row have the
 /// same key and time. Conditions on fields are applied after merging: otherwise an old version
@@ -79,6 +81,7 @@ final class ScanPlanner {
                     || !searches.isEmpty()
                     || !group.memtables().isEmpty()
                     || group.hasDeletes(region.memtables())
+                    || group.files().stream().anyMatch(file -> RangeReader.Served.has(file.path()))
                     || isSelective(selector, group.files().getFirst())) {
                 slices.addAll(
                         RowScanner.slices(group, region.memtables(), RowScanner.MEMTABLE_ROWS));

@@ -93,10 +93,7 @@ public final class SeriesSelector {
         if (recent(name) instanceof DataFileIndex known) {
             return known;
         }
-        // Files of an ordinary table share the series that are in memory, and so their selection.
-        boolean isLoaded =
-                !SeriesFilter.hasLabels(schema) && files.indexes().known(name).isPresent();
-        var stored = isLoaded ? Optional.<FileCaches.FileHead>empty() : stored(name, path);
+        var stored = searched(name, path);
         if (stored.isPresent()) {
             return remember(name, search(name, path, stored.get()));
         }
@@ -107,6 +104,18 @@ public final class SeriesSelector {
         }
         var rows = all.index().select(selection.get().numbers());
         return new DataFileIndex(all.footer(), rows, selection.get().series());
+    }
+
+    /// Whether [#index] searches the file's index of series. Otherwise it needs all tags.
+    public boolean searchesIndex(String name, Path path) throws IOException {
+        return !filter.isEmpty() && searched(name, path).isPresent();
+    }
+
+    private Optional<FileCaches.FileHead> searched(String name, Path path) throws IOException {
+        // Files of an ordinary table share the series that are in memory, and so their selection.
+        boolean isLoaded =
+                !SeriesFilter.hasLabels(schema) && files.indexes().known(name).isPresent();
+        return isLoaded ? Optional.empty() : stored(name, path);
     }
 
     /// Whether the series that the conditions leave of a file are found and read faster than DuckDB

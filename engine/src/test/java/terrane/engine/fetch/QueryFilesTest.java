@@ -8,9 +8,21 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import terrane.core.RegionId;
+import terrane.core.TableId;
 import terrane.core.TerraneException;
+import terrane.core.WalOffset;
+import terrane.core.scan.ScanRequest;
+import terrane.core.scan.TimeRange;
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.core.table.MergeMode;
+import terrane.core.table.TableSchema;
 import terrane.engine.fetch.QueryFiles.Access;
+import terrane.engine.manifest.Manifest;
+import terrane.engine.manifest.RegionPaths;
 import terrane.engine.parquet.RangeReader;
+import terrane.engine.series.FileCaches;
 import terrane.engine.storage.FileCache;
 import terrane.engine.storage.MemoryObjectStore;
 import terrane.engine.storage.ObjectStore;
@@ -23,18 +35,32 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 class QueryFilesTest {
     private static final int LARGE_BYTES = 4_000_001;
+    private static final RegionId REGION = new TableId(1_024).region(0);
+    private static final String PREFIX = new RegionPaths(REGION).object("f");
+    private static final TableSchema SCHEMA =
+            new TableSchema(
+                    1,
+                    List.of(
+                            new Column(
+                                    1,
+                                    "ts",
+                                    ColumnType.TIMESTAMP_MILLISECOND,
+                                    Column.Semantic.TIMESTAMP,
+                                    false)),
+                    MergeMode.LAST_ROW);
 
     @TempDir Path folder;
     private final MemoryObjectStore objects = new MemoryObjectStore();
@@ -65,7 +91,7 @@ class QueryFilesTest {
                                     }
                                 });
         cache = new FileCache(store, folder, 3L * LARGE_BYTES, 0);
-        fetcher = new FileFetcher(cache, 1 << 20);
+        fetcher = new FileFetcher(cache, new FileCaches(), 1 << 20, 32 << 20);
     }
 
     @AfterEach
@@ -78,16 +104,52 @@ class QueryFilesTest {
         for (int i = 0; i < count; i++) {
             byte[] content = new byte[sizeBytes];
             new Random(i).nextBytes(content);
-            objects.create("f" + i, content);
-            files.add(new StoredFile("f" + i, sizeBytes));
+            objects.create(PREFIX + i, content);
+            files.add(new StoredFile(PREFIX + i, sizeBytes));
         }
         return files;
     }
 
-    private static List<Path> open(QueryFiles query, List<StoredFile> files, Access access)
+    private static List<Path> open(QueryFiles query, List<StoredFile> files)
             throws InterruptedException {
+        var rows =
+                WantedRows.of(
+                        new ScanRequest(
+                                List.of(1), TimeRange.ALL, List.of(), ScanRequest.NO_LIMIT));
+        var data =
+                files.stream()
+                        .map(file ->
+                                new Manifest.DataFile(
+                                        "f" + file.object().substring(PREFIX.length()),
+                                        file.sizeBytes(),
+                                        1,
+                                        0,
+                                        0,
+                                        WalOffset.ZERO,
+                                        WalOffset.ZERO,
+                                        1,
+                                        false))
+                        .toList();
         return query.open(
-                files, new QueryFiles.Need(Set.of(), access, true), Transfers.Transfer::run);
+                REGION,
+                data,
+                new QueryFiles.Need(SCHEMA, () -> List.of(rows), Access.DUCKDB, true),
+                Transfers.Transfer::run);
+    }
+
+    /// Reads a file by ranges, as a scan does that has no plan.
+    private void read(StoredFile file, Reading reading) throws IOException, InterruptedException {
+        var remote = new RemoteFile(fetcher, file, false, traffic);
+        try {
+            remote.fetchTail();
+            reading.read(remote);
+        } finally {
+            remote.release();
+        }
+    }
+
+    private interface Reading {
+        void read(RemoteFile file) throws IOException;
     }
 
     /// The store replies only when a whole round of requests is there.
@@ -98,9 +160,9 @@ class QueryFilesTest {
         var round = new CyclicBarrier(FileFetcher.FETCHES_MAX, rounds::incrementAndGet);
         duringRequest = () -> round.await(30, TimeUnit.SECONDS);
         try (var query = new QueryFiles(fetcher, traffic)) {
-            var paths = open(query, files, Access.LOCAL);
+            var paths = open(query, files);
             for (int i = 0; i < files.size(); i++) {
-                assertThat(paths.get(i)).hasBinaryContent(objects.read("f" + i).orElseThrow());
+                assertThat(paths.get(i)).hasBinaryContent(objects.read(PREFIX + i).orElseThrow());
             }
         }
         assertThat(rounds).hasValue(6);
@@ -114,7 +176,7 @@ class QueryFilesTest {
         Transfers.Transfer read =
                 () -> {
                     try (var query = new QueryFiles(fetcher, traffic)) {
-                        open(query, files, Access.LOCAL);
+                        open(query, files);
                     }
                 };
         Transfers.runAll(List.of(read, read, read));
@@ -135,8 +197,7 @@ class QueryFilesTest {
                     return new CountDownLatch(1).await(30, TimeUnit.SECONDS);
                 };
         try (var query = new QueryFiles(fetcher, traffic)) {
-            assertThatThrownBy(() -> open(query, files, Access.LOCAL))
-                    .isInstanceOf(InterruptedException.class);
+            assertThatThrownBy(() -> open(query, files)).isInstanceOf(InterruptedException.class);
         }
         assertThat(started).hasValue(FileFetcher.FETCHES_MAX);
         assertThat(running).hasValue(0);
@@ -146,9 +207,9 @@ class QueryFilesTest {
     @Test
     void missingFileLeavesNothingOpen() {
         var files = put(100, 10);
-        objects.delete("f70");
+        objects.delete(PREFIX + 70);
         try (var query = new QueryFiles(fetcher, traffic)) {
-            assertThatThrownBy(() -> open(query, files, Access.LOCAL))
+            assertThatThrownBy(() -> open(query, files))
                     .isInstanceOf(TerraneException.Corrupt.class);
         }
         assertThat(cache.usage().pinnedBytes()).isZero();
@@ -158,11 +219,12 @@ class QueryFilesTest {
     void fewRangesAreFetchedOnce() throws Exception {
         var files = put(1, LARGE_BYTES);
         for (int i = 0; i < 2; i++) {
-            try (var query = new QueryFiles(fetcher, traffic);
-                    var file = RangeReader.open(open(query, files, Access.FEW_SERIES).getFirst())) {
-                checkRange(file, LARGE_BYTES - 100, 100);
-                checkRange(file, 1_000_000, 40_000);
-            }
+            read(
+                    files.getFirst(),
+                    file -> {
+                        checkRange(file, LARGE_BYTES - 100, 100);
+                        checkRange(file, 1_000_000, 40_000);
+                    });
         }
         assertThat(traffic.requests()).isEqualTo(2);
         assertThat(traffic.bytes()).isLessThan(LARGE_BYTES / 20);
@@ -172,28 +234,71 @@ class QueryFilesTest {
     void manyRangesLeadToTheWholeFile() throws Exception {
         var files = put(1, LARGE_BYTES);
         var random = new Random(1);
-        try (var query = new QueryFiles(fetcher, traffic);
-                var file = RangeReader.open(open(query, files, Access.FEW_SERIES).getFirst())) {
-            for (int i = 0; i < 300; i++) {
-                checkRange(file, random.nextInt(LARGE_BYTES - 50_000), random.nextInt(50_000));
-            }
-        }
+        read(
+                files.getFirst(),
+                file -> {
+                    for (int i = 0; i < 300; i++) {
+                        checkRange(
+                                file, random.nextInt(LARGE_BYTES - 50_000), random.nextInt(50_000));
+                    }
+                });
         assertThat(traffic.requests()).isEqualTo(50);
-        assertThat(cache.has("f0")).isTrue();
+        assertThat(cache.has(PREFIX + 0)).isTrue();
         assertThat(cache.usage().pinnedBytes()).isZero();
     }
 
     @Test
     void fileLargerThanTheCacheIsReadInLongRanges() throws Exception {
         var files = put(1, 4 * LARGE_BYTES);
-        try (var query = new QueryFiles(fetcher, traffic);
-                var file = RangeReader.open(open(query, files, Access.FEW_SERIES).getFirst())) {
-            for (int at = 0; at < 4 * LARGE_BYTES - 50_000; at += 50_000) {
-                checkRange(file, at, 50_000);
-            }
-        }
+        read(
+                files.getFirst(),
+                file -> {
+                    for (int at = 0; at < 4 * LARGE_BYTES - 50_000; at += 50_000) {
+                        checkRange(file, at, 50_000);
+                    }
+                });
         assertThat(traffic.requests()).isLessThan(70);
         assertThat(cache.usage().files()).isZero();
+    }
+
+    @Test
+    void expectedBlocksComeWithTheFirstAndCloseOnesShareARequest() throws Exception {
+        var blocks = new BitSet();
+        IntStream.of(10, 11, 14, 100).forEach(blocks::set);
+
+        read(
+                put(1, LARGE_BYTES).getFirst(),
+                file -> {
+                    file.expect(blocks);
+                    checkRange(file, 100 * BlockCache.BLOCK_BYTES, 10);
+                    assertThat(traffic.requests()).isEqualTo(3);
+                    checkRange(file, 10 * BlockCache.BLOCK_BYTES, 5 * BlockCache.BLOCK_BYTES);
+                });
+
+        assertThat(traffic.requests()).isEqualTo(3);
+    }
+
+    @Test
+    void fileThatQueriesReadAgainAndAgainIsDownloadedBesideThem() throws Exception {
+        var file = put(1, LARGE_BYTES).getFirst();
+        var started = new CountDownLatch(1);
+        var mayEnd = new CountDownLatch(1);
+        duringRequest =
+                () -> {
+                    started.countDown();
+                    return mayEnd.await(30, TimeUnit.SECONDS);
+                };
+
+        for (int i = 0; i < 8; i++) {
+            assertThat(cache.has(file.object())).isFalse();
+            fetcher.countParts(file, 1);
+        }
+
+        assertThat(started.await(30, TimeUnit.SECONDS)).isTrue();
+        mayEnd.countDown();
+        cache.open(file.object(), file.sizeBytes(), traffic).close();
+        assertThat(traffic.requests()).isZero();
+        fetcher.stopDownloads();
     }
 
     private void checkRange(RangeReader file, int position, int length) throws IOException {
@@ -203,6 +308,6 @@ class QueryFilesTest {
                 .isEqualTo(
                         length == 0
                                 ? new byte[0]
-                                : objects.read("f0", position, length).orElseThrow());
+                                : objects.read(PREFIX + 0, position, length).orElseThrow());
     }
 }
