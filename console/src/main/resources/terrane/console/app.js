@@ -1,4 +1,4 @@
-import {html, render, useEffect, useState} from "./libraries/preact.js";
+import {html, render, useEffect, useMemo, useState} from "./libraries/preact.js";
 import {count, isDark} from "./format.js";
 import {connect, useLive} from "./live.js";
 import {Login, identify, logOut, user} from "./login.js";
@@ -71,8 +71,11 @@ function App() {
   }, [page]);
   const cluster = state && model(state), Page = PAGES[page], needsLogin = refused?.status === 401;
   const hasPage = !needsLogin && (cluster || page in DATA_PAGES);
+  // The cluster's state changes every second, and a page with thousands of logs need not be drawn again for that.
+  const showsCluster = page === "query" || !(page in DATA_PAGES);
+  const content = useMemo(() => html`<${Page} key=${page} cluster=${cluster ?? model({})} parameters=${parameters} db=${chosenDatabase(parameters)}/>`, [parameters, showsCluster && state]);
   const shown = needsLogin ? html`<${Login} done=${connect}/>`
-    : hasPage ? html`<${Page} key=${page} cluster=${cluster ?? model({})} parameters=${parameters} db=${chosenDatabase(parameters)}/>`
+    : hasPage ? content
     : refused ? html`<${Refused} text=${refused.text}/>` : html`<${Waiting}/>`;
   return html`<${Header} page=${page} cluster=${cluster} online=${online} needsLogin=${needsLogin}/>
     ${cluster ? html`<${MaintenanceNotice} modes=${cluster.maintenance}/>` : null}
