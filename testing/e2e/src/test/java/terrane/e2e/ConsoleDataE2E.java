@@ -2,6 +2,8 @@ package terrane.e2e;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
+import static org.awaitility.Awaitility.await;
+
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
@@ -21,6 +23,7 @@ import terrane.e2e.cluster.TestCluster;
 
 import tools.jackson.databind.json.JsonMapper;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +60,13 @@ class ConsoleDataE2E {
     @AfterAll
     void drop() throws Exception {
         browser.close();
-        cluster.sql("DROP DATABASE " + DB);
+        var rules =
+                "http://%s/v1/prometheus/rules/odd.yml?db=%s".formatted(cluster.frontendHttp(), DB);
+        cluster.calls().send("DELETE", rules, "", Map.of());
+        // The rule's last evaluation may create its tables again while the database is dropped.
+        await("the database is dropped")
+                .atMost(Duration.ofMillis((long) TIMEOUT_MILLIS))
+                .untilAsserted(() -> cluster.sql("DROP DATABASE IF EXISTS " + DB));
     }
 
     private static String json(String text) {
