@@ -103,3 +103,16 @@ methods: PUSHDOWN
 EXPLAIN SELECT date_trunc('hour', ts), avg(a + b) FROM t WHERE (a > 1 OR host LIKE 'a%') AND regexp_matches(dc, 'e') GROUP BY 1;
 contains: groups by dc, spans of 1h with sum((a + b)), count((a + b)) of t where ((1 < a) OR (host LIKE 'a%'))
 contains: DuckDB tests a condition for each group: the scan does not compute regexp_matches
+
+EXPLAIN WITH r AS (SELECT *, row_number() OVER (PARTITION BY host ORDER BY ts DESC) AS n FROM t) SELECT * FROM r WHERE n <= 2;
+contains: the first 2 rows by ts DESC for each host of t
+
+SELECT DISTINCT ON (dc) dc, host FROM t WHERE a > 0 ORDER BY dc, a DESC;
+methods: PUSHDOWN
+| east | z |
+| NULL | m |
+
+-- Of other functions the scan counts the operands.
+SELECT sum(bit_count(a)), round(corr(a, b) FILTER (dc = 'east'), 4) FROM t;
+methods: PUSHDOWN
+| 7 | 0.982 |

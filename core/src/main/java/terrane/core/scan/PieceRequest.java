@@ -35,6 +35,27 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
             public Top {
                 keys = List.copyOf(keys);
             }
+
+            private Top with(List<RowExpr> values) {
+                return new Top(
+                        keys.stream()
+                                .map(k ->
+                                        new SortKey(
+                                                k.value().with(values),
+                                                k.isDescending(),
+                                                k.hasNullsFirst()))
+                                .toList(),
+                        count);
+            }
+        }
+
+        /// At least the first so many rows of each group.
+        ///
+        /// @param tagIds have one value in a group
+        record TopOfGroups(List<Integer> tagIds, Top top) implements Shape {
+            public TopOfGroups {
+                tagIds = List.copyOf(tagIds);
+            }
         }
 
         /// All, up to [ScanRequest#limit] or more.
@@ -75,8 +96,8 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
         SUM,
         MIN,
         MAX,
-        /// Of doubles. It has three columns: their number, their mean, and the sum of their squared
-        /// deviations from it.
+        /// Of two doubles, in the rows in which the first is not null. It has four columns: their
+        /// number, both means, and the sum of the products of both deviations from the means.
         SPREAD,
         /// The second operand, null or not, of the row in which the first is least.
         AT_MIN,
@@ -98,6 +119,10 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
                                     keys.stream(),
                                     partials.stream().flatMap(each -> each.operands().stream()));
                     case Shape.Top(var keys, int _) -> keys.stream().map(SortKey::value);
+                    case Shape.TopOfGroups(var tagIds, var top) ->
+                            Stream.concat(
+                                    tagIds.stream().map(RowExpr.Stored::new),
+                                    top.keys().stream().map(SortKey::value));
                     case Shape.Filtered _ -> Stream.<RowExpr>empty();
                 };
         return Stream.concat(filters.stream(), own);
@@ -154,16 +179,9 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
                                                     new Partial(
                                                             p.reduction(), all.apply(p.operands())))
                                             .toList());
-                    case Shape.Top(var keys, int count) ->
-                            new Shape.Top(
-                                    keys.stream()
-                                            .map(k ->
-                                                    new SortKey(
-                                                            k.value().with(values),
-                                                            k.isDescending(),
-                                                            k.hasNullsFirst()))
-                                            .toList(),
-                                    count);
+                    case Shape.Top top -> top.with(values);
+                    case Shape.TopOfGroups(var tagIds, var top) ->
+                            new Shape.TopOfGroups(tagIds, top.with(values));
                     case Shape.Filtered filtered -> filtered;
                 };
         var conditions = all.apply(filters);

@@ -32,7 +32,8 @@ public sealed interface RowExpr {
         NOT(1),
         IS_NULL(1),
         /// The second operand where the first is true, and else the third.
-        IF(3);
+        IF(3),
+        SQRT(1);
 
         private final int operandCount;
 

@@ -145,7 +145,10 @@ public final class LimitSearch {
                         case PieceRequest.Shape.Top(var keys, int count)
                                 when !keys.isEmpty() && isTime(keys.getFirst().value()) ->
                                 times(rows.times(), count, keys.getFirst().isDescending(), counter);
-                        case PieceRequest.Shape.Top _, PieceRequest.Shape.Grouped _ -> rows.times();
+                        case PieceRequest.Shape.Top _,
+                                PieceRequest.Shape.TopOfGroups _,
+                                PieceRequest.Shape.Grouped _ ->
+                                rows.times();
                     };
             return new PieceRequest(during(rows, times), piece.filters(), piece.shape());
         }

@@ -22,8 +22,8 @@ public final class PartialFunctions {
     private PartialFunctions() {}
 
     static void register(Connection c) throws SQLException {
-        new Signature("__variance_of_text", DOUBLE, VARCHAR, DOUBLE)
-                .register(c, row -> variance(numbers(row.text(0)), row.real(1)));
+        new Signature("__covariance_of_text", DOUBLE, VARCHAR, DOUBLE)
+                .register(c, row -> covariance(numbers(row.text(0)), row.real(1)));
         new Signature("__quantile_of_text", DOUBLE, VARCHAR, DOUBLE)
                 .register(c, row -> quantile(numbers(row.text(0)), row.real(1)));
     }
@@ -42,23 +42,25 @@ public final class PartialFunctions {
         };
     }
 
-    /// @param parts of each a count above 0, a mean, and the sum of the squared deviations from it
+    /// @param parts of each a count above 0, two means, and the sum of the products of the
+    ///   deviations from them
     /// @param less 1 for a sample, 0 for a population
-    private static @Nullable Double variance(double[] parts, double less) {
+    private static @Nullable Double covariance(double[] parts, double less) {
         double count = 0;
-        double mean = 0;
-        double squares = 0;
-        for (int i = 0; i < parts.length; i += 3) {
+        double x = 0;
+        double y = 0;
+        double products = 0;
+        for (int i = 0; i < parts.length; i += 4) {
             double share = parts[i] / (count + parts[i]);
-            double distance = parts[i + 1] - mean;
-            squares += parts[i + 2] + count * share * distance * distance;
-            mean += share * distance;
+            products += parts[i + 3] + count * share * (parts[i + 1] - x) * (parts[i + 2] - y);
+            x += share * (parts[i + 1] - x);
+            y += share * (parts[i + 2] - y);
             count += parts[i];
         }
-        if (!Double.isFinite(squares)) {
+        if (!Double.isFinite(products)) {
             throw Arguments.refused("a variance is out of range");
         }
-        return count > less ? squares / (count - less) : null;
+        return count > less ? products / (count - less) : null;
     }
 
     /// Interpolates as `quantile_cont` does.

@@ -143,7 +143,7 @@ final class ExprCompiler {
                                     : b ->
                                             WholeLoops.combine(
                                                     operation, left.of(b), right.of(b), out, b);
-                    case ABS, FLOOR, CEIL, ROUND, TO_REAL, TO_WHOLE ->
+                    case ABS, FLOOR, CEIL, ROUND, SQRT, TO_REAL, TO_WHOLE ->
                             isReal
                                     ? b -> RealLoops.convert(operation, left.of(b), out, b)
                                     : b -> WholeLoops.convert(operation, left.of(b), out, b);
@@ -163,7 +163,7 @@ final class ExprCompiler {
 
     private static boolean canTake(Operation operation, boolean isReal) {
         return switch (operation) {
-            case FLOOR, CEIL, ROUND, TO_WHOLE -> isReal;
+            case FLOOR, CEIL, ROUND, SQRT, TO_WHOLE -> isReal;
             case TO_REAL, AND, OR, NOT, IF -> !isReal;
             case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER, ABS, LESS, EQUAL, IS_NULL -> true;
         };
@@ -171,7 +171,7 @@ final class ExprCompiler {
 
     private static boolean givesReals(Operation operation, boolean takesReals) {
         return switch (operation) {
-            case TO_REAL, FLOOR, CEIL, ROUND -> true;
+            case TO_REAL, FLOOR, CEIL, ROUND, SQRT -> true;
             case TO_WHOLE, LESS, EQUAL, AND, OR, NOT, IS_NULL -> false;
             case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER, ABS, IF -> takesReals;
         };

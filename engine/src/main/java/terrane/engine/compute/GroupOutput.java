@@ -34,16 +34,15 @@ final class GroupOutput implements PieceOutput {
     private static final int NULLS = 2;
     private static final int VALUES = 3;
 
-    private final List<CompiledExpr> tagKeys;
     private final List<CompiledExpr> rowKeys;
     private final Optional<TimeSpans> spans;
     private final CompiledExpr times;
     private final List<PartialStates> partials;
     private final RowCollector rows;
     private final long groupsMax;
-    private final KeyTable tagGroups;
+    private final TagGroups tagGroups;
     private final KeyTable groups;
-    private final long[] tags;
+
     private final long[] key;
     private final RowVector[] values;
 
@@ -67,7 +66,6 @@ final class GroupOutput implements PieceOutput {
             int rowBytes) {
         var keys =
                 shape.keys().stream().collect(Collectors.partitioningBy(compiler::readsOnlyTags));
-        this.tagKeys = keys.getOrDefault(true, List.of()).stream().map(compiler::compile).toList();
         this.rowKeys = keys.getOrDefault(false, List.of()).stream().map(compiler::compile).toList();
         this.spans = shape.spans();
         ExprCompiler.check(
@@ -78,9 +76,9 @@ final class GroupOutput implements PieceOutput {
                 shape.partials().stream().map(each -> PartialStates.of(each, compiler)).toList();
         this.rows = rows;
         this.groupsMax = PieceWorker.BYTES_MAX / (rowBytes + 32L * (1 + partials.size()));
-        this.tags = new long[1 + tagKeys.size()];
+
         this.key = new long[VALUES + rowKeys.size()];
-        this.tagGroups = new KeyTable(tags.length);
+        this.tagGroups = new TagGroups(keys.getOrDefault(true, List.of()), compiler, groupsMax);
         this.groups = new KeyTable(key.length);
         this.values = new RowVector[rowKeys.size()];
     }
@@ -88,16 +86,7 @@ final class GroupOutput implements PieceOutput {
     /// Also finds the number of the series' tags, for the blocks that follow.
     @Override
     public boolean wants(RowBlock series) throws IOException {
-        tags[0] = 0;
-        for (int i = 0; i < tagKeys.size(); i++) {
-            var tag = tagKeys.get(i).of(series);
-            tags[0] |= tag.isNull(0) ? 1L << i : 0;
-            tags[1 + i] = tag.isNull(0) ? 0 : tag.bits(0);
-        }
-        key[0] = tagGroups.number(tags);
-        if (tagGroups.size() > groupsMax) {
-            throw PieceWorker.tooLarge("groups");
-        }
+        key[0] = tagGroups.of(series);
         // DISTINCT of tags needs one row of each group.
         return !partials.isEmpty()
                 || !rowKeys.isEmpty()

@@ -30,6 +30,10 @@ final class PartialStates {
     private long @Nullable [] counted;
     private final long[] mask = new long[RowBlock.ROWS_MAX];
     private final double[] gathered;
+    private final double[] gatheredCompanions;
+
+    /// Whether both operands are the same.
+    private final boolean isSingle;
 
     /// By group: how many values it has. For AT_MIN and AT_MAX, 1 if its value is null and else 2.
     private long[] counts = new long[0];
@@ -37,21 +41,28 @@ final class PartialStates {
     /// By group: an integer, or the bits of a double. The mean for SPREAD.
     private long[] results = new long[0];
 
-    /// By group: the sort key of an extreme, or the bits of the squared deviations.
+    /// By group: the sort key of an extreme, or the bits of the products of deviations.
     private long[] seconds = new long[0];
 
+    /// By group: the bits of the second mean of a SPREAD.
+    private long[] thirds = new long[0];
+
     private PartialStates(Reduction reduction, CompiledExpr first, CompiledExpr last) {
+        this.isSingle = first.equals(last);
         this.reduction = reduction;
         this.first = first;
         this.last = last;
         this.gathered = new double[first.isReal() ? RowBlock.ROWS_MAX : 0];
+        this.gatheredCompanions = new double[reduction == Reduction.SPREAD ? RowBlock.ROWS_MAX : 0];
     }
 
     static PartialStates of(PieceRequest.Partial partial, ExprCompiler compiler) {
         var reduction = partial.reduction();
-        var operands = partial.operands().stream().map(compiler::compile).toList();
-        ExprCompiler.check(operands.size() == (isAt(reduction) ? 2 : 1), partial);
-        ExprCompiler.check(reduction != Reduction.SPREAD || operands.getFirst().isReal(), partial);
+        boolean isSpread = reduction == Reduction.SPREAD;
+        ExprCompiler.check(
+                partial.operands().size() == (isAt(reduction) || isSpread ? 2 : 1), partial);
+        var operands = partial.operands().stream().distinct().map(compiler::compile).toList();
+        ExprCompiler.check(!isSpread || operands.stream().allMatch(CompiledExpr::isReal), partial);
         return new PartialStates(reduction, operands.getFirst(), operands.getLast());
     }
 
@@ -60,6 +71,7 @@ final class PartialStates {
     }
 
     void resize(int groups) {
+        thirds = reduction == Reduction.SPREAD ? Arrays.copyOf(thirds, groups) : thirds;
         counts = Arrays.copyOf(counts, groups);
         results = reduction == Reduction.COUNT ? counts : Arrays.copyOf(results, groups);
         seconds =
@@ -71,7 +83,7 @@ final class PartialStates {
     /// Computes the operands for the calls that follow.
     void load(RowBlock block, long @Nullable [] passed) throws IOException {
         values = first.of(block);
-        companions = isAt(reduction) ? last.of(block) : values;
+        companions = isSingle ? values : last.of(block);
         long[] valid = values.validity();
         if (valid == null || passed == null) {
             counted = valid == null ? passed : valid;
@@ -97,20 +109,13 @@ final class PartialStates {
                             group,
                             count == to - from
                                     ? Sums.of(values.doubles(), from, to)
-                                    : Sums.of(gather(from, to), 0, count),
+                                    : Sums.of(gather(values, from, to, gathered), 0, count),
                             count);
                 } else {
                     addSum(group, wholeSum(from, to, count), count);
                 }
             }
-            case SPREAD -> {
-                boolean isAll = count == to - from;
-                addSpread(
-                        group,
-                        isAll ? values.doubles() : gather(from, to),
-                        isAll ? from : 0,
-                        count);
-            }
+            case SPREAD -> addSpread(group, from, to, count);
             case MIN, MAX, AT_MIN, AT_MAX -> addExtreme(group, from, to, count);
         }
     }
@@ -135,7 +140,7 @@ final class PartialStates {
 
     private void addRow(int group, int row) {
         if (reduction == Reduction.SPREAD) {
-            merge(group, 1, values.doubles()[row], 0);
+            merge(group, 1, values.doubles()[row], companions.doubles()[row], 0);
         } else if (reduction != Reduction.SUM) {
             offer(group, values.sortKey(row), companions.bits(row), companions.isNull(row));
         } else if (values.isReal()) {
@@ -172,37 +177,52 @@ final class PartialStates {
     }
 
     /// The doubles that count, from place 0 on.
-    private double[] gather(int from, int to) {
+    private double[] gather(RowVector source, int from, int to, double[] into) {
         long[] counting = Objects.requireNonNull(counted);
-        double[] all = values.doubles();
+        double[] all = source.doubles();
         int count = 0;
         for (int i = from; i < to; i++) {
-            gathered[count] = all[i];
+            into[count] = all[i];
             count += (int) counting[i];
         }
-        return gathered;
+        return into;
     }
 
-    /// Equal values have exactly themselves as their mean, and no deviation.
-    private void addSpread(int group, double[] some, int from, int count) {
-        double mean = some[from] + Sums.ofDeviations(some, from, from + count, some[from]) / count;
-        merge(group, count, mean, Sums.ofSquaredDeviations(some, from, from + count, mean));
+    private void addSpread(int group, int from, int to, int count) {
+        boolean isAll = count == to - from;
+        int begin = isAll ? from : 0;
+        double[] xs = isAll ? values.doubles() : gather(values, from, to, gathered);
+        double[] ys =
+                isSingle
+                        ? xs
+                        : isAll
+                                ? companions.doubles()
+                                : gather(companions, from, to, gatheredCompanions);
+        double x = mean(xs, begin, count);
+        double y = isSingle ? x : mean(ys, begin, count);
+        merge(group, count, x, y, Sums.ofProducts(xs, x, ys, y, begin, begin + count));
     }
 
-    /// Chan, Golub and LeVeque's formula for the squared deviations of two sets.
-    private void merge(int group, long count, double mean, double squares) {
+    /// Equal values have exactly themselves as their mean.
+    private static double mean(double[] some, int from, int count) {
+        return some[from] + Sums.ofDeviations(some, from, from + count, some[from]) / count;
+    }
+
+    /// Chan, Golub and LeVeque's formula for the deviations of two sets.
+    private void merge(int group, long count, double meanX, double meanY, double products) {
         double known = (double) counts[group];
         double share = count / (known + count);
-        double before = Double.longBitsToDouble(results[group]);
-        double distance = mean - before;
+        double x = Double.longBitsToDouble(results[group]);
+        double y = Double.longBitsToDouble(thirds[group]);
         double sum =
                 Double.longBitsToDouble(seconds[group])
-                        + squares
-                        + known * share * distance * distance;
+                        + products
+                        + known * share * (meanX - x) * (meanY - y);
         if (!Double.isFinite(sum)) {
             throw new ArithmeticException("a variance is out of range");
         }
-        results[group] = Double.doubleToRawLongBits(before + share * distance);
+        results[group] = Double.doubleToRawLongBits(x + share * (meanX - x));
+        thirds[group] = Double.doubleToRawLongBits(y + share * (meanY - y));
         seconds[group] = Double.doubleToRawLongBits(sum);
         counts[group] += count;
     }
@@ -263,7 +283,8 @@ final class PartialStates {
         return switch (reduction) {
             case COUNT -> List.of(numbers);
             case SUM -> List.of(column(results, 1));
-            case SPREAD -> List.of(numbers, column(results, 1), column(seconds, 1));
+            case SPREAD ->
+                    List.of(numbers, column(results, 1), column(thirds, 1), column(seconds, 1));
             case MIN, MAX, AT_MIN, AT_MAX -> List.of(column(results, 2));
         };
     }

@@ -56,7 +56,10 @@ public final class PieceWorker {
                 switch (request.shape()) {
                     case Shape.Grouped shape ->
                             new GroupOutput(shape, compiler, rows, rowBytes(columns));
-                    case Shape.Top shape -> new TopOutput(shape, compiler, rows, rowBytes(columns));
+                    case Shape.TopOfGroups(var tagIds, var top) ->
+                            new TopOutput(tagIds, top, compiler, rows, rowBytes(columns));
+                    case Shape.Top shape ->
+                            new TopOutput(List.of(), shape, compiler, rows, rowBytes(columns));
                     case Shape.Filtered _ ->
                             new FilteredOutput(
                                     series, request.rows().limit(), rows, rowBytes(columns));

@@ -61,6 +61,7 @@ final class RealLoops {
                         case ABS -> Math.abs(from[i]);
                         case FLOOR -> Math.floor(from[i]);
                         case CEIL -> Math.ceil(from[i]);
+                        case SQRT -> Math.sqrt(from[i]);
                         case ROUND -> round(from[i]);
                         default -> throw new IllegalArgumentException(operation.name());
                     };

@@ -55,25 +55,22 @@ final class Sums {
         return (a + b) + (c + d);
     }
 
-    static double ofSquaredDeviations(double[] values, int from, int to, double origin) {
+    /// Of the deviations of two arrays from an origin each.
+    static double ofProducts(double[] xs, double x, double[] ys, double y, int from, int to) {
         double a = 0;
         double b = 0;
         double c = 0;
         double d = 0;
         int i = from;
         for (; i < to - 3; i += 4) {
-            a += square(values[i] - origin);
-            b += square(values[i + 1] - origin);
-            c += square(values[i + 2] - origin);
-            d += square(values[i + 3] - origin);
+            a += (xs[i] - x) * (ys[i] - y);
+            b += (xs[i + 1] - x) * (ys[i + 1] - y);
+            c += (xs[i + 2] - x) * (ys[i + 2] - y);
+            d += (xs[i + 3] - x) * (ys[i + 3] - y);
         }
         for (; i < to; i++) {
-            a += square(values[i] - origin);
+            a += (xs[i] - x) * (ys[i] - y);
         }
         return (a + b) + (c + d);
-    }
-
-    private static double square(double value) {
-        return value * value;
     }
 }

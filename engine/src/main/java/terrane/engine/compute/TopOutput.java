@@ -17,10 +17,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 
-/// Keeps the first rows of an order. The last of them is a threshold: a block whose bounds cannot
-/// beat it is not read, and the other columns are read only for rows that have beaten it.
+/// Keeps the first rows of an order, of each group of series. The last of them is a threshold: a
+/// block whose bounds cannot beat it is not read, and the other columns are read only for rows that
+/// have beaten it.
 final class TopOutput implements PieceOutput {
     private static final byte[] NO_TEXT = new byte[0];
+
+    private static final int CANDIDATE_BYTES = 256;
 
     private final List<Key> keys;
     private final int limit;
@@ -30,8 +33,16 @@ final class TopOutput implements PieceOutput {
     /// Whether later rows of a run tend to be the better ones.
     private final boolean isBackward;
 
-    /// The last one of the order comes first.
-    private final PriorityQueue<Candidate> best = new PriorityQueue<>((a, b) -> compare(b, a));
+    private final TagGroups groups;
+
+    /// By group. In each, the last row of the order comes first.
+    private final List<PriorityQueue<Candidate>> heaps = new ArrayList<>();
+
+    /// That of the series at hand.
+    private PriorityQueue<Candidate> best = newHeap();
+
+    /// In all heaps.
+    private int keptCount;
 
     private final List<Candidate> entered = new ArrayList<>();
     private Candidate next;
@@ -66,10 +77,17 @@ final class TopOutput implements PieceOutput {
     }
 
     TopOutput(
-            PieceRequest.Shape.Top shape, ExprCompiler compiler, RowCollector rows, int rowBytes) {
-        if (2L * shape.count() * rowBytes > PieceWorker.BYTES_MAX) {
-            throw PieceWorker.tooLarge("rows");
-        }
+            List<Integer> tagIds,
+            PieceRequest.Shape.Top shape,
+            ExprCompiler compiler,
+            RowCollector rows,
+            int rowBytes) {
+        long groupsMax =
+                PieceWorker.BYTES_MAX
+                        / ((2L * rowBytes + CANDIDATE_BYTES) * Math.max(1, shape.count()));
+        this.groups =
+                new TagGroups(
+                        tagIds.stream().map(RowExpr.Stored::new).toList(), compiler, groupsMax);
         this.keys = shape.keys().stream().map(key -> key(key, compiler)).toList();
         this.limit = shape.count();
         this.rows = rows;
@@ -85,6 +103,10 @@ final class TopOutput implements PieceOutput {
             return new Key(key, Optional.empty(), tag, place);
         }
         return new Key(key, Optional.of(compiler.compile(key.value())), Optional.empty(), -1);
+    }
+
+    private PriorityQueue<Candidate> newHeap() {
+        return new PriorityQueue<>(1, (a, b) -> compare(b, a));
     }
 
     private boolean isTime(SortKey key) {
@@ -107,8 +129,18 @@ final class TopOutput implements PieceOutput {
     }
 
     @Override
+    public boolean wants(RowBlock series) throws IOException {
+        int group = groups.of(series);
+        if (group == heaps.size()) {
+            heaps.add(newHeap());
+        }
+        best = heaps.get(group);
+        return limit > 0;
+    }
+
+    @Override
     public boolean wants(TimeRange times) {
-        if (best.size() < limit) {
+        if (best.size() < limit || groups.hasKeys()) {
             return true;
         }
         return limit > 0
@@ -198,9 +230,11 @@ final class TopOutput implements PieceOutput {
                 return;
             }
             best.remove().row = -1;
+            keptCount--;
         }
         next.row = row;
         best.add(next);
+        keptCount++;
         entered.add(next);
         next = new Candidate(values.length);
     }
@@ -228,17 +262,19 @@ final class TopOutput implements PieceOutput {
         if (count > 0) {
             rows.add(block.run(), places, count);
         }
-        if (rows.count() > 2 * limit + RowBlock.ROWS_MAX) {
+        if (rows.count() > 2 * keptCount + RowBlock.ROWS_MAX) {
             forgetBeaten();
         }
     }
 
     private void forgetBeaten() {
-        int[] order = new int[best.size()];
+        int[] order = new int[keptCount];
         int count = 0;
-        for (var candidate : best) {
-            order[count] = candidate.row;
-            candidate.row = count++;
+        for (var heap : heaps) {
+            for (var candidate : heap) {
+                order[count] = candidate.row;
+                candidate.row = count++;
+            }
         }
         rows.keep(order);
     }

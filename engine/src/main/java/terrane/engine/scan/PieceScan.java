@@ -90,7 +90,11 @@ final class PieceScan {
             }
         }
         direct.end();
-        if (request.shape() instanceof PieceRequest.Shape.Top(var keys, int _)
+        var shape =
+                request.shape() instanceof PieceRequest.Shape.TopOfGroups each
+                        ? each.top()
+                        : request.shape();
+        if (shape instanceof PieceRequest.Shape.Top(var keys, int _)
                 && keys.stream().findFirst().filter(key -> key.isDescending()).isPresent()) {
             tasks.sort(Comparator.comparingLong((Task task) -> task.times().to()).reversed());
         } else {

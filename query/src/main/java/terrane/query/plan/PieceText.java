@@ -19,18 +19,9 @@ public record PieceText(CutSelect.Piece piece) {
         String shape =
                 switch (request.shape()) {
                     case Shape.Grouped grouped -> groups(grouped);
-                    case Shape.Top(var keys, int count) ->
-                            "the first %d rows%s"
-                                    .formatted(
-                                            count,
-                                            list(
-                                                    " by ",
-                                                    keys.stream()
-                                                            .map(key ->
-                                                                    text(key.value())
-                                                                            + (key.isDescending()
-                                                                                    ? " DESC"
-                                                                                    : ""))));
+                    case Shape.Top top -> top(top);
+                    case Shape.TopOfGroups(var tagIds, var top) ->
+                            top(top) + list(" for each ", tagIds.stream().map(this::name));
                     case Shape.Filtered _ -> "rows";
                 };
         var filters =
@@ -43,6 +34,13 @@ public record PieceText(CutSelect.Piece piece) {
                         filters.isEmpty() ? "" : " where " + filters);
     }
 
+    private String top(Shape.Top top) {
+        var keys =
+                top.keys().stream()
+                        .map(key -> text(key.value()) + (key.isDescending() ? " DESC" : ""));
+        return "the first %d rows%s".formatted(top.count(), list(" by ", keys));
+    }
+
     private String groups(Shape.Grouped shape) {
         long units = piece.table().schema().timeIndex().type().unitsPerSecond();
         var spans =
@@ -53,7 +51,10 @@ public record PieceText(CutSelect.Piece piece) {
                                         + length.toString().substring(2).toLowerCase(Locale.ROOT));
         var partials =
                 shape.partials().stream()
-                        .map(each -> call(each.reduction().name(), each.operands()));
+                        .map(each ->
+                                call(
+                                        each.reduction().name(),
+                                        each.operands().stream().distinct().toList()));
         return "groups"
                 + list(" by ", Stream.concat(shape.keys().stream().map(this::text), spans))
                 + list(" with ", partials);
@@ -104,7 +105,8 @@ public record PieceText(CutSelect.Piece piece) {
             case LESS -> Optional.of("<");
             case EQUAL -> Optional.of("=");
             case AND, OR -> Optional.of(operation.name());
-            case ABS, FLOOR, CEIL, ROUND, TO_REAL, TO_WHOLE, NOT, IS_NULL, IF -> Optional.empty();
+            case ABS, FLOOR, CEIL, ROUND, SQRT, TO_REAL, TO_WHOLE, NOT, IS_NULL, IF ->
+                    Optional.empty();
         };
     }
 

@@ -54,8 +54,9 @@ final class PieceCodec {
                                 constant(o, p.reduction())
                                         .list(p.operands(), PieceCodec::expression));
             }
-            case Shape.Top(var keys, int count) ->
-                    out.u8(2).list(keys, PieceCodec::sortKey).varint(count);
+            case Shape.Top top -> top(out.u8(2), top);
+            case Shape.TopOfGroups(var tagIds, var top) ->
+                    top(out.u8(4).list(tagIds, (o, id) -> o.varint(id)), top);
             case Shape.Filtered _ -> out.u8(3);
         }
     }
@@ -75,13 +76,20 @@ final class PieceCodec {
                                     new Partial(
                                             constant(p, PieceRequest.Reduction.values()),
                                             expressions(p, 0))));
-            case 2 ->
-                    new Shape.Top(
-                            in.list(k -> new SortKey(expression(k, 0), k.bool(), k.bool())),
-                            in.varint32());
+            case 2 -> top(in);
             case 3 -> new Shape.Filtered();
+            case 4 -> new Shape.TopOfGroups(in.list(ByteReader::varint32), top(in));
             default -> throw in.corrupt("unknown shape " + tag);
         };
+    }
+
+    private static void top(ByteWriter out, Shape.Top top) {
+        out.list(top.keys(), PieceCodec::sortKey).varint(top.count());
+    }
+
+    private static Shape.Top top(ByteReader in) {
+        return new Shape.Top(
+                in.list(k -> new SortKey(expression(k, 0), k.bool(), k.bool())), in.varint32());
     }
 
     private static void sortKey(ByteWriter out, SortKey key) {

@@ -22,7 +22,7 @@ class PieceCodecTest {
         assertThat(Arrays.toString(RowExpr.Operation.values()))
                 .startsWith(
                         "[ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER, ABS, FLOOR, CEIL, ROUND,"
-                                + " TO_REAL, TO_WHOLE, LESS, EQUAL, AND, OR, NOT, IS_NULL, IF");
+                            + " TO_REAL, TO_WHOLE, LESS, EQUAL, AND, OR, NOT, IS_NULL, IF, SQRT");
         assertThat(Arrays.toString(RowExpr.TextRelation.values()))
                 .startsWith("[EQUAL, LESS, GREATER, LIKE, HAS_TERM");
         assertThat(Arrays.toString(PieceRequest.Reduction.values()))

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Divides the aggregates of one SELECT into partial ones of the scan, and expressions by which
@@ -150,8 +151,7 @@ final class AggregateCut {
                         "CAST(coalesce(sum(%s), 0) AS BIGINT)"
                                 .formatted(count(new RowExpr.WholeValue(1)));
                 case "count:1" -> count(all.getFirst());
-                case "sum:1", "count_if:1", "countif:1" ->
-                        result().restored("sum(%s)".formatted(sum(all.getFirst())));
+                case "sum:1", "count_if:1", "countif:1" -> result().restored(sum(all.getFirst()));
                 case "avg:1", "mean:1" -> average(all.getFirst());
                 case "min:1", "max:1" -> extreme(all.getFirst());
                 case "var_samp:1", "variance:1" -> variance(all.getFirst(), 1);
@@ -159,6 +159,15 @@ final class AggregateCut {
                 case "stddev:1", "stddev_samp:1" ->
                         "sqrt(%s)".formatted(variance(all.getFirst(), 1));
                 case "stddev_pop:1" -> "sqrt(%s)".formatted(variance(all.getFirst(), 0));
+                case "covar_pop:2" -> covariance(0, 1, 0);
+                case "covar_samp:2" -> covariance(0, 1, 1);
+                case "regr_slope:2" -> covariance(0, 1, 0) + " / " + covariance(1, 1, 0);
+                case "corr:2" ->
+                        "%s / (sqrt(%s) * sqrt(%s))"
+                                .formatted(
+                                        covariance(0, 1, 0),
+                                        covariance(0, 0, 0),
+                                        covariance(1, 1, 0));
                 case "median:1" -> quantile(written.argument(0), Expr.ofNumber("0.5"));
                 case "quantile_cont:2" -> quantile(written.argument(0), all.getLast());
                 case "arg_min:2", "argmin:2", "min_by:2" -> at(true, all.getLast(), false);
@@ -262,7 +271,9 @@ final class AggregateCut {
         private String sum(Expr value) {
             var type = builder.type(value);
             unless(type.isNumber() || type.equals(ScanType.BOOLEAN), "the scan adds only numbers");
-            return partial(Reduction.SUM, builder.build(value), type);
+            return isWeighted(value)
+                    ? weightedSum()
+                    : "sum(%s)".formatted(partial(Reduction.SUM, builder.build(value), type));
         }
 
         private String average(Expr value) {
@@ -270,11 +281,7 @@ final class AggregateCut {
             unless(
                     type.isNumber() && result().equals(ScanType.DOUBLE),
                     "the scan averages only numbers");
-            return "sum(%s)::DOUBLE / (sum(%s)::DOUBLE * 1e%d)"
-                    .formatted(
-                            sum(value),
-                            partial(Reduction.COUNT, builder.build(value), type),
-                            type.scale());
+            return "%s::DOUBLE / (%s * 1e%d)".formatted(sum(value), count(value), type.scale());
         }
 
         private String extreme(Expr value) {
@@ -287,25 +294,59 @@ final class AggregateCut {
                                     partial(reduction, builder.build(value), type)));
         }
 
-        /// @param less than the number of values, by which the squared deviations are divided
         private String variance(Expr value, int less) {
+            return covariance(value, value, List.of(value), less);
+        }
+
+        /// @param present the values that a row must have
+        /// @param less than the number of rows, by which the products of deviations are divided
+        private String covariance(Expr x, Expr y, List<Expr> present, int less) {
             unless(
-                    builder.type(value).isNumber(),
-                    "the scan computes the variance only of numbers");
-            var columns = List.of(ColumnType.INT64, ColumnType.FLOAT64, ColumnType.FLOAT64);
-            int first =
+                    present.stream().allMatch(each -> builder.type(each).isNumber()),
+                    "the scan computes variances only of numbers");
+            var first = builder.build(x, ScanType.DOUBLE);
+            for (var other : present.stream().filter(each -> !each.equals(x)).toList()) {
+                var isAbsent = Operation.IS_NULL.of(builder.build(other));
+                first = Operation.IF.of(isAbsent, new RowExpr.NullValue(true), first);
+            }
+            var columns =
+                    List.of(
+                            ColumnType.INT64,
+                            ColumnType.FLOAT64,
+                            ColumnType.FLOAT64,
+                            ColumnType.FLOAT64);
+            int at =
                     partial(
                             Reduction.SPREAD,
                             true,
-                            builder.build(value, ScanType.DOUBLE),
-                            List.of(),
+                            first,
+                            List.of(builder.build(y, ScanType.DOUBLE)),
                             columns);
-            return "__variance(list([%1$s::DOUBLE, %2$s, %3$s]) FILTER (%1$s > 0), %4$d)"
+            var names =
+                    IntStream.range(at, at + columns.size()).mapToObj(CutSelect::partName).toList();
+            return "__covariance(list([%s]) FILTER (%s > 0), %d)"
+                    .formatted(String.join(", ", names), names.getFirst(), less);
+        }
+
+        /// Of the call's arguments at two places, in the rows that have both arguments.
+        private String covariance(int x, int y, int less) {
+            return covariance(call.argument(x), call.argument(y), call.arguments(), less);
+        }
+
+        /// For a value that the scan does not compute: it counts the rows that have each.
+        private String weightedSum() {
+            keep(written.argument(0));
+            boolean isReal = builder.type(call.argument(0)).isReal();
+            return "sum(%s::%s * %s)"
                     .formatted(
-                            CutSelect.partName(first),
-                            CutSelect.partName(first + 1),
-                            CutSelect.partName(first + 2),
-                            less);
+                            VALUE,
+                            isReal ? "DOUBLE" : "HUGEINT",
+                            "nullif(%s, 0)".formatted(count(new RowExpr.WholeValue(1))));
+        }
+
+        private boolean isWeighted(Expr value) {
+            var type = builder.type(value);
+            return (type.isReal() || type.sql().isInteger()) && !canCompute(value);
         }
 
         /// Exact: the scan counts each value.

@@ -37,11 +37,16 @@ final class GroupingCut {
 
     /// Whether a SELECT makes one row of several.
     static boolean isGrouping(QueryNode select, FunctionKinds functions) {
-        return select.hasGroups() || hasAggregates(select, functions);
+        return select.hasGroups() || isAggregating(select, functions);
     }
 
-    private static boolean hasAggregates(QueryNode select, FunctionKinds functions) {
-        return Trees.results(select).stream().anyMatch(each -> Trees.hasAggregate(each, functions));
+    /// Whether it does so by more than DISTINCT.
+    static boolean isAggregating(QueryNode select, FunctionKinds functions) {
+        return select.isGroupedByAll()
+                || Stream.of("group_expressions", "group_sets", "having")
+                        .anyMatch(select.node()::has)
+                || Trees.results(select).stream()
+                        .anyMatch(each -> Trees.hasAggregate(each, functions));
     }
 
     /// @throws OtherQueryException if the scan cannot make such groups
@@ -53,10 +58,7 @@ final class GroupingCut {
         var filter = new ScanFilter(relation, source.conditions(), scope, builder);
         filter.others().forEach(keys::require);
         source.joinKeys(scope).forEach(keys::require);
-        if (hasAggregates(select, scope.functions())
-                || select.isGroupedByAll()
-                || Stream.of("group_expressions", "group_sets", "having")
-                        .anyMatch(select.node()::has)) {
+        if (isAggregating(select, scope.functions())) {
             cutGroups();
         } else {
             cutDistinct();

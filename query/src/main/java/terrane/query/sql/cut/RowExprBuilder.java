@@ -173,6 +173,13 @@ final class RowExprBuilder {
                             conditions.equal(arguments.getFirst(), arguments.getLast()),
                             new RowExpr.NullValue(type.isReal()),
                             build(arguments.getFirst(), type));
+            case "pow:2", "power:2", "^:2", "**:2" -> {
+                unless(
+                        arguments.getLast().digits().equals(Optional.of("2")),
+                        "the scan computes no power but the square");
+                var base = build(arguments.getFirst(), ScanType.DOUBLE);
+                yield Operation.MULTIPLY.of(base, base);
+            }
             case "epoch_ns:1" -> build(arguments.getFirst(), ScanType.of(SqlType.NANOS));
             case "epoch_us:1" -> build(arguments.getFirst(), ScanType.of(SqlType.MICROS));
             case "epoch_ms:1" -> build(arguments.getFirst(), ScanType.of(SqlType.MILLIS));
@@ -201,6 +208,7 @@ final class RowExprBuilder {
                     case "abs:1" -> Operation.ABS;
                     case "floor:1" -> isDouble ? Operation.FLOOR : null;
                     case "ceil:1", "ceiling:1" -> isDouble ? Operation.CEIL : null;
+                    case "sqrt:1" -> isDouble ? Operation.SQRT : null;
                     case "round:1" -> isDouble ? Operation.ROUND : null;
                     default -> null;
                 };

@@ -7,6 +7,7 @@ import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.PieceRequest.SortKey;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
+import terrane.core.table.Column;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.ConstantEvaluator;
 import terrane.query.sql.analyze.PredicatePushdown;
@@ -44,10 +45,8 @@ final class RowsCut {
         var relation = source.relation();
         var filter = new ScanFilter(relation, source.conditions(), scope, builder);
         var reasons = new ArrayList<>(noGroups.or(filter::reason).stream().toList());
-        var top =
-                reasons.isEmpty()
-                        ? builder.attempt(this::top, reasons::add)
-                        : Optional.<Shape>empty();
+        boolean mayHaveTop = filter.reason().isEmpty() && (noGroups.isEmpty() || isDistinctOn());
+        var top = mayHaveTop ? builder.attempt(this::top, reasons::add) : Optional.<Shape>empty();
         return new Cut(
                 relation.scan(),
                 relation.mention(),
@@ -84,12 +83,29 @@ final class RowsCut {
 
     private Shape top() {
         unless(!source.isJoined(), "a join needs its rows");
-        unless(!select.node().has("qualify"), "QUALIFY needs all rows");
+        var window = RowNumbers.onlyWindow(select);
         Trees.results(select).stream()
                 .filter(each -> !each.isPlainStar())
                 .flatMap(Trees::parts)
-                .filter(part -> !part.is(Kind.SUBQUERY))
+                .filter(part -> !part.is(Kind.SUBQUERY) && window.filter(part::isAt).isEmpty())
                 .forEach(scope::checkPart);
+        if (window.isPresent()) {
+            return numbered(window.get());
+        }
+        unless(!select.node().has("qualify"), "QUALIFY needs all rows");
+        var orders =
+                Trees.modifier(select, "ORDER_MODIFIER").stream()
+                        .flatMap(each -> each.path("orders").valueStream());
+        var keys =
+                orders.map(order -> key(order, named(Expr.of(order.path("expression"))))).toList();
+        if (isDistinctOn()) {
+            var targets =
+                    Trees.modifier(select, "DISTINCT_MODIFIER")
+                            .orElseThrow()
+                            .path("distinct_on_targets");
+            return ofGroups(
+                    targets.valueStream().map(each -> named(Expr.of(each))).toList(), keys, 1);
+        }
         var limit = Trees.modifier(select, "LIMIT_MODIFIER").filter(PredicatePushdown::isLimit);
         var count =
                 limit.flatMap(each ->
@@ -101,21 +117,69 @@ final class RowsCut {
                                                         : Optional.of(0L))
                                                 .map(offset -> offset + rows)));
         unless(count.isPresent(), "it needs all of its rows");
-        unless(count.orElseThrow() <= LIMIT_MAX, "its LIMIT is above " + LIMIT_MAX);
-        var orders =
-                Trees.modifier(select, "ORDER_MODIFIER").stream()
-                        .flatMap(each -> each.path("orders").valueStream());
-        return new Shape.Top(orders.map(this::key).toList(), count.orElseThrow().intValue());
+        return ofGroups(List.of(), keys, count.orElseThrow());
     }
 
-    /// As in PostgreSQL, a null is greater than every value.
-    private SortKey key(JsonNode order) {
-        var written = Expr.of(order.path("expression"));
+    private boolean isDistinctOn() {
+        return Trees.modifier(select, "DISTINCT_MODIFIER")
+                        .filter(each -> each.has("distinct_on_targets"))
+                        .isPresent()
+                && !GroupingCut.isAggregating(select, scope.functions());
+    }
+
+    private Shape numbered(Expr window) {
+        var bound = RowNumbers.bound(window, source);
+        unless(bound.isPresent(), "row_number needs all rows");
+        var partitions =
+                window.node()
+                        .path("partitions")
+                        .valueStream()
+                        .map(each -> source.resolve(Expr.of(each)));
+        var keys =
+                window.node()
+                        .path("orders")
+                        .valueStream()
+                        .map(order ->
+                                key(order, source.resolve(Expr.of(order.path("expression")))));
+        return ofGroups(partitions.toList(), keys.toList(), bound.orElseThrow());
+    }
+
+    /// @param groups resolved. The scan's groups may be finer
+    private Shape ofGroups(List<Expr> groups, List<SortKey> keys, long count) {
+        unless(count <= LIMIT_MAX, "it keeps more than %d rows".formatted(LIMIT_MAX));
+        groups.forEach(scope::checkPure);
+        var tags =
+                groups.stream()
+                        .flatMap(each -> source.relation().storedIn(each).stream())
+                        .distinct()
+                        .toList();
+        unless(
+                tags.stream().allMatch(tag -> tag.semantic() == Column.Semantic.TAG),
+                "it keeps the first rows for each value of a field or time");
+        // A tag has one value in a group, and the first key should decide about most rows.
+        var ids = tags.stream().map(Column::id).toList();
+        var top =
+                new Shape.Top(
+                        keys.stream()
+                                .filter(key ->
+                                        !(key.value() instanceof RowExpr.Stored(int id)
+                                                && ids.contains(id)))
+                                .toList(),
+                        (int) count);
+        return ids.isEmpty() ? top : new Shape.TopOfGroups(ids, top);
+    }
+
+    /// Resolves a part of ORDER BY or DISTINCT ON, where an alias hides a column.
+    private Expr named(Expr written) {
         var item = Trees.itemAt(select, written).or(() -> Trees.itemCalled(select, written));
         unless(
                 item.isPresent() || Trees.parts(written).noneMatch(this::hasTwoMeanings),
                 "it sorts by a name that means two things");
-        var value = source.resolve(item.orElse(written));
+        return source.resolve(item.orElse(written));
+    }
+
+    /// As in PostgreSQL, a null is greater than every value.
+    private SortKey key(JsonNode order, Expr value) {
         unless(!source.relation().storedIn(value).isEmpty(), "it sorts by no column");
         var text = source.relation().stored(value).filter(column -> column.type().isText());
         boolean isDescending = Trees.isDescending(order);

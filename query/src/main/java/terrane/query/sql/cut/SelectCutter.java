@@ -60,7 +60,7 @@ public final class SelectCutter {
         unless(!QueryNode.hasParameters(tree), "it has parameters");
         unless(tree.findValue("cte_name") == null, "it is recursive");
         var root = QueryNode.root(tree);
-        inline(root.node(), CommonTables.NONE);
+        inline(root.node(), CommonTables.NONE, tree);
         cutQuery(root, newScope());
         unless(!pieces.isEmpty(), "it reads no table");
         unless(
@@ -80,12 +80,13 @@ public final class SelectCutter {
                 || !request.rows().times().equals(TimeRange.ALL);
     }
 
-    /// Puts each common table expression that is a [FlatRelation] where it is read.
-    private void inline(JsonNode part, CommonTables outer) {
+    /// Puts common table expressions where they are read, if the SELECT there can narrow their
+    /// scan.
+    private void inline(JsonNode part, CommonTables outer, JsonNode statement) {
         var visible = outer;
         if (part.has("cte_map")) {
             for (var entry : CommonTables.of(QueryNode.of(part))) {
-                inline(CommonTables.query(entry).node(), visible);
+                inline(CommonTables.query(entry).node(), visible, statement);
                 visible = visible.with(entry);
             }
         } else if (isTable(part)) {
@@ -93,16 +94,40 @@ public final class SelectCutter {
             outer.find(table)
                     .filter(entry -> !entry.path("value").has("aliases"))
                     .map(entry -> CommonTables.query(entry).copy())
-                    .filter(query ->
-                            FlatRelation.of(RelationNode.subquery(query, "__query"), scans, binder)
-                                    .filter(FlatRelation::isClosed)
-                                    .isPresent())
+                    .filter(query -> canInline(query, table, statement))
                     .ifPresent(table::become);
             return;
         }
         for (var child : withoutCommonTables(part)) {
-            inline(child, visible);
+            inline(child, visible, statement);
         }
+    }
+
+    /// Two copies of one with row numbers could order equal rows differently.
+    private boolean canInline(QueryNode query, RelationNode reader, JsonNode statement) {
+        var flat = FlatRelation.of(RelationNode.subquery(query, "__query"), scans, binder);
+        if (flat.isPresent()
+                || RowNumbers.onlyWindow(query).isEmpty()
+                || query.kind() != QueryNode.Kind.SELECT_NODE) {
+            return flat.filter(FlatRelation::isClosed).isPresent();
+        }
+        String name = reader.path().getFirst();
+        return RelationNode.tablesWithin(statement).stream()
+                                .filter(each -> each.path().getLast().equalsIgnoreCase(name))
+                                .count()
+                        == 1
+                && QueryNode.within(query.node()).size() == 1
+                && FlatRelation.of(query.from(), scans, binder)
+                        .filter(table ->
+                                query.items().stream()
+                                        .noneMatch(each ->
+                                                table.hasForeignName(table.resolve(each, query))))
+                        .filter(table ->
+                                query.conditions().stream()
+                                        .noneMatch(each ->
+                                                table.hasForeignName(table.resolve(each, query))))
+                        .filter(_ -> !query.hasGroups() && query.modifiers().isEmpty())
+                        .isPresent();
     }
 
     private static boolean isTable(JsonNode part) {
@@ -131,6 +156,7 @@ public final class SelectCutter {
                                     && item.has(Expr.Kind.SUBQUERY)
                                     && !item.has(Expr.Kind.STAR))
                     .forEach(item -> item.nameAs(binder.heading(item)));
+            RowNumbers.noteBound(query);
             cutSelect(query, scopes.getLast());
         }
         var readers = new ArrayList<>(withoutCommonTables(query.node()));

@@ -82,6 +82,11 @@ final class Trees {
         return clause(select, "where_clause").flatMap(Trees::conjuncts).toList();
     }
 
+    /// As [#conjuncts], of QUALIFY.
+    static List<Expr> qualifiers(QueryNode select) {
+        return clause(select, "qualify").flatMap(Trees::conjuncts).toList();
+    }
+
     private static Stream<Expr> conjuncts(Expr condition) {
         return condition.isForm("CONJUNCTION_AND")
                 ? condition.operands().stream().flatMap(Trees::conjuncts)
