@@ -32,6 +32,9 @@ final class ConditionBuilder {
                     "contains",
                     "matches_term");
 
+    /// The scan compares a number with one after the other.
+    private static final int CHOICES_MAX = 64;
+
     private final RowExprBuilder values;
     private final FlatRelation relation;
     private final ScanConstants constants;
@@ -127,6 +130,7 @@ final class ConditionBuilder {
         if (column.isPresent()) {
             return test(column.get(), TextRelation.EQUAL, choices);
         }
+        unless(choices.size() <= CHOICES_MAX, "IN has too many numbers");
         var type = common(Stream.concat(Stream.of(value), choices.stream()).toList());
         var own = values.build(value, type);
         return join(

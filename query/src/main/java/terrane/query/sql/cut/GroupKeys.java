@@ -40,7 +40,6 @@ final class GroupKeys {
         scope.checkPure(expression);
         relation.storedIn(expression).forEach(column -> columnIds.add(column.id()));
         divide(expression);
-        unless(keys.size() <= KEYS_MAX, "it has too many keys");
     }
 
     private void divide(Expr expression) {
@@ -64,7 +63,7 @@ final class GroupKeys {
                 isFixed
                         ? builder.attempt(() -> builder.build(expression), _ -> {})
                         : Optional.<RowExpr>empty();
-        key.ifPresentOrElse(keys::add, () -> expression.operands().forEach(this::divide));
+        key.ifPresentOrElse(this::add, () -> expression.operands().forEach(this::divide));
     }
 
     boolean hasOnlyTags(Expr expression) {
@@ -76,8 +75,13 @@ final class GroupKeys {
         if (column.semantic() == Column.Semantic.TIMESTAMP) {
             add(TimeGrain.EXACT);
         } else {
-            keys.add(new RowExpr.Stored(column.id()));
+            add(new RowExpr.Stored(column.id()));
         }
+    }
+
+    private void add(RowExpr key) {
+        keys.add(key);
+        unless(keys.size() <= KEYS_MAX, "it has too many keys");
     }
 
     private void add(TimeGrain other) {

@@ -9,7 +9,10 @@ import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 
+import tools.jackson.databind.JsonNode;
+
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
@@ -26,6 +29,7 @@ final class RowExprBuilder {
     private final CutScope scope;
     private final ScanConstants constants;
     private final ConditionBuilder conditions;
+    private final IdentityHashMap<JsonNode, SqlType> types = new IdentityHashMap<>();
 
     RowExprBuilder(FlatRelation relation, CutScope scope) {
         this.relation = relation;
@@ -56,28 +60,32 @@ final class RowExprBuilder {
         if (stored.isPresent()) {
             return SqlType.of(stored.get().type());
         }
-        var types = new ArrayList<SqlType>();
-        return scope.binder().type(standIn(expression, types), types);
+        var known = types.get(expression.node());
+        if (known == null) {
+            known = expression.is(Kind.SUBQUERY) ? subqueryType(expression) : ask(expression);
+            types.put(expression.node(), known);
+        }
+        return known;
     }
 
-    private Expr standIn(Expr part, List<SqlType> types) {
-        Optional<SqlType> type = relation.stored(part).map(column -> SqlType.of(column.type()));
-        if (part.is(Kind.SUBQUERY)) {
-            type =
-                    part.isScalarSubquery()
-                            ? scope.typeAlone(part.subquery())
-                            : Optional.of(SqlType.BOOLEAN);
-            unless(type.isPresent(), "a subquery uses a column of the query around it");
-        }
-        if (type.isPresent()) {
-            types.add(type.get());
-            return Expr.column(List.of("a" + (types.size() - 1)));
-        }
-        if (part.is(Kind.CAST)
-                && part.child().text().isPresent()) { // the same question for each text
-            return part.withChild(Expr.ofText("")).shape(Trees::copy);
-        }
-        return part.shape(operand -> standIn(operand, types));
+    private SqlType subqueryType(Expr subquery) {
+        var type = scope.typeAlone(subquery.subquery());
+        unless(type.isPresent(), "a subquery uses a column of the query around it");
+        return subquery.isScalarSubquery() ? type.orElseThrow() : SqlType.BOOLEAN;
+    }
+
+    /// Columns stand in for all operands but literals, so that the binder has seen most questions.
+    private SqlType ask(Expr expression) {
+        var operands = new ArrayList<SqlType>();
+        var shape =
+                expression.shape(operand -> {
+                    if (operand.is(Kind.CONSTANT) && !expression.is(Kind.CAST)) {
+                        return Trees.copy(operand);
+                    }
+                    operands.add(operand.is(Kind.CONSTANT) ? SqlType.TEXT : sqlType(operand));
+                    return Expr.column(List.of("a" + (operands.size() - 1)));
+                });
+        return scope.binder().type(shape, operands);
     }
 
     ScanType type(Expr expression) {
