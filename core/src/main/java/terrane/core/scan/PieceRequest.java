@@ -81,6 +81,11 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
             return time < since ? time : Math.min(time, Long.MAX_VALUE - rest) + rest;
         }
 
+        /// Whether a later time lies in the whole span that follows the last time of another.
+        public boolean isInNext(long last, long time) {
+            return last >= since && last <= Long.MAX_VALUE - length && time <= last + length;
+        }
+
         private long age(long time) {
             long age = Math.floorMod(time, length) - phase;
             return age < 0 ? age + length : age;

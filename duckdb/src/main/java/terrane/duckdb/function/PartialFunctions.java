@@ -3,21 +3,18 @@ package terrane.duckdb.function;
 import static org.duckdb.DuckDBColumnType.DOUBLE;
 import static org.duckdb.DuckDBColumnType.VARCHAR;
 
-import com.google.common.base.CharMatcher;
-import com.google.common.base.Splitter;
-
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.DoubleStream;
 
 /// Combines what regions have computed of a variance or a percentile. As in [SketchFunctions], a
 /// list goes as text.
 public final class PartialFunctions {
-    private static final Splitter NUMBERS =
-            Splitter.on(CharMatcher.anyOf(", []")).omitEmptyStrings();
+    private static final int WHOLE_DIGITS_MAX = 18;
 
     private PartialFunctions() {}
 
@@ -29,7 +26,25 @@ public final class PartialFunctions {
     }
 
     private static double[] numbers(String list) {
-        return NUMBERS.splitToStream(list).mapToDouble(PartialFunctions::parse).toArray();
+        var numbers = DoubleStream.builder();
+        int from = 0;
+        boolean isWhole = true;
+        for (int at = 0; at < list.length(); at++) {
+            char next = list.charAt(at);
+            if (next != ',' && next != ' ' && next != '[' && next != ']') {
+                isWhole &= next >= '0' && next <= '9' && at - from < WHOLE_DIGITS_MAX;
+                continue;
+            }
+            if (at > from) {
+                numbers.add(
+                        isWhole
+                                ? (double) Long.parseLong(list, from, at, 10)
+                                : parse(list.substring(from, at)));
+            }
+            from = at + 1;
+            isWhole = true;
+        }
+        return numbers.build().toArray();
     }
 
     /// Reads a DOUBLE as DuckDB writes it.

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /// are stretches of a block, which are reduced at once. Only other keys need a look at each row.
 final class GroupOutput implements PieceOutput {
     /// If the spans of a block are shorter on average, its rows are grouped one by one.
-    private static final int STRETCH_ROWS_MIN = 4;
+    private static final int STRETCH_ROWS_MIN = 24;
 
     /// More groups than these must have so many rows on average, or they save nothing.
     private static final int GROUPS_MIN = 1 << 15;
@@ -165,19 +165,37 @@ final class GroupOutput implements PieceOutput {
             selected[count] = row;
             count += passed == null ? 1 : (int) passed[row];
         }
-        if (rowTimes == null && hasFewValues(count)) {
+        if (rowTimes != null) {
+            findBySpans(block, rowTimes, count);
+        } else if (hasFewValues(count)) {
             findRecent(block, count);
         } else {
             for (int i = 0; i < count; i++) {
-                key[SPAN] =
-                        rowTimes == null
-                                ? key[SPAN]
-                                : spans.orElseThrow().of(rowTimes[selected[i]]);
                 groupOf[i] = groupOfRow(block, selected[i]);
             }
         }
         for (var partial : partials) {
             partial.addRows(selected, groupOf, count);
+        }
+    }
+
+    /// A division takes longer than all else, and mostly a span follows the one before.
+    private void findBySpans(RowBlock block, long[] rowTimes, int count) {
+        var all = spans.orElseThrow();
+        long last = 0;
+        int group = -1;
+        for (int i = 0; i < count; i++) {
+            long time = rowTimes[selected[i]];
+            boolean isNew = group < 0 || time > last;
+            if (isNew && group >= 0 && all.isInNext(last, time)) {
+                key[SPAN] = last + 1;
+                last += all.length();
+            } else if (isNew) {
+                key[SPAN] = all.of(time);
+                last = all.last(time);
+            }
+            group = isNew || values.length > 0 ? groupOfRow(block, selected[i]) : group;
+            groupOf[i] = group;
         }
     }
 

@@ -35,7 +35,8 @@ final class PartialStates {
     /// Whether both operands are the same.
     private final boolean isSingle;
 
-    /// By group: how many values it has. For AT_MIN and AT_MAX, 1 if its value is null and else 2.
+    /// By group: 0 if it has no value. Otherwise their number for COUNT and SPREAD; for an extreme,
+    /// 1 if what goes with it is null, and else 2.
     private long[] counts = new long[0];
 
     /// By group: an integer, or the bits of a double. The mean for SPREAD.
@@ -128,6 +129,14 @@ final class PartialStates {
         if (reduction == Reduction.COUNT) {
             for (int i = 0; i < count; i++) {
                 counts[groups[i]] += valid == null ? 1 : valid[rows[i]];
+            }
+            return;
+        }
+        if (reduction == Reduction.SUM && valid == null && !values.isReal()) {
+            long[] all = values.longs();
+            for (int i = 0; i < count; i++) {
+                results[groups[i]] = Math.addExact(results[groups[i]], all[rows[i]]);
+                counts[groups[i]] = 1;
             }
             return;
         }

@@ -12,6 +12,9 @@ final class WholeLoops {
     /// The product of two smaller numbers fits.
     private static final long ROOT = 1L << 31;
 
+    /// The quotient of smaller numbers is never rounded to an integer that it is not.
+    private static final long EXACT = 1L << 52;
+
     private WholeLoops() {}
 
     /// Whether all values lie between two bounds of this size.
@@ -48,16 +51,27 @@ final class WholeLoops {
                 && isWithin(right, ROOT)) {
             long bound = magnitude(left) * magnitude(right);
             multiply(a, b, out.begin(count, -bound, bound).longs(), count);
-        } else if (operation == Operation.DIVIDE && right.least() > 0) {
+        } else if (operation == Operation.DIVIDE && canDivide(left, right)) {
+            long least = Math.min(0, left.least() / right.least());
             divide(
                     a,
                     b,
-                    out.begin(count, Math.min(0, left.least()), Math.max(0, left.most())).longs(),
+                    out.begin(count, least, Math.max(0, left.most() / right.least())).longs(),
                     count);
+        } else if (operation == Operation.REMAINDER && canDivide(left, right)) {
+            long[] into =
+                    out.begin(count, left.least() < 0 ? -right.most() : 0, right.most()).longs();
+            divide(a, b, into, count);
+            multiply(into, b, into, count);
+            subtract(a, into, into, count);
         } else {
             return checked(operation, a, b, out.begin(count).nullWhere(left, right), block);
         }
         return out.nullWhere(left, right);
+    }
+
+    private static boolean canDivide(RowVector left, RowVector right) {
+        return right.least() > 0 && isWithin(left, EXACT) && isWithin(right, EXACT);
     }
 
     private static long magnitude(RowVector values) {
@@ -82,9 +96,10 @@ final class WholeLoops {
         }
     }
 
+    /// Processors divide doubles several times as fast.
     private static void divide(long[] a, long[] b, long[] into, int count) {
         for (int i = 0; i < count; i++) {
-            into[i] = a[i] / b[i];
+            into[i] = (long) ((double) a[i] / (double) b[i]);
         }
     }
 

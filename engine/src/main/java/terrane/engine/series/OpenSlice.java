@@ -186,12 +186,19 @@ final class OpenSlice implements Closeable {
         }
         int timeId = request.columns().get(SeriesRequest.TIME).id();
         var rows = new DataFileRows(name, local.path(), index, timeId, files.pages());
-        // A scan of many series adds no pages to the cache, but a filter uses those that are there.
-        boolean isFilter = !request.rowConditions().isEmpty();
+        // A scan of many series adds no pages to the cache. A filter uses those that are there, and
+        // free room: mostly it decodes little more than the columns of its conditions.
+        var tested =
+                request.rowConditions().stream()
+                        .map(each -> request.columns().get(request.place(each.columnId())))
+                        .toList();
+        boolean hasRoom =
+                files.pages()
+                        .hasRoom((long) Long.BYTES * tested.size() * index.footer().rowCount());
         boolean isShared =
                 series.isReadAgain()
                         || hasFewSeries(index, chosen)
-                        || (isFilter && rows.isCached(request.columns()));
+                        || (!tested.isEmpty() && (hasRoom || rows.isCached(request.columns())));
         var source =
                 isShared && hasSharedPages(index.footer())
                         ? new SharedPageSource(rows, request.columns(), range)

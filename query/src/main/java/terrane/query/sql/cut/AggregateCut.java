@@ -360,7 +360,7 @@ final class AggregateCut {
                             && number.filter(each -> each >= 0 && each <= 1).isPresent(),
                     call.function() + " needs all rows");
             keep(value);
-            return ("__quantile(list([%1$s::DOUBLE, %2$s::DOUBLE]) FILTER"
+            return ("__quantile(list([%1$s, %2$s]) FILTER"
                             + " (%1$s IS NOT NULL AND %2$s > 0), '%3$s'::DOUBLE)")
                     .formatted(VALUE, count(new RowExpr.WholeValue(1)), number.orElseThrow());
         }
