@@ -59,6 +59,14 @@ public record MetricCatalog(TableLookup tables, String schema) {
         return value(matchers, Set.of(Labels.NAME));
     }
 
+    /// Whether the matchers name a logical table. Faster than [#named], which makes its schema.
+    boolean namesLogical(List<LabelMatcher> matchers) {
+        var database = value(matchers, DATABASE).orElse(schema);
+        return name(matchers)
+                .flatMap(name -> tables.object(ObjectKey.table(TableName.of(database, name))))
+                .isPresent();
+    }
+
     private static Optional<String> value(List<LabelMatcher> matchers, Set<String> names) {
         return matchers.stream()
                 .filter(each -> each.isEquality() && names.contains(each.name()))
@@ -162,7 +170,7 @@ public record MetricCatalog(TableLookup tables, String schema) {
 
     /// @param cache has the physical tables, which a client needs no privilege for
     List<Target> targets(List<LabelMatcher> matchers, CatalogCache cache) {
-        var ordinary = named(matchers).filter(table -> !table.isLogical());
+        var ordinary = namesLogical(matchers) ? Optional.<Table>empty() : named(matchers);
         if (ordinary.isPresent()) {
             return targets(ordinary.get(), matchers);
         }

@@ -69,7 +69,7 @@ public final class RegionMetricStore implements MetricStore {
 
     List<RegionRead> plan(List<LabelMatcher> matchers, Fragment.Task task)
             throws InterruptedException {
-        if (!isRefreshed && catalog.named(matchers).isEmpty()) {
+        if (!isRefreshed && !catalog.namesLogical(matchers) && catalog.named(matchers).isEmpty()) {
             isRefreshed = true;
             refresh();
         }

@@ -24,9 +24,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
-import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -301,16 +302,48 @@ public final class ApiCall {
         send(status, JSON, JsonMapper.shared().writeValueAsBytes(value));
     }
 
-    /// Sends JSON while it is written, so that it never stands in memory.
+    /// Sends long JSON while it is written, so that it never stands in memory.
     public void streamJson(Consumer<JsonGenerator> writer) {
-        isSending = true;
-        response.header(HeaderNames.CONTENT_TYPE, JSON);
-        var json =
-                JsonMapper.shared()
-                        .createGenerator(
-                                new BufferedOutputStream(response.outputStream(), 1 << 16));
+        var json = JsonMapper.shared().createGenerator(new JsonBody());
         writer.accept(json);
         json.close(); // not after a failure: it would make the JSON look complete
+    }
+
+    /// Sends a short body at once with its headers, and a long one in chunks.
+    private final class JsonBody extends OutputStream {
+        private static final int CHUNK_BYTES = 1 << 16;
+
+        private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+        private @Nullable OutputStream chunks;
+
+        @Override
+        public void write(int next) {
+            buffer.write(next);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            buffer.write(bytes, from, length);
+            if (buffer.size() >= CHUNK_BYTES) {
+                isSending = true;
+                if (chunks == null) {
+                    chunks = response.header(HeaderNames.CONTENT_TYPE, JSON).outputStream();
+                }
+                buffer.writeTo(chunks);
+                buffer.reset();
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            isSending = true;
+            if (chunks == null) {
+                response.header(HeaderNames.CONTENT_TYPE, JSON).send(buffer.toByteArray());
+            } else {
+                buffer.writeTo(chunks);
+                chunks.close();
+            }
+        }
     }
 
     void refuse(TerraneException e) {
