@@ -13,6 +13,7 @@ import terrane.datanode.maintenance.CompactionScheduler;
 import terrane.datanode.maintenance.FlushScheduler;
 import terrane.datanode.replica.RegionMap;
 import terrane.datanode.replica.UnreadableRecordTracker;
+import terrane.datanode.wal.WalClientPool;
 import terrane.datanode.wal.WalReadMetrics;
 import terrane.engine.compaction.TimeWindow;
 import terrane.engine.manifest.Manifest;
@@ -199,6 +200,11 @@ final class DatanodeMetrics
                         "terrane_datanode_running_compactions",
                         scheduler,
                         running -> running.unpublished().isEmpty() ? 0 : 1)
+                .register(registry);
+    }
+
+    void watch(WalClientPool walClients) {
+        FunctionCounter.builder("terrane_wal_written_bytes", walClients, WalClientPool::sentBytes)
                 .register(registry);
     }
 

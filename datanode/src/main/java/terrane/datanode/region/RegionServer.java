@@ -201,6 +201,7 @@ public final class RegionServer
         flushScheduler = createFlushScheduler();
         compactionScheduler = createCompactionScheduler();
         metrics.watch(compactionScheduler);
+        metrics.watch(walClients);
         var regionOpener = createRegionOpener();
         idleRanges =
                 new IdleRangeStore(

@@ -8,6 +8,7 @@ import terrane.engine.wal.Wal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
@@ -17,12 +18,15 @@ import java.util.function.Consumer;
 public final class PartitionProducer {
     private final WalPartition partition;
     private final Wal.Producer producer;
+    private final LongAdder sentBytes;
     private final ReentrantLock lock = new ReentrantLock();
     private final List<Consumer<Exception>> listeners = new ArrayList<>();
     private volatile boolean hasFailed;
     private volatile boolean isUsed;
 
-    PartitionProducer(WalPartition partition, Wal.Producer producer) {
+    /// @param sentBytes gets the size of each record
+    PartitionProducer(WalPartition partition, Wal.Producer producer, LongAdder sentBytes) {
+        this.sentBytes = sentBytes;
         this.partition = partition;
         this.producer = producer;
     }
@@ -72,6 +76,7 @@ public final class PartitionProducer {
         }
         isUsed = true;
         producer.send(record, new FailingOutcome(outcome));
+        sentBytes.add(record.length);
     }
 
     private TerraneException.Unavailable unusable() {

@@ -9,6 +9,7 @@ import terrane.engine.wal.Wal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// The readers and the producers of this datanode: at most one of each for a WAL partition.
@@ -22,6 +23,7 @@ public final class WalClientPool implements AutoCloseable {
     private final Clock clock;
     private final PlatformThreads threads;
     private final WalReadMetrics metrics;
+    private final LongAdder sentBytes = new LongAdder();
     private final Semaphore backfillPermits = new Semaphore(BACKFILLS_MAX);
 
     // Two locks, because nothing should wait for a reader while a producer is created.
@@ -43,6 +45,11 @@ public final class WalClientPool implements AutoCloseable {
         this.clock = clock;
         this.threads = threads;
         this.metrics = metrics;
+    }
+
+    /// Of all records that this datanode has given to its producers.
+    public long sentBytes() {
+        return sentBytes.sum();
     }
 
     Wal wal() {
@@ -82,7 +89,7 @@ public final class WalClientPool implements AutoCloseable {
         try {
             var producer = producers.get(partition);
             if (producer == null || producer.hasFailed()) {
-                producer = new PartitionProducer(partition, wal.producer(partition));
+                producer = new PartitionProducer(partition, wal.producer(partition), sentBytes);
                 producers.put(partition, producer);
             }
             return producer;

@@ -27,9 +27,9 @@ final class ClusterMeter {
         return processes().mapToLong(process -> ResidentMemory.currentBytes(process.pid())).sum();
     }
 
-    /// Of all records with rows so far.
+    /// Of all records so far.
     static double logBytes(MetricsClient datanodes) throws InterruptedException {
-        return datanodes.read().getOrDefault("terrane_datanode_written_bytes_total", 0.0);
+        return datanodes.read().getOrDefault("terrane_wal_written_bytes_total", 0.0);
     }
 
     /// Of the data files of all tables.
