@@ -19,12 +19,13 @@ public record Release(int format, String commit) {
             List.of(
                     new Release(1, "d82b49eb"),
                     new Release(2, "d6dcdb08"),
-                    new Release(3, "8dfb49db"));
+                    new Release(3, "8dfb49db"),
+                    new Release(5, "2958507a"));
 
     private static final Path ROOT = Path.of(System.getProperty("terrane.root", "../.."));
 
     public static Release of(int format) {
-        return ALL.get(format - 1);
+        return ALL.stream().filter(release -> release.format() == format).findFirst().orElseThrow();
     }
 
     /// Returns a file beside the archive of its data folder.
