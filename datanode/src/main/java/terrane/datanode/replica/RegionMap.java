@@ -165,6 +165,15 @@ public final class RegionMap implements AutoCloseable {
 
     // ------------------------------------------------------------ memory
 
+    /// The part of [#memoryBytes] that the series of metrics take.
+    public long metricSeriesBytes() {
+        var followers = Set.copyOf(managedFollowers());
+        return replicas.values().stream()
+                .filter(replica -> !followers.contains(replica))
+                .mapToLong(replica -> replica.data().metricSeriesBytes())
+                .sum();
+    }
+
     /// The bytes of unflushed rows in [#managedFollowers].
     public long followerBytes() {
         return managedFollowers().stream().mapToLong(replica -> replica.data().memoryBytes()).sum();

@@ -19,6 +19,10 @@ public final class WriteBufferManager {
     private final RegionMap regionMap;
     private final long regionFlushBytes;
     private final long bytesMax;
+    private final SeriesAllowance allowance;
+
+    /// What the allowance covered at the last count.
+    private volatile long coveredBytes;
 
     /// Wakes the `FlushScheduler`. One element is enough.
     private final ArrayBlockingQueue<Boolean> shortage = new ArrayBlockingQueue<>(1);
@@ -27,6 +31,12 @@ public final class WriteBufferManager {
     /// @param bytesMax above this, writes are refused; from half of it on, the largest regions are
     ///   flushed
     public WriteBufferManager(RegionMap regionMap, long regionFlushBytes, long bytesMax) {
+        this(regionMap, regionFlushBytes, bytesMax, SeriesAllowance.ofThisProcess());
+    }
+
+    WriteBufferManager(
+            RegionMap regionMap, long regionFlushBytes, long bytesMax, SeriesAllowance allowance) {
+        this.allowance = allowance;
         this.regionMap = regionMap;
         this.regionFlushBytes = regionFlushBytes;
         this.bytesMax = bytesMax;
@@ -36,14 +46,14 @@ public final class WriteBufferManager {
     ///
     /// @throws TerraneException.Unavailable while unflushed rows take too much
     public void checkMemory() {
-        if (regionMap.memoryEstimateBytes() <= bytesMax / 2) {
+        if (regionMap.memoryEstimateBytes() - coveredBytes <= bytesMax / 2) {
             return;
         }
         var _ = shortage.offer(true);
-        if (regionMap.memoryEstimateBytes() <= bytesMax) {
+        if (regionMap.memoryEstimateBytes() - coveredBytes <= bytesMax) {
             return;
         }
-        long bytes = regionMap.memoryBytes(); // a flush may have ended since it was last counted
+        long bytes = countBytes(); // a flush may have ended since it was last counted
         if (bytes > bytesMax) {
             throw TerraneException.unavailable(
                     ErrorCode.OVERLOADED,
@@ -51,6 +61,13 @@ public final class WriteBufferManager {
                     bytes,
                     bytesMax);
         }
+    }
+
+    /// The bytes that count against the limit: all but the series that the allowance covers.
+    private long countBytes() {
+        long covered = allowance.cover(this, regionMap.metricSeriesBytes());
+        coveredBytes = covered;
+        return regionMap.memoryBytes() - covered;
     }
 
     /// Waits until writes have filled half of the memory.
@@ -62,11 +79,16 @@ public final class WriteBufferManager {
 
     /// The regions that this datanode leads and must flush now, the largest first.
     public List<RegionReplica> findDue() {
-        var leading = largestFirst(regionMap.leading(), replica -> replica.data().memoryBytes());
-        long inMemory = regionMap.memoryBytes();
+        long inMemory = countBytes();
+        double coveredShare =
+                Math.min(1, coveredBytes / (double) Math.max(1, regionMap.metricSeriesBytes()));
+        ToLongFunction<RegionReplica> counted =
+                replica ->
+                        replica.data().memoryBytes()
+                                - (long) (coveredShare * replica.data().metricSeriesBytes());
         var due = new ArrayList<RegionReplica>();
-        for (var replica : leading) {
-            long bytes = replica.data().memoryBytes();
+        for (var replica : largestFirst(regionMap.leading(), counted)) {
+            long bytes = counted.applyAsLong(replica);
             // After a TRUNCATE the flush takes the old files off the manifest.
             boolean hasOldFiles =
                     replica.data().files().size() < replica.data().manifest().files().size();
@@ -90,7 +112,7 @@ public final class WriteBufferManager {
     }
 
     public boolean isDue(RegionReplica replica) {
-        return isLarge(replica) || regionMap.memoryBytes() > bytesMax / 2;
+        return isLarge(replica) || countBytes() > bytesMax / 2;
     }
 
     private boolean isLarge(RegionReplica replica) {

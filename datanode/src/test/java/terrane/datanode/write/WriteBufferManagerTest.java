@@ -18,6 +18,16 @@ class WriteBufferManagerTest {
     private final WriteBufferManager writeBuffers = new WriteBufferManager(regionMap, 100, 1_000);
 
     @Test
+    void datanodesOfAProcessShareTheAllowanceForSeries() {
+        var allowance = new SeriesAllowance(100);
+        var other = new WriteBufferManager(regionMap, 100, 1_000, allowance);
+        assertThat(allowance.cover(writeBuffers, 70)).isEqualTo(70);
+        assertThat(allowance.cover(other, 70)).isEqualTo(30);
+        assertThat(allowance.cover(writeBuffers, 10)).isEqualTo(10);
+        assertThat(allowance.cover(other, 200)).isEqualTo(90);
+    }
+
+    @Test
     void aWriteIsAcceptedAsSoonAsFlushesHaveMadeRoom() {
         regionMap.countWritten(1_001); // and flushed since: there is no region with rows
         writeBuffers.checkMemory();

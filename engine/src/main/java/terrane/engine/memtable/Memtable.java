@@ -361,6 +361,16 @@ public final class Memtable {
         }
     }
 
+    /// The part of [#sizeBytes] that the series of a physical table take; 0 for other tables.
+    public long metricSeriesBytes() {
+        lock.lock();
+        try {
+            return SeriesFilter.hasLabels(schema) ? sizeBytes() - batchBytes : 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// What counts against the size at which a region is flushed: [#sizeBytes], except for metrics.
     /// Their series count less, because the next memtable will have the same ones. Their samples
     /// count more once each series has many, because queries read them faster from a file.

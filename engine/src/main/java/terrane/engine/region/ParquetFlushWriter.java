@@ -29,7 +29,7 @@ public final class ParquetFlushWriter implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     /// Of decoded rows: 32 million samples. Each further slice unpacks all records once more.
-    private static final long SLICE_BYTES_MAX = HeapLimit.of(256L << 20, 10);
+    private static final long SLICE_BYTES_MAX = HeapLimit.of(256L << 20, 16);
 
     /// A flush computes for a long time. On a virtual thread it would keep others from running, and
     /// several at once would only take more memory.

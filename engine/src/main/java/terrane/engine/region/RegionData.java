@@ -373,6 +373,17 @@ public final class RegionData implements AutoCloseable {
         }
     }
 
+    /// As [#memoryBytes], by [Memtable#metricSeriesBytes].
+    public long metricSeriesBytes() {
+        lock.lock();
+        try {
+            long waiting = flushing == null ? 0 : flushing.memtable().metricSeriesBytes();
+            return waiting + current.memtable.metricSeriesBytes();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// As [#memoryBytes], by [Memtable#flushWeightBytes].
     public long flushWeightBytes() {
         lock.lock();

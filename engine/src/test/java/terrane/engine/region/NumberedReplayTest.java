@@ -234,6 +234,7 @@ class NumberedReplayTest {
         int[] series = IntStream.range(0, 2_000).toArray();
         write(series);
         long before = leader.memoryBytes();
+        assertThat(leader.metricSeriesBytes()).isBetween(before * 9 / 10, before - 1);
         write(series);
         assertThat(leader.flushWeightBytes()).isLessThan(leader.memoryBytes() / 2);
         append(scrape(series).bytes());
