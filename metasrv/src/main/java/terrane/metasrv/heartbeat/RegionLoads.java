@@ -24,11 +24,6 @@ public final class RegionLoads {
     /// How much work it is to read one row, as a part of the work to write one.
     private static final double SCAN_WORK = 0.01;
 
-    /// The most processor time that one written row explains, also if it has a request of its own.
-    /// The rest is the JVM's compiler or another role in the process, and would stay if the region
-    /// moved.
-    private static final double WORK_SECONDS_MAX = 0.005;
-
     private static final double NANOS_PER_SECOND = 1e9;
 
     /// The latest measurement of each datanode, without its regions.
@@ -144,9 +139,7 @@ public final class RegionLoads {
             var numbers = regions.computeIfAbsent(region.region(), _ -> new Numbers());
             var average = numbers.average();
             double processors =
-                    work == 0 || seconds == 0
-                            ? 0
-                            : Math.min(busy / work, WORK_SECONDS_MAX) * work(region) / seconds;
+                    work == 0 || seconds == 0 ? 0 : busy / seconds * work(region) / work;
             numbers.set(seconds == 0 ? average : average.and(processors, seconds), region);
         }
     }

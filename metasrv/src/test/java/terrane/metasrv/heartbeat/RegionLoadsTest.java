@@ -45,17 +45,17 @@ class RegionLoadsTest {
 
     @Test
     void regionsShareTheProcessorTimeOfTheirDatanodeByTheirWork() {
-        report(1, 7, work(FIRST, 30_000, 0), work(SECOND, 0, 1_000_000));
+        report(1, 7, work(FIRST, 300, 0), work(SECOND, 0, 10_000));
         assertThat(load(FIRST)).isCloseTo(1.5, within(1e-9));
         assertThat(load(SECOND)).isCloseTo(0.5, within(1e-9));
     }
 
     @Test
     void datanodesOfOneProcessShareItsProcessorTime() {
-        report(1, 7, work(FIRST, 30_000, 0));
-        report(2, 7, work(SECOND, 10_000, 0));
+        report(1, 7, work(FIRST, 300, 0));
+        report(2, 7, work(SECOND, 100, 0));
         assertThat(load(SECOND)).isCloseTo(0.5, within(1e-9));
-        report(3, 8, work(new RegionId(3), 10_000, 0));
+        report(3, 8, work(new RegionId(3), 100, 0));
         assertThat(load(new RegionId(3))).isCloseTo(2, within(1e-9));
     }
 
@@ -65,12 +65,5 @@ class RegionLoadsTest {
         assertThat(load(FIRST)).isZero();
         loads.forget(Set.of(FIRST));
         assertThat(loads.region(FIRST)).isEmpty();
-    }
-
-    @Test
-    void aFewRowsDoNotExplainABusyProcess() {
-        report(1, 7, work(FIRST, 3, 0));
-
-        assertThat(load(FIRST)).isCloseTo(0.0015, within(1e-9));
     }
 }
