@@ -396,7 +396,9 @@ class AdminServerTest {
             assertThat(events.readLine()).isEqualTo("event: state");
             assertThat(events.readLine())
                     .contains("\"datanode 1\":{\"kind\":\"DATANODE\",\"id\":\"1\"")
-                    .contains("\"4398046511104\":{\"table\":\"cpu\",\"number\":0,\"peer\":\"1\"")
+                    .contains(
+                            "\"4398046511104\":{\"database\":\"public\","
+                                    + "\"table\":\"cpu\",\"number\":0,\"peer\":\"1\"")
                     .contains("\"follower\":\"2\"")
                     .doesNotContain("null");
             assertThat(events.readLine()).isEmpty();
