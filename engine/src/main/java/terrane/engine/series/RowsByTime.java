@@ -19,6 +19,9 @@ public final class RowsByTime {
     /// Sorted at once. If a slice has more, it is divided.
     private static final int ROWS_MAX = 1 << 17;
 
+    /// So few rows are the newest ones of a dashboard, which asks for them again.
+    private static final int FEW_ROWS = 1_024;
+
     private final SeriesRequest request;
     private final FileCaches files;
     private final Deque<SeriesSlice> slices;
@@ -61,11 +64,13 @@ public final class RowsByTime {
         var rows = new RowCollector(request, columns);
         var wanted = slice.times();
         long rowsRead = 0;
-        try (var scan = new SeriesScan(request, List.of(slice), files)) {
-            for (var run = scan.next(); run.isPresent(); run = scan.next()) {
+        boolean isFew = left <= FEW_ROWS;
+        try (var scan = new SeriesScan(request, List.of(slice), files, isFew)) {
+            // No time is wanted any more once enough rows have the slice's very first or last.
+            for (var run = scan.next(); run.isPresent() && !wanted.isEmpty(); run = scan.next()) {
                 rowsRead += run.get().to() - run.get().from();
                 rows.add(run.get(), wanted);
-                if (rows.count() > ROWS_MAX) {
+                if (rows.count() > (isFew ? 2 * left : ROWS_MAX)) {
                     if (left > ROWS_MAX / 2 && divide(slice, rows)) {
                         return new Part(List.of(), 0, rowsRead);
                     }

@@ -21,8 +21,23 @@ public final class SeriesScan implements Closeable {
 
     /// @param slices whose times do not overlap
     public SeriesScan(SeriesRequest request, List<SeriesSlice> slices, FileCaches files) {
+        this(request, slices, files, false);
+    }
+
+    /// @param isReadAgain see [WantedSeries#isReadAgain]
+    SeriesScan(
+            SeriesRequest request,
+            List<SeriesSlice> slices,
+            FileCaches files,
+            boolean isReadAgain) {
         this.request = request;
-        this.wanted = new WantedSeries(SeriesSelector.of(request, files));
+        this.wanted =
+                new WantedSeries(SeriesSelector.of(request, files)) {
+                    @Override
+                    boolean isReadAgain() {
+                        return isReadAgain;
+                    }
+                };
         this.slices = new ArrayDeque<>(slices);
         this.files = files;
     }
