@@ -143,7 +143,7 @@ public record ClusterShape(int metasrvs, int datanodes, int portOffset) {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_ARGUMENT,
                     "port %d, which the %s needs, is in use by another program; stop that program,"
-                        + " or start a new cluster with %s",
+                            + " or start a new cluster with %s",
                     taken.get().port(),
                     taken.get().owner(),
                     freeOffset()

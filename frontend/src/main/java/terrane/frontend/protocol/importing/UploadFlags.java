@@ -58,7 +58,7 @@ record UploadFlags(FileOptions options, TableWishes wishes, List<String> columns
                 .orElseThrow(() ->
                         invalid(
                                 "an upload has no option %s; it takes those of 'terrane import"
-                                    + " --help' that say how to read a file",
+                                        + " --help' that say how to read a file",
                                 "--" + name));
     }
 

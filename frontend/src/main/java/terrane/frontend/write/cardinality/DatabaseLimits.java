@@ -40,8 +40,8 @@ record DatabaseLimits(String database, Map<SeriesLimit, LimitValue> values, bool
     /// For the sender of a series that a limit refuses.
     String refusal(SeriesLimit limit, String metric) {
         return ("%s has too many %s, so new ones are refused; drop the label that makes them (see"
-                    + " information_schema.label_statistics), or raise the limit with ALTER"
-                    + " DATABASE … SET: database=%s %s=%d")
+                        + " information_schema.label_statistics), or raise the limit with ALTER"
+                        + " DATABASE … SET: database=%s %s=%d")
                 .formatted(
                         limit.isPerMetric()
                                 ? "metric " + TerraneException.quoted(metric)

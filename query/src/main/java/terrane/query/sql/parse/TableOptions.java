@@ -77,7 +77,7 @@ public final class TableOptions {
                     where,
                     ErrorCode.INVALID_ARGUMENT,
                     "limits on series are options of a database; set them as in ALTER DATABASE"
-                        + " public SET max_series_per_metric = '100000, up = 500'");
+                            + " public SET max_series_per_metric = '100000, up = 500'");
         }
     }
 
