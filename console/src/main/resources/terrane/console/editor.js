@@ -1,4 +1,4 @@
-import {autocompletion, basicSetup, closeCompletion, Compartment, EditorState, EditorView, HighlightStyle, keymap, PostgreSQL, Prec, setDiagnostics, sql, syntaxHighlighting, syntaxTree, tags} from "./libraries/codemirror.js";
+import {autocompletion, basicSetup, closeCompletion, Compartment, EditorState, EditorView, HighlightStyle, keymap, PostgreSQL, Prec, setDiagnostics, sql, syntaxHighlighting, tags} from "./libraries/codemirror.js";
 import {quoteName} from "./data/api.js";
 
 const COLORS = HighlightStyle.define([
@@ -71,7 +71,8 @@ const columns = tables => context => {
 function statement(state) {
   const {from, to, head} = state.selection.main;
   if (from !== to) return {from, text: state.sliceDoc(from, to)};
-  const all = syntaxTree(state).topNode.getChildren("Statement");
+  // The tree of the editor may end early on a busy machine, and a part of a statement must never run.
+  const all = PostgreSQL.language.parser.parse(state.doc.toString()).topNode.getChildren("Statement");
   const found = all.find(node => head <= node.to) ?? all.at(-1);
   return found ? {from: found.from, text: state.sliceDoc(found.from, found.to).replace(/;\s*$/, "")} : {from: 0, text: state.doc.toString()};
 }
