@@ -141,9 +141,11 @@ class ManyTablesTest {
     @Test
     void theTablesOfOneRequestAreCreatedTogetherAndSpreadEvenly() {
         write("first", 8, "v"); // opens the connections
-        var one = write("one", 1, "v");
-        assertThat(write("many", 500, "v")).isLessThan(one.multipliedBy(20));
-        assertThat(write("many", 500, "added")).isLessThan(one.multipliedBy(20));
+        write("one", 1, "v");
+        // One table takes 105 to 150 ms, by the schedule, so these would take a minute in a row.
+        var limit = Duration.ofSeconds(3);
+        assertThat(write("many", 500, "v")).isLessThan(limit);
+        assertThat(write("many", 500, "added")).isLessThan(limit);
         var byLeader =
                 regions().stream()
                         .collect(
