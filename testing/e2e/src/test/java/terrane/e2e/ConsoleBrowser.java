@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 
@@ -59,6 +60,11 @@ final class ConsoleBrowser implements AutoCloseable {
         });
         page.navigate("http://" + node + "/#" + name);
         return page;
+    }
+
+    /// Matches the whole label: the names of other tests' tables are in labels too.
+    static Locator labelled(Page page, String label) {
+        return page.getByLabel(label, new Page.GetByLabelOptions().setExact(true));
     }
 
     /// Saves how the page looks at the end of its test.

@@ -4,6 +4,8 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 
 import static org.awaitility.Awaitility.await;
 
+import static terrane.e2e.ConsoleBrowser.labelled;
+
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
@@ -188,10 +190,6 @@ class ConsoleDataE2E {
 
     private static Locator having(Page page, String selector, String text) {
         return page.locator(selector).filter(new Locator.FilterOptions().setHasText(text));
-    }
-
-    private static Locator labelled(Page page, String label) {
-        return page.getByLabel(label, new Page.GetByLabelOptions().setExact(true));
     }
 
     /// Replaces the editor's text, types on, and chooses a completion.

@@ -156,7 +156,7 @@ class ConsoleE2E {
     }
 
     private static void write(Page page, String sql) {
-        page.getByLabel("SQL").click();
+        ConsoleBrowser.labelled(page, "SQL").click();
         page.keyboard().press("Control+a");
         page.keyboard().insertText(sql);
         page.keyboard().press("Control+Enter");
@@ -173,7 +173,7 @@ class ConsoleE2E {
         browser.finish(page, "query");
 
         var promql = browser.open(cluster.frontendHttp(), "query");
-        promql.getByLabel("Language").selectOption("3600");
+        ConsoleBrowser.labelled(promql, "Language").selectOption("3600");
         write(promql, "label_replace(vector(time() % 600), 'line', 'saw', '', '')");
         assertThat(
                         promql.getByRole(AriaRole.STATUS)

@@ -22,7 +22,7 @@ class ConsoleLoginE2E {
     }
 
     private static void run(Page page, String sql) {
-        page.getByLabel("SQL").click();
+        ConsoleBrowser.labelled(page, "SQL").click();
         page.keyboard().press("Control+a");
         page.keyboard().insertText(sql);
         page.keyboard().press("Control+Enter");
