@@ -22,8 +22,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Has the forms that make many series and ordinary SQL cheap. Level 5 has no forms of its own.
     public static final FormatLevel SERIES = new FormatLevel(6);
 
+    /// Has partitions by hash, and regions that split and merge.
+    public static final FormatLevel REPARTITION = new FormatLevel(7);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = SERIES;
+    public static final FormatLevel CURRENT = REPARTITION;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

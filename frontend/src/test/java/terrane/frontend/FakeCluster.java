@@ -338,6 +338,7 @@ public final class FakeCluster implements RpcClient {
             case FrontendRequest.AlterTable alter -> addColumns(alter);
             case FrontendRequest.RenameTable _,
                     FrontendRequest.CloneTable _,
+                    FrontendRequest.Repartition _,
                     FrontendRequest.GetSnapshot _,
                     FrontendRequest.RestoreTable _,
                     FrontendRequest.WatchCatalogPage _,

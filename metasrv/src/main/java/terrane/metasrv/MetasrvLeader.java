@@ -28,6 +28,7 @@ import terrane.metasrv.procedure.SnapshotManager;
 import terrane.metasrv.raft.CatalogStore;
 import terrane.metasrv.recovery.CatalogArchiver;
 import terrane.metasrv.recovery.RecoveryConfig;
+import terrane.metasrv.repartition.RepartitionManager;
 import terrane.metasrv.wal.WalPruner;
 import terrane.metasrv.wal.WalSetup;
 import terrane.metasrv.wal.WalTopics;
@@ -45,6 +46,7 @@ public final class MetasrvLeader implements AutoCloseable {
     private final long term;
     private final ProcedureManager procedures;
     private final RegionMigrationManager migrations;
+    private final RepartitionManager repartitions;
     private final DrainManager drains;
     private final MaintenanceManager maintenance;
     private final BalanceDriver balanceDriver;
@@ -84,7 +86,8 @@ public final class MetasrvLeader implements AutoCloseable {
                         clock,
                         randomness);
         registry.setListener(procedures.datanodeListener());
-        migrations = new RegionMigrationManager(store, registry, procedures, clock, randomness);
+        migrations = procedures.migrationManager();
+        repartitions = new RepartitionManager(store, registry, clock, randomness);
         drains = new DrainManager(store, registry, migrations, regionStats.loads(), ledger, clock);
         maintenance = new MaintenanceManager(store, clock, randomness);
         balanceDriver = new BalanceDriver(store, registry, regionStats.loads(), migrations, clock);
@@ -103,6 +106,7 @@ public final class MetasrvLeader implements AutoCloseable {
                         registry,
                         regionStats,
                         migrations,
+                        repartitions,
                         dependencies.dropKeep(),
                         dependencies.logicalBytesMax(),
                         drains,
@@ -149,7 +153,8 @@ public final class MetasrvLeader implements AutoCloseable {
                 start("drains", drains::run),
                 start("drain-progress", drains::watch),
                 start("balancing", balanceDriver::run),
-                start("maintenance", maintenance::run));
+                start("maintenance", maintenance::run),
+                start("retired-regions", procedures.retiredSweeper()::run));
     }
 
     private Thread start(String name, RetryLoop.Task task) {
@@ -199,6 +204,10 @@ public final class MetasrvLeader implements AutoCloseable {
 
     public RegionMigrationManager migrations() {
         return migrations;
+    }
+
+    public RepartitionManager repartitions() {
+        return repartitions;
     }
 
     public DrainManager drains() {

@@ -23,6 +23,7 @@ import terrane.metasrv.raft.CatalogStore;
 import terrane.metasrv.raft.CatalogStore.Member;
 import terrane.metasrv.raft.RaftCatalogStore;
 import terrane.metasrv.recovery.RecoveryConfig;
+import terrane.metasrv.repartition.RepartitionManager;
 import terrane.metasrv.wal.WalTopics;
 import terrane.wire.Reply;
 import terrane.wire.Request;
@@ -346,6 +347,11 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
     @Override
     public Optional<RegionMigrationManager> migrations() {
         return leading().map(MetasrvLeader::migrations);
+    }
+
+    @Override
+    public Optional<RepartitionManager> repartitions() {
+        return leading().map(MetasrvLeader::repartitions);
     }
 
     @Override

@@ -15,7 +15,7 @@ import terrane.core.WalPartition;
 import terrane.core.catalog.Catalog;
 import terrane.core.catalog.Change;
 import terrane.core.catalog.ChangeResult;
-import terrane.core.catalog.MigrationMetrics;
+import terrane.core.migration.MigrationMetrics;
 import terrane.core.migration.MigrationState;
 import terrane.core.partition.PartitionExpr;
 import terrane.core.partition.PartitionExpr.Comparison;

@@ -19,6 +19,7 @@ import terrane.core.catalog.logical.RecentDrops;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.table.TableRoute;
+import terrane.core.wal.PrunePin;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -56,8 +57,7 @@ public final class Catalog {
     final TreeMap<TableId, TableRecord> tables = new TreeMap<>();
     final TreeMap<TableName, TableId> names = new TreeMap<>();
 
-    /// In order of their ids, because table ids only grow. It is a hash map because a new leader
-    /// looks up every region at once.
+    /// In order of their ids. It is a hash map because a new leader looks up every region at once.
     final LinkedHashMap<RegionId, RegionRecord> regions = new LinkedHashMap<>();
 
     final TreeMap<PeerId, NodeRecord> nodes = new TreeMap<>();
@@ -69,6 +69,13 @@ public final class Catalog {
     final TreeMap<ProcedureId, Snapshot> snapshots = new TreeMap<>();
     final TreeMap<TableId, KeptTable> keptTables = new TreeMap<>();
     final TreeMap<RegionId, RegionOrigin> origins = new TreeMap<>();
+
+    /// Regions that no datanode may lead any more, and of which shared storage may have objects.
+    final TreeMap<RegionId, RegionRecord> retired = new TreeMap<>();
+
+    /// For the tables whose rules do not tell it: the first id that no region has had.
+    final TreeMap<TableId, RegionId> unusedRegions = new TreeMap<>();
+
     final TreeMap<PeerId, Drain> drains = new TreeMap<>();
     final TreeMap<String, Maintenance> maintenance = new TreeMap<>();
 
@@ -135,6 +142,9 @@ public final class Catalog {
             case Change.Pin c -> WalChanges.pin(this, c);
             case Change.Unpin c -> WalChanges.unpin(this, c);
             case Change.Cancel c -> MigrationChanges.wantCancelled(this, c);
+            case Change.SubmitRepartition c -> RepartitionChanges.submit(this, c.plan());
+            case Change.SaveRepartition c -> RepartitionChanges.save(this, c);
+            case Change.ForgetRetired c -> retired.remove(c.region()) == null ? done() : changed();
             case Change.AlterUsers c -> UserChanges.alter(this, c.change());
             case Change.RecordWriteGap c -> MigrationChanges.writeGap(this, c);
             case Change.CreateSnapshot c -> SnapshotChanges.create(this, c);
@@ -273,16 +283,56 @@ public final class Catalog {
         return Optional.ofNullable(regions.get(id));
     }
 
-    /// In order of their ids; without those of dropped tables.
+    /// In order of their ids; without those of dropped tables. During a repartition it has both the
+    /// parents and the children.
     public Collection<RegionRecord> regions() {
         return Collections.unmodifiableCollection(regions.values());
     }
 
-    /// In order of their numbers; empty for an unknown table.
+    /// Those of the table's rule, in its order; empty for an unknown table.
     public List<RegionRecord> regions(TableId table) {
         return table(table).map(t -> t.table().regions()).orElse(List.of()).stream()
                 .flatMap(id -> region(id).stream())
                 .toList();
+    }
+
+    /// The regions that repartitions have replaced or given up, until their objects are deleted.
+    public Collection<RegionRecord> retired() {
+        return Collections.unmodifiableCollection(retired.values());
+    }
+
+    /// A region that lives or is retired.
+    public Optional<RegionRecord> regionOrRetired(RegionId id) {
+        return region(id).or(() -> Optional.ofNullable(retired.get(id)));
+    }
+
+    /// The first number that no region of the table has had.
+    public int unusedRegionNumber(Table table) {
+        var known = unusedRegions.get(table.id());
+        return Math.max(
+                known == null ? 0 : known.number(),
+                Collections.max(table.partitions().numbers()) + 1);
+    }
+
+    /// The datanode that leads all of these regions, while no procedure moves any of them.
+    public Optional<Node> commonLeader(List<RegionId> ids) {
+        return RepartitionChanges.commonLeader(this, ids);
+    }
+
+    /// The table's repartition that is not finished.
+    public Optional<Procedure.Repartitioning> repartition(TableId table) {
+        return RepartitionChanges.running(this)
+                .filter(each -> each.ancestry().table().equals(table))
+                .findFirst();
+    }
+
+    /// The repartition that has the region as a parent or a child, while both exist.
+    public Optional<Procedure.Repartitioning> repartitionOf(RegionId region) {
+        return unusedRegions.containsKey(region.table())
+                ? repartition(region.table())
+                        .filter(each ->
+                                each.state().isExclusive() && each.ancestry().involves(region))
+                : Optional.empty();
     }
 
     public Optional<NodeRecord> node(PeerId peer) {
@@ -518,6 +568,7 @@ public final class Catalog {
         tables.remove(table.id());
         names.remove(table.name());
         keptTables.remove(table.id());
+        unusedRegions.remove(table.id());
         table.regions().forEach(regions::remove);
         table.regions().forEach(region -> SnapshotChanges.forgetOrigin(this, region));
         dropped.put(version, table.id());

@@ -15,6 +15,7 @@ import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
 import terrane.core.catalog.logical.LogicalTableCodec;
 import terrane.core.table.TableCodec;
+import terrane.core.wal.PrunePin;
 
 import java.util.Map;
 import java.util.TreeMap;
@@ -63,6 +64,10 @@ final class CatalogCodec {
         out.list(access.users(), AccessCodec::user).varint(catalog.accessVersion);
         catalog.balancePolicy.encode(out);
         objects(out, catalog);
+        if (catalog.formatLevel.isAtLeast(FormatLevel.REPARTITION)) {
+            out.list(catalog.retired.values(), CatalogCodec::region);
+            out.list(catalog.unusedRegions.values(), CoreTypeCodec::region);
+        }
     }
 
     private static void objects(ByteWriter out, Catalog catalog) {
@@ -145,6 +150,11 @@ final class CatalogCodec {
         catalog.accessVersion = in.varint();
         catalog.balancePolicy = BalancePolicy.decode(in);
         objects(in, catalog);
+        if (catalog.formatLevel.isAtLeast(FormatLevel.REPARTITION)) {
+            in.list(CatalogCodec::region).forEach(each -> catalog.retired.put(each.id(), each));
+            in.list(CoreTypeCodec::region)
+                    .forEach(each -> catalog.unusedRegions.put(each.table(), each));
+        }
         return catalog;
     }
 

@@ -13,9 +13,13 @@ import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 import terrane.core.access.UserChange;
 import terrane.core.balance.BalancePolicy;
+import terrane.core.migration.MigrationMetrics;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.migration.MigrationState;
 import terrane.core.partition.PartitionRule;
+import terrane.core.repartition.RepartitionMetrics;
+import terrane.core.repartition.RepartitionPlan;
+import terrane.core.repartition.RepartitionState;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 
@@ -232,6 +236,31 @@ public sealed interface Change {
 
     /// @param before as in [MaintenanceLeft]
     record ReturnLeft(PeerId peer, Duration before, Duration left) {}
+
+    /// Begins a repartition. Stale if the table's rule has changed since it was planned. From
+    /// format level 7 on, as are the next two.
+    record SubmitRepartition(RepartitionPlan plan) implements Change {}
+
+    /// Sets the next state of a repartition, with all that follows from it for the table's rule and
+    /// regions.
+    ///
+    /// @param openings for Opening: the procedure that gives each child its first leader
+    /// @param ending for RolledBack: why
+    record SaveRepartition(
+            ProcedureId procedure,
+            RepartitionState state,
+            List<ProcedureId> openings,
+            String ending,
+            RepartitionMetrics measured,
+            Instant at)
+            implements Change {
+        public SaveRepartition {
+            openings = List.copyOf(openings);
+        }
+    }
+
+    /// Forgets a retired region, because shared storage has nothing of it any more.
+    record ForgetRetired(RegionId region) implements Change {}
 
     /// Replaces the balancing policy. Stale if it is no longer the `expected` one.
     record SetBalancePolicy(BalancePolicy expected, BalancePolicy policy) implements Change {}

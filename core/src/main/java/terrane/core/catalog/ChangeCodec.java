@@ -3,13 +3,16 @@ package terrane.core.catalog;
 import terrane.core.ClusterId;
 import terrane.core.FormatLevel;
 import terrane.core.ProcedureId;
+import terrane.core.TableId;
 import terrane.core.access.AccessCodec;
 import terrane.core.balance.BalancePolicy;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
 import terrane.core.migration.MigrationCodec;
+import terrane.core.repartition.RepartitionCodec;
 import terrane.core.table.TableCodec;
+import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 
 import java.time.Instant;
@@ -47,6 +50,9 @@ public final class ChangeCodec {
             case Change.RaiseLongestLease c -> CoreTypeCodec.duration(out.u8(7), c.lease());
             case Change.RaiseFormatLevel c -> out.u8(47).varint(c.level().number());
             case Change.ReplaceWal c -> replaceWal(out.u8(48), c);
+            case Change.SubmitRepartition c -> RepartitionCodec.plan(out.u8(49), c.plan());
+            case Change.SaveRepartition c -> saveRepartition(out.u8(50), c);
+            case Change.ForgetRetired c -> CoreTypeCodec.region(out.u8(51), c.region());
             case Change.CreateTable c -> create(out.u8(8), c);
             case Change.SubmitMigration c -> submit(out.u8(9), c);
             case Change.SaveMigration c -> save(out.u8(10), c);
@@ -54,15 +60,9 @@ public final class ChangeCodec {
             case Change.AlterDone c -> ended(out.u8(12), c.procedure(), c.at());
             case Change.DropTable c -> dropTable(out.u8(13), c);
             case Change.KeepDropped c -> keepDropped(out.u8(25), c);
-            case Change.Undrop c -> {
-                CoreTypeCodec.table(out.u8(26), c.table());
-                TableCodec.name(out, c.name());
-            }
+            case Change.Undrop c -> named(out.u8(26), c.table(), c.name());
             case Change.AgeKeptTables c -> CoreTypeCodec.duration(out.u8(27), c.elapsed());
-            case Change.RenameTable c -> {
-                CoreTypeCodec.table(out.u8(20), c.table());
-                TableCodec.name(out, c.name());
-            }
+            case Change.RenameTable c -> named(out.u8(20), c.table(), c.name());
             case Change.TableGone c -> ended(out.u8(14), c.procedure(), c.at());
             case Change.CommitFlushed c -> out.u8(15).list(c.regions(), ChangeCodec::flushed);
             case Change.Pin c -> CoreTypeCodec.procedure(out.u8(16), c.procedure());
@@ -125,12 +125,7 @@ public final class ChangeCodec {
             case 8 -> create(in);
             case 9 -> submit(in);
             case 10 -> save(in);
-            case 11 ->
-                    new Change.SubmitAlter(
-                            CoreTypeCodec.procedure(in),
-                            CoreTypeCodec.table(in),
-                            TableSchema.decode(in),
-                            CoreTypeCodec.instant(in));
+            case 11 -> submitAlter(in);
             case 12 -> new Change.AlterDone(CoreTypeCodec.procedure(in), CoreTypeCodec.instant(in));
             case 13 ->
                     new Change.DropTable(
@@ -168,6 +163,9 @@ public final class ChangeCodec {
             case 32 -> new Change.ReplaceObjects(in.list(CatalogObjectCodec::replacement));
             case 47 -> new Change.RaiseFormatLevel(new FormatLevel(in.varint32()));
             case 48 -> replaceWal(in);
+            case 49 -> new Change.SubmitRepartition(RepartitionCodec.plan(in));
+            case 50 -> saveRepartition(in);
+            case 51 -> new Change.ForgetRetired(CoreTypeCodec.region(in));
             default -> throw in.corrupt("unknown change " + tag);
         };
     }
@@ -317,5 +315,36 @@ public final class ChangeCodec {
 
     private static Change.FlushedTo flushed(ByteReader in) {
         return new Change.FlushedTo(CoreTypeCodec.region(in), CoreTypeCodec.offset(in));
+    }
+
+    private static void saveRepartition(ByteWriter out, Change.SaveRepartition change) {
+        CoreTypeCodec.procedure(out, change.procedure());
+        RepartitionCodec.state(out, change.state());
+        out.list(change.openings(), CoreTypeCodec::procedure).string(change.ending());
+        RepartitionCodec.metrics(out, change.measured());
+        CoreTypeCodec.instant(out, change.at());
+    }
+
+    private static Change saveRepartition(ByteReader in) {
+        return new Change.SaveRepartition(
+                CoreTypeCodec.procedure(in),
+                RepartitionCodec.state(in),
+                in.list(CoreTypeCodec::procedure),
+                in.string(),
+                RepartitionCodec.metrics(in),
+                CoreTypeCodec.instant(in));
+    }
+
+    private static void named(ByteWriter out, TableId table, TableName name) {
+        CoreTypeCodec.table(out, table);
+        TableCodec.name(out, name);
+    }
+
+    private static Change submitAlter(ByteReader in) {
+        return new Change.SubmitAlter(
+                CoreTypeCodec.procedure(in),
+                CoreTypeCodec.table(in),
+                TableSchema.decode(in),
+                CoreTypeCodec.instant(in));
     }
 }

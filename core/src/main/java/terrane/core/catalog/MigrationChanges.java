@@ -4,6 +4,7 @@ import terrane.core.Epoch;
 import terrane.core.ErrorCode;
 import terrane.core.Node;
 import terrane.core.ProcedureId;
+import terrane.core.migration.MigrationMetrics;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.migration.MigrationState;
 import terrane.core.migration.MigrationState.CatchingUp;
@@ -75,6 +76,14 @@ final class MigrationChanges {
     private static Optional<ChangeResult> beginObstacle(
             Catalog catalog, RegionRecord region, MigrationPlan plan, MigrationState state) {
         if (state instanceof Opening) {
+            var repartition = catalog.repartitionOf(region.id());
+            if (repartition.isPresent()) {
+                return Optional.of(
+                        new ChangeResult.Refused(
+                                ErrorCode.ALREADY_MIGRATING,
+                                "the region is being repartitioned: procedure="
+                                        + repartition.get().id()));
+            }
             boolean sourceLeads =
                     region.leadership() instanceof Leadership.Led led
                             && Optional.of(led.leader().peer()).equals(plan.source());
@@ -291,6 +300,7 @@ final class MigrationChanges {
             if (procedure instanceof Procedure.Migrating known
                     && known.plan().region().equals(change.region())
                     && known.given().equals(Optional.of(change.epoch()))) {
+                RepartitionChanges.writeGap(catalog, change);
                 var migrationMetrics = known.measured().withWriteGap(change.gap());
                 catalog.procedures.put(known.id(), known.with(migrationMetrics));
                 return catalog.changed();

@@ -3,8 +3,13 @@ package terrane.core.catalog;
 import terrane.core.Epoch;
 import terrane.core.ProcedureId;
 import terrane.core.TableId;
+import terrane.core.migration.MigrationMetrics;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.migration.MigrationState;
+import terrane.core.repartition.Ancestry;
+import terrane.core.repartition.RepartitionMetrics;
+import terrane.core.repartition.RepartitionPlan;
+import terrane.core.repartition.RepartitionState;
 import terrane.core.table.Table;
 import terrane.core.table.TableSchema;
 
@@ -12,8 +17,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// A migration, a failover or a change of a table. If the metasrv leader changes, the new one
-/// continues it.
+/// A migration, a failover, a repartition or a change of a table. If the metasrv leader changes,
+/// the new one continues it.
 public sealed interface Procedure {
     ProcedureId id();
 
@@ -90,6 +95,31 @@ public sealed interface Procedure {
         @Override
         public boolean finished() {
             return Procedure.finished(state);
+        }
+    }
+
+    /// Replaces regions of a table by others: a split, a merge, or a change of the WAL partition.
+    ///
+    /// @param ending why it was rolled back, for example [#CANCELLED]; otherwise empty
+    record Repartitioning(
+            ProcedureId id,
+            long version,
+            RepartitionPlan plan,
+            RepartitionState state,
+            String ending,
+            List<Stage> stages,
+            RepartitionMetrics measured)
+            implements Procedure {
+        public static final String CANCELLED = "cancelled";
+        public static final String DRY_RUN = "dry run";
+
+        @Override
+        public boolean finished() {
+            return state.isFinished();
+        }
+
+        public Ancestry ancestry() {
+            return plan.ancestry();
         }
     }
 

@@ -4,6 +4,8 @@ import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
 import terrane.core.migration.MigrationCodec;
+import terrane.core.migration.MigrationMetrics;
+import terrane.core.repartition.RepartitionCodec;
 import terrane.core.table.TableCodec;
 import terrane.core.table.TableSchema;
 
@@ -33,6 +35,12 @@ final class ProcedureCodec {
                 TableCodec.table(out, p.table());
                 out.list(p.regions(), CatalogCodec::region);
                 state(out, p.state());
+            }
+            case Procedure.Repartitioning p -> {
+                head(out.u8(4), p);
+                RepartitionCodec.plan(out, p.plan());
+                RepartitionCodec.state(out, p.state());
+                RepartitionCodec.metrics(out.string(p.ending()), p.measured());
             }
         }
     }
@@ -68,6 +76,15 @@ final class ProcedureCodec {
                             in.list(CatalogCodec::region),
                             state(in),
                             stages);
+            case 4 ->
+                    new Procedure.Repartitioning(
+                            id,
+                            version,
+                            RepartitionCodec.plan(in),
+                            RepartitionCodec.state(in),
+                            in.string(),
+                            stages,
+                            RepartitionCodec.metrics(in));
             default -> throw in.corrupt("unknown procedure " + tag);
         };
     }

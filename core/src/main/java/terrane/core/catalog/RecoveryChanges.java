@@ -2,13 +2,10 @@ package terrane.core.catalog;
 
 import terrane.core.Epoch;
 import terrane.core.FormatLevel;
-import terrane.core.Node;
-import terrane.core.PeerId;
 import terrane.core.ProcedureId;
 import terrane.core.Randomness;
 import terrane.core.RegionId;
 import terrane.core.TableId;
-import terrane.core.WalOffset;
 import terrane.core.partition.PartitionRule;
 import terrane.core.recovery.Era;
 import terrane.core.recovery.RegionEvidence;
@@ -74,6 +71,8 @@ public final class RecoveryChanges {
     public List<String> apply(Era era, TableId unused, FormatLevel level) {
         catalog.formatLevel = Collections.max(List.of(catalog.formatLevel, level));
         adoptTables();
+        List.copyOf(catalog.tables.values()).forEach(record -> adoptRegions(record.table()));
+        RepartitionChanges.forgetFuture(catalog, "the catalog was recovered", now);
         for (var record : List.copyOf(catalog.tables.values())) {
             reconcile(record.table());
         }
@@ -124,7 +123,8 @@ public final class RecoveryChanges {
                                 .add(region));
         unknown.forEach((id, regions) -> {
             boolean isNew = id.compareTo(catalog.nextTable) >= 0;
-            if (isNew && regions.size() == 1 && regions.getFirst().id().equals(id.region(0))) {
+            boolean isSingle = regions.size() == 1 && regions.getFirst().id().equals(id.region(0));
+            if (isNew && (isSingle || RepartitionRecovery.findLast(regions).isPresent())) {
                 adopt(regions.getFirst());
             } else if (!isBeingDropped(id)) {
                 leave(id, regions, isNew);
@@ -149,16 +149,7 @@ public final class RecoveryChanges {
         while (ObjectChanges.nameObstacle(catalog, name).isPresent()) {
             name = TableName.of(RECOVERED, name.table() + "_");
         }
-        var nobody = new Node(new PeerId(0), Restoration.NOBODY);
-        catalog.regions.put(
-                region.id(),
-                new RegionRecord(
-                        region.id(),
-                        region.wal(),
-                        new Leadership.Led(nobody, region.epoch()),
-                        region.epoch(),
-                        Optional.empty(),
-                        WalOffset.ZERO));
+        catalog.regions.put(region.id(), RepartitionRecovery.leaderless(region));
         catalog.names.put(name, id);
         catalog.touch(new Table(id, name, region.schema(), PartitionRule.SINGLE), true);
         findings.add(
@@ -183,6 +174,17 @@ public final class RecoveryChanges {
     }
 
     // ------------------------------------------------------------ tables of the copy
+
+    private void adoptRegions(Table table) {
+        var id = table.id();
+        if (new RepartitionRecovery(
+                        catalog, evidence.subMap(id.region(0), id.next().region(0)).values(), now)
+                .apply(table)) {
+            findings.add(
+                    "table %s was split or merged after the copy, and keeps that: regions=%d"
+                            .formatted(shown(table.name()), catalog.regions(id).size()));
+        }
+    }
 
     private List<RegionEvidence> stored(Table table) {
         return table.regions().stream()

@@ -14,11 +14,11 @@ import java.util.Optional;
 /// Prepares a catalog that was restored from a backup. The catalog does not contain what happened
 /// after the backup, but the log, the storage and running datanodes may. So it skips epochs, table
 /// ids and versions that may have been used, and forgets all leaders.
-final class Restoration {
+public final class Restoration {
     /// Far more epochs than a region can have used since the backup: one each millisecond for 34
     /// years. So the next fence of a restored region has a higher epoch than every fence in its
     /// log.
-    static final long EPOCHS = 1L << 40;
+    public static final long EPOCHS = 1L << 40;
 
     /// More tables than were created since the backup. Files and log records have the ids of those
     /// tables and must not become part of other tables.
@@ -37,6 +37,7 @@ final class Restoration {
         catalog.dropped.clear();
         catalog.droppedFloor = catalog.version; // every frontend gets the whole catalog
         catalog.nextTable = new TableId(catalog.nextTable.value() + TABLES);
+        RepartitionChanges.forgetFuture(catalog, "the metadata were restored", at);
         for (var region : List.copyOf(catalog.regions.values())) {
             MigrationChanges.cancel(catalog, region, "the metadata were restored", at);
             var epoch = new Epoch(region.lastEpoch().value() + EPOCHS);

@@ -38,6 +38,10 @@ final class SnapshotChanges {
         if (TableChanges.altering(catalog, change.table()).isPresent()) {
             return new ChangeResult.Stale("the table is being altered: id=" + change.table());
         }
+        var repartition = RepartitionChanges.obstacle(catalog, change.table());
+        if (repartition.isPresent()) {
+            return repartition.get();
+        }
         var table = record.table();
         catalog.snapshots.put(
                 change.id(),

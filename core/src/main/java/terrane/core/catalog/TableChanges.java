@@ -2,6 +2,7 @@ package terrane.core.catalog;
 
 import terrane.core.Epoch;
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.ProcedureId;
 import terrane.core.RegionId;
 import terrane.core.TableId;
@@ -13,6 +14,7 @@ import terrane.core.table.Table;
 import terrane.core.table.TableName;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,7 +38,13 @@ final class TableChanges {
         }
         var table = new Table(id, change.name(), schema, change.partitions());
         for (int i = 0; i < change.placements().size(); i++) {
-            place(catalog, id.region(i), change.placements().get(i), change.submitted());
+            var placement = change.placements().get(i);
+            var wal =
+                    placement.origin().flatMap(RegionOrigin::wal).orElseGet(() -> nextWal(catalog));
+            place(catalog, table.regionAt(i), wal, placement, change.submitted());
+        }
+        if (table.partitions().version() > 0) {
+            RepartitionChanges.sortRegions(catalog);
         }
         catalog.names.put(change.name(), id);
         catalog.touch(table, true);
@@ -52,6 +60,13 @@ final class TableChanges {
 
         if (change.placements().size() != change.partitions().regionCount()) {
             return refused(ErrorCode.INTERNAL, "not one placement for each region");
+        }
+        if (change.partitions().needsRepartitionLevel()
+                && !catalog.formatLevel.isAtLeast(FormatLevel.REPARTITION)) {
+            return refused(
+                    ErrorCode.UNSUPPORTED,
+                    "partitions by hash, and tables that were split, need format level 7; run"
+                            + " 'terrane upgrade'");
         }
         if (catalog.walPartitions.isEmpty()) {
             return refused(ErrorCode.WAL_UNFIT, "no wal partition is configured");
@@ -77,9 +92,12 @@ final class TableChanges {
                 : refused(ErrorCode.INTERNAL, "two placements of one procedure");
     }
 
-    private static void place(
-            Catalog catalog, RegionId id, Change.Placement placement, Instant submitted) {
-        var wal = placement.origin().flatMap(RegionOrigin::wal).orElseGet(() -> nextWal(catalog));
+    static void place(
+            Catalog catalog,
+            RegionId id,
+            WalPartition wal,
+            Change.Placement placement,
+            Instant submitted) {
         placement.origin().ifPresent(origin -> catalog.origins.put(id, origin));
         var claimant = placement.claimant();
         catalog.regions.put(
@@ -131,6 +149,10 @@ final class TableChanges {
         if (SnapshotChanges.isTaking(catalog, change.table())) {
             return new ChangeResult.Stale(
                     "a snapshot is being taken: table=" + record.table().name());
+        }
+        var repartition = RepartitionChanges.obstacle(catalog, change.table());
+        if (repartition.isPresent()) {
+            return repartition.get();
         }
         var state = new DdlState.Underway();
         ProcedureChanges.add(
@@ -263,7 +285,11 @@ final class TableChanges {
                     ErrorCode.HAS_SNAPSHOTS,
                     "the table has snapshots, which need its files; drop them first: " + snapshots);
         }
-        var regions = catalog.regions(table.id());
+        var repartition = RepartitionChanges.obstacle(catalog, table.id());
+        if (repartition.isPresent()) {
+            return repartition.get();
+        }
+        var regions = new ArrayList<>(catalog.regions(table.id()));
         for (var region : regions) {
             if (region.leadership() instanceof Leadership.HandingOver) {
                 return new ChangeResult.Stale("the region is handed over: region=" + region.id());
@@ -275,8 +301,11 @@ final class TableChanges {
         var abandoned = new DdlState.Abandoned("the table was dropped");
         altering(catalog, table.id())
                 .ifPresent(altering -> end(catalog, altering, abandoned, change.submitted()));
+        RepartitionChanges.abandon(
+                catalog, table.id(), "the table was dropped", change.submitted());
+        regions.addAll(RepartitionChanges.takeRetired(catalog, table.id()));
         catalog.forgetTable(table);
-        ProcedureChanges.add(catalog, dropping(change, table, regions));
+        ProcedureChanges.add(catalog, dropping(change, table, List.copyOf(regions)));
         return catalog.done();
     }
 

@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.RegionId;
 import terrane.core.WalPartition;
 import terrane.core.table.TableName;
+import terrane.core.wal.PrunePin;
 
 import java.time.Instant;
 import java.util.List;

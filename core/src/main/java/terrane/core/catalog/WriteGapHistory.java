@@ -44,11 +44,54 @@ public final class WriteGapHistory {
                 .min(Comparator.comparingLong(Epoch::value));
     }
 
+    /// The repartition whose gap a client has met at the first write to a region under an epoch:
+    /// the one that has made the region, unless the epoch began after that procedure's end.
+    public Optional<Procedure.Repartitioning> repartitionOf(RegionId region, Epoch epoch) {
+        var began =
+                newestFirst()
+                        .filter(migration ->
+                                migration.plan().region().equals(region)
+                                        && migration.given().equals(Optional.of(epoch)))
+                        .map(Migrating::submitted)
+                        .findFirst();
+        return repartitions()
+                .filter(each -> each.ancestry().children().contains(region))
+                .filter(each ->
+                        !each.finished()
+                                || began.filter(each.stages().getLast().began()::isAfter)
+                                        .isPresent())
+                .findFirst();
+    }
+
+    private Stream<Procedure.Repartitioning> repartitions() {
+        return procedures.reversed().stream()
+                .filter(Procedure.Repartitioning.class::isInstance)
+                .map(Procedure.Repartitioning.class::cast);
+    }
+
+    /// The median gap of the last repartitions, or else [#typicalGap].
+    public Optional<Duration> typicalRepartitionGap(Instant now) {
+        return median(
+                        repartitions()
+                                .filter(each ->
+                                        each.stages()
+                                                .getLast()
+                                                .began()
+                                                .isAfter(now.minus(RECENT_TIMEOUT)))
+                                .flatMap(each -> each.measured().writeGap().stream()))
+                .or(() -> typicalGap(now));
+    }
+
+    private static Optional<Duration> median(Stream<Duration> newestFirst) {
+        var gaps = newestFirst.filter(Duration::isPositive).limit(SAMPLES_MAX).sorted().toList();
+        return gaps.isEmpty() ? Optional.empty() : Optional.of(gaps.get((gaps.size() - 1) / 2));
+    }
+
     /// The median gap of the last handovers for which a client has waited; of two the shorter one.
     /// Failovers and handovers that lost a node do not count.
     public Optional<Duration> typicalGap(Instant now) {
         var oldest = now.minus(RECENT_TIMEOUT);
-        var gaps =
+        return median(
                 newestFirst()
                         .filter(migration -> migration.stages().getLast().began().isAfter(oldest))
                         .map(Migrating::measured)
@@ -56,11 +99,6 @@ public final class WriteGapHistory {
                                 measured.certificate()
                                         .flatMap(certificate -> certificate.source())
                                         .isPresent())
-                        .flatMap(measured -> measured.writeGap().stream())
-                        .filter(Duration::isPositive)
-                        .limit(SAMPLES_MAX)
-                        .sorted()
-                        .toList();
-        return gaps.isEmpty() ? Optional.empty() : Optional.of(gaps.get((gaps.size() - 1) / 2));
+                        .flatMap(measured -> measured.writeGap().stream()));
     }
 }

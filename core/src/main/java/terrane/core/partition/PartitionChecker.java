@@ -31,13 +31,38 @@ public final class PartitionChecker {
         if (rule.columns().isEmpty() && rule.regions().isEmpty()) {
             return;
         }
-        checkColumns(rule, schema);
         if (rule.regions().size() > REGIONS_MAX) {
             throw rejected("%d partitions, at most %d", rule.regions().size(), REGIONS_MAX);
         }
+        if (rule.hash().isPresent()) {
+            checkRanges(rule, rule.hash().get(), schema);
+            return;
+        }
+        checkColumns(rule, schema);
         rule.regions().forEach(expr -> checkExpr(expr, rule, schema));
         if (!rule.regions().isEmpty()) {
             checkCover(rule, new PartitionGrid(rule, schema));
+        }
+    }
+
+    private static void checkRanges(PartitionRule rule, PartitionHash hash, TableSchema schema) {
+        if (schema.tags().isEmpty()) {
+            throw rejected("partitions by hash need a primary key, because they divide the series");
+        }
+        if (hash.leadId() != PartitionHash.NO_LEAD
+                && schema.tags().stream().noneMatch(tag -> tag.id() == hash.leadId())) {
+            throw rejected("the column of partitions by hash is not in the primary key");
+        }
+        long next = 0;
+        for (int place = 0; place < rule.regionCount(); place++) {
+            if (!(rule.share(place) instanceof PartitionExpr.HashRange range)
+                    || !range.hash().equals(hash)
+                    || range.first() != next
+                    || Long.compareUnsigned(range.first(), range.last()) > 0
+                    || (range.last() == -1) != (place == rule.regionCount() - 1)) {
+                throw rejected("ranges of a hash must cover everything and overlap nowhere");
+            }
+            next = range.last() + 1;
         }
     }
 
@@ -78,6 +103,8 @@ public final class PartitionChecker {
                 checkExpr(or.rhs(), rule, schema);
             }
             case Comparison c -> checkComparison(c, rule, schema);
+            case PartitionExpr.HashRange _ ->
+                    throw rejected("a rule cannot have both comparisons and ranges of a hash");
         }
     }
 

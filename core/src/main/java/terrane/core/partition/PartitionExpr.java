@@ -1,6 +1,10 @@
 package terrane.core.partition;
 
+import terrane.core.table.Column;
 import terrane.core.table.Literal;
+import terrane.core.table.TableSchema;
+
+import java.util.HexFormat;
 
 /// A condition on partition columns, as in `host >= 'h' AND host < 'q'`.
 public sealed interface PartitionExpr {
@@ -12,6 +16,42 @@ public sealed interface PartitionExpr {
 
     /// A column compared with a constant. A null compares as smaller than every constant.
     record Comparison(String column, Operator operator, Literal value) implements PartitionExpr {}
+
+    /// The series whose [PartitionHash] lies in a range. It is never a part of another expression.
+    ///
+    /// @param first unsigned, as is `last`; both belong to the range
+    record HashRange(PartitionHash hash, long first, long last) implements PartitionExpr {
+        /// All series of any table.
+        public static final HashRange ALL = of(PartitionHash.OF_ALL_TAGS);
+
+        /// The whole range of a hash.
+        public static HashRange of(PartitionHash hash) {
+            return new HashRange(hash, 0, -1);
+        }
+
+        public boolean isAll() {
+            return first == 0 && last == -1;
+        }
+
+        public boolean contains(long point) {
+            return overlaps(point, point);
+        }
+
+        public boolean overlaps(long from, long to) {
+            return Long.compareUnsigned(from, last) <= 0 && Long.compareUnsigned(first, to) <= 0;
+        }
+
+        /// For people, as in `hash(host) 80000000..bfffffff`.
+        public String describe(TableSchema schema) {
+            boolean isCoarse = (int) first == 0 && (int) last == -1;
+            int digits = isCoarse ? 8 : 16;
+            return "hash(%s) %s..%s"
+                    .formatted(
+                            schema.column(hash.leadId()).map(Column::name).orElse(""),
+                            HexFormat.of().toHexDigits(first).substring(0, digits),
+                            HexFormat.of().toHexDigits(last).substring(0, digits));
+        }
+    }
 
     /// The comparisons, with the words of the route document.
     enum Operator {

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /// Divides the values of the partition columns into cells, at every constant that the partition
 /// rule compares them with. Within a cell, each expression of the rule is either always true or
@@ -62,6 +63,7 @@ public final class PartitionGrid {
                     into.add(c.value());
                 }
             }
+            case PartitionExpr.HashRange _ -> {}
         }
     }
 
@@ -78,6 +80,10 @@ public final class PartitionGrid {
                 yield places -> lhs.holds(places) || rhs.holds(places);
             }
             case Comparison c -> comparison(c);
+            case PartitionExpr.HashRange range -> {
+                Invariant.check(range.isAll(), "a grid has no hashes: %s", range);
+                yield _ -> true;
+            }
         };
     }
 
@@ -92,7 +98,8 @@ public final class PartitionGrid {
         return places -> holds(operator, Integer.compare(places[at], constant));
     }
 
-    private static boolean holds(Operator operator, int compared) {
+    /// @param compared negative, zero or positive, as a comparator says of a value and the constant
+    public static boolean holds(Operator operator, int compared) {
         return switch (operator) {
             case EQ -> compared == 0;
             case NOT_EQ -> compared != 0;
@@ -138,6 +145,12 @@ public final class PartitionGrid {
             }
         }
         return holding;
+    }
+
+    /// Whether some other expression holds wherever the first does.
+    boolean isFirstCovered() {
+        return IntStream.range(0, (int) cellCount())
+                .noneMatch(cell -> regionsAt(cell).equals(List.of(0)));
     }
 
     /// The region of each cell of a sound rule; the last axis changes fastest.

@@ -7,8 +7,30 @@ import terrane.core.RegionId;
 /// @param table for messages
 /// @param number of the batch among those of one request for this region, from 0
 /// @param bytes a [PackedBatch]
+/// @param isUncut whether it may have rows of all regions of the table, of which `region` is one.
+///   Its pieces become records then
 public record RegionBatch(
-        RegionId region, String table, int number, int rowCount, int schemaVersion, byte[] bytes) {
+        RegionId region,
+        String table,
+        int number,
+        int rowCount,
+        int schemaVersion,
+        byte[] bytes,
+        boolean isUncut) {
+    public RegionBatch(
+            RegionId region,
+            String table,
+            int number,
+            int rowCount,
+            int schemaVersion,
+            byte[] bytes) {
+        this(region, table, number, rowCount, schemaVersion, bytes, false);
+    }
+
+    public RegionBatch numbered(int newNumber) {
+        return new RegionBatch(region, table, newNumber, rowCount, schemaVersion, bytes, isUncut);
+    }
+
     /// Larger batches are split. This size is efficient, and a write of one client does not delay
     /// another's for long.
     public static final int BYTES_MAX = 1 << 20;

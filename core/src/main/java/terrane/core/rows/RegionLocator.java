@@ -1,5 +1,7 @@
 package terrane.core.rows;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.partition.PartitionAxis;
 import terrane.core.partition.PartitionGrid;
 import terrane.core.partition.PartitionRule;
@@ -15,6 +17,7 @@ import terrane.core.table.TableSchema;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /// Which region each row belongs to, for one table's rule. Made once for each version of a table,
 /// then asked for every batch: a dictionary's entry is looked up once, not once for each row.
@@ -22,16 +25,31 @@ import java.util.function.Function;
 public final class RegionLocator {
     private final PartitionGrid grid;
     private final int[] regionOfCell;
+    private final @Nullable HashLocator hashes;
 
     /// @param rule sound: [PartitionChecker#validate] has passed it
     public RegionLocator(PartitionRule rule, TableSchema schema) {
-        boolean single = rule.regions().isEmpty();
+        boolean single = rule.regions().isEmpty() || rule.hash().isPresent();
+        hashes =
+                rule.hash().isPresent() && rule.regionCount() > 1
+                        ? new HashLocator(rule, schema)
+                        : null;
         grid = new PartitionGrid(single ? PartitionRule.SINGLE : rule, schema);
         regionOfCell = single ? new int[1] : grid.regionOfCell();
     }
 
-    /// The region's number for each row; a column that is not in the batch is null.
+    /// The places of the regions that may have series with a value of the lead tag of a hash.
+    ///
+    /// @param value as [TagBytes] has it
+    public IntStream placesOfLead(byte[] value) {
+        return hashes == null ? IntStream.of(0) : hashes.placesOfLead(value);
+    }
+
+    /// The region's place for each row; a column that is not in the batch is null.
     public int[] locate(RowBatch batch) {
+        if (hashes != null) {
+            return hashes.locate(batch);
+        }
         int rows = batch.rowCount();
         int[] located = new int[rows];
         for (var axis : grid.axes()) {
@@ -47,10 +65,13 @@ public final class RegionLocator {
         return located;
     }
 
-    /// The region's number for one row.
+    /// The region's place for one row.
     ///
     /// @param value of a column by its name; empty for null
     public int locate(Function<String, Optional<Literal>> value) {
+        if (hashes != null) {
+            return hashes.locate(value);
+        }
         int cell = 0;
         for (var axis : grid.axes()) {
             int place = value.apply(axis.column().name()).map(axis::place).orElse(0);

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// Turns a [RowBatch], which has a value for each row in each column, into a [PackedBatch], which
 /// has each tag set once, and back. One batch has one encoding.
@@ -42,6 +43,25 @@ public final class RowBatchCodec {
     public static byte[] encodeTruncate(TableSchema schema) {
         var time = schema.timeIndex();
         return new PackedBatchWriter().truncate(schema.version(), time.id(), time.type());
+    }
+
+    /// Encodes some rows of a batch again, whatever has become of its table's columns.
+    ///
+    /// @param decoded the batch
+    public static byte[] encodeSome(PackedBatch batch, RowBatch decoded, int[] rows) {
+        var some = RowBatchSplitter.select(decoded, rows);
+        var byKind =
+                some.columns().stream()
+                        .filter(column -> column.columnId() != batch.timeId())
+                        .collect(
+                                Collectors.partitioningBy(
+                                        column -> batch.field(column.columnId()).isPresent()));
+        return encode(
+                some,
+                byKind.getOrDefault(false, List.of()),
+                (Longs) some.column(batch.timeId()).orElseThrow(),
+                byKind.getOrDefault(true, List.of()),
+                batch.isDelete());
     }
 
     private static byte[] encode(RowBatch batch, TableSchema schema, boolean delete) {

@@ -34,6 +34,12 @@ public record AggregateRequest(
         return time <= times.from() ? this : during(new TimeRange(time, times.to()));
     }
 
+    /// The same request with one more condition.
+    public AggregateRequest and(Predicate condition) {
+        var all = Stream.concat(conditions.stream(), Stream.of(condition)).toList();
+        return new AggregateRequest(times, all, bucketLength, tagIds, aggregates, newestGroups);
+    }
+
     /// The same request for other times.
     public AggregateRequest during(TimeRange other) {
         return new AggregateRequest(

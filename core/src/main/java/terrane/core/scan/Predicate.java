@@ -19,6 +19,11 @@ public sealed interface Predicate {
     /// The text in the column has one of the terms; see [Words#hasTerm].
     record HasTerm(int columnId, List<String> terms) implements Predicate {}
 
+    /// The row's series lies in the share of a region.
+    ///
+    /// @param columnId any tag; the share depends on others too
+    record InShare(int columnId, PartitionExpr share) implements Predicate {}
+
     /// The column is null, or is not.
     record IsNull(int columnId, boolean negated) implements Predicate {}
 }

@@ -1,6 +1,7 @@
 package terrane.core.scan;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /// A request for rows of one region.
 ///
@@ -22,5 +23,14 @@ public record ScanRequest(
         return time <= times.from()
                 ? this
                 : new ScanRequest(columnIds, new TimeRange(time, times.to()), predicates, limit);
+    }
+
+    /// The same request with one more condition.
+    public ScanRequest and(Predicate condition) {
+        return new ScanRequest(
+                columnIds,
+                times,
+                Stream.concat(predicates.stream(), Stream.of(condition)).toList(),
+                limit);
     }
 }

@@ -2,6 +2,7 @@ package terrane.core.table;
 
 import terrane.core.Randomness;
 import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionHash;
 import terrane.core.partition.PartitionRule;
 
 import java.util.ArrayList;
@@ -45,6 +46,9 @@ public final class MetricTables {
     /// A row has a value or a histogram; a stale marker has neither.
     public static final Column HISTOGRAM_FIELD =
             new Column(HISTOGRAM_COLUMN, HISTOGRAM, ColumnType.BINARY, Column.Semantic.FIELD, true);
+
+    /// Keeps a small metric in one region, and lets a large one spread by its labels.
+    public static final PartitionHash HASH = new PartitionHash(DATA_ID_COLUMN, true);
 
     private MetricTables() {}
 
@@ -96,6 +100,20 @@ public final class MetricTables {
                             : i == regionCount - 1 ? from : new PartitionExpr.And(from, before));
         }
         return new PartitionRule(List.of(DATA_ID), regions);
+    }
+
+    /// The same shares as ranges of [#HASH]; empty if the rule is none of [#partitions].
+    public static Optional<PartitionRule> hashed(PartitionRule rule) {
+        int count = rule.regionCount();
+        if (!rule.regions().equals(partitions(count).regions())) {
+            return Optional.empty();
+        }
+        var ranges = new ArrayList<PartitionExpr>();
+        for (long place = 0; place < count; place++) {
+            long next = (((place + 1) << 16) / count) << 48;
+            ranges.add(new PartitionExpr.HashRange(HASH, ((place << 16) / count) << 48, next - 1));
+        }
+        return Optional.of(new PartitionRule(List.of(), ranges, rule.version(), rule.numbers()));
     }
 
     private static PartitionExpr border(PartitionExpr.Operator operator, long region, int count) {

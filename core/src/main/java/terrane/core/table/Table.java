@@ -2,12 +2,13 @@ package terrane.core.table;
 
 import terrane.core.RegionId;
 import terrane.core.TableId;
+import terrane.core.partition.PartitionExpr;
 import terrane.core.partition.PartitionRule;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 
 /// A table: its current columns and options, and its partition rule.
 ///
@@ -63,8 +64,44 @@ public record Table(
                 .toList();
     }
 
-    /// The table's regions in order of their numbers.
+    /// The table's regions in the order of its rule.
     public List<RegionId> regions() {
-        return IntStream.range(0, partitions.regionCount()).mapToObj(id::region).toList();
+        return partitions.numbers().stream().map(id::region).toList();
+    }
+
+    /// The region at a place of the rule.
+    public RegionId regionAt(int place) {
+        return id.region(partitions.numbers().get(place));
+    }
+
+    /// Empty if the table does not have the region now.
+    public Optional<PartitionExpr> share(RegionId region) {
+        var place = partitions.place(region.number());
+        return place.isPresent()
+                ? Optional.of(partitions.share(place.getAsInt()))
+                : Optional.empty();
+    }
+
+    /// Whether all rows with the same values of some columns lie in one region.
+    public boolean keepsTogether(Predicate<Column> isAmongThem) {
+        if (partitions.regionCount() == 1) {
+            return true;
+        }
+        if (partitions.hash().isEmpty()) {
+            return partitions.columns().stream()
+                    .allMatch(name -> schema.column(name).filter(isAmongThem).isPresent());
+        }
+        // A double has two zeros, which are one value and two series.
+        var lead = schema.column(partitions.hash().get().leadId());
+        boolean cutsBetweenValues =
+                partitions.regions().stream()
+                        .allMatch(share ->
+                                share instanceof PartitionExpr.HashRange range
+                                        && (int) range.first() == 0);
+        Predicate<Column> decides =
+                isAmongThem.and(tag -> tag.type().physical() != ColumnType.Physical.DOUBLE);
+        return !isLogical()
+                && (schema.tags().stream().allMatch(decides)
+                        || (cutsBetweenValues && lead.filter(decides).isPresent()));
     }
 }

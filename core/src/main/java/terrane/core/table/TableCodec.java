@@ -8,9 +8,12 @@ import terrane.core.partition.PartitionExpr.And;
 import terrane.core.partition.PartitionExpr.Comparison;
 import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.partition.PartitionExpr.Or;
+import terrane.core.partition.PartitionHash;
 import terrane.core.partition.PartitionRule;
 
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,6 +23,9 @@ public final class TableCodec {
     /// An expression of one comparison has depth 1. A rule is as deep as its text has operators in
     /// a row, and no statement has thousands; a stack of 1,000 reads is far below its end.
     private static final int EXPR_DEPTH_MAX = 1_000;
+
+    /// In place of the tag of a rule's only expression: a version and numbers of regions follow.
+    private static final int VERSIONED = 5;
 
     private TableCodec() {}
 
@@ -58,12 +64,48 @@ public final class TableCodec {
     }
 
     public static void rule(ByteWriter out, PartitionRule rule) {
-        out.list(rule.columns(), ByteWriter::string).list(rule.regions(), TableCodec::expr);
+        out.list(rule.columns(), ByteWriter::string);
+        if (rule.version() > 0) {
+            out.varint(1).u8(VERSIONED).varint(rule.version());
+            out.list(rule.numbers(), (o, number) -> o.varint(number));
+        }
+        out.list(rule.regions(), TableCodec::expr);
     }
 
     public static PartitionRule rule(ByteReader in) {
-        return new PartitionRule(
-                in.list(ByteReader::string), in.list(each -> expr(each, EXPR_DEPTH_MAX)));
+        var columns = in.list(ByteReader::string);
+        var shares = new ArrayList<PartitionExpr>();
+        for (int left = in.count(1); left > 0; left--) {
+            int tag = in.u8();
+            if (tag == VERSIONED && left == 1 && shares.isEmpty()) {
+                return versioned(in, columns);
+            }
+            shares.add(expr(in, tag, EXPR_DEPTH_MAX));
+        }
+        return new PartitionRule(columns, shares);
+    }
+
+    private static PartitionRule versioned(ByteReader in, List<String> columns) {
+        int version = in.varint32();
+        var numbers = in.list(ByteReader::varint32);
+        List<PartitionExpr> shares = in.list(TableCodec::expr);
+        if (version == 0 || numbers.size() != Math.max(1, shares.size())) {
+            throw in.corrupt(
+                    "partition map: version=%d regions=%d".formatted(version, numbers.size()));
+        }
+        return new PartitionRule(columns, shares, version, numbers);
+    }
+
+    public static PartitionExpr expr(ByteReader in) {
+        return expr(in, in.u8(), EXPR_DEPTH_MAX);
+    }
+
+    public static void hash(ByteWriter out, PartitionHash hash) {
+        out.varint(hash.leadId()).bool(hash.isLeadHex());
+    }
+
+    public static PartitionHash hash(ByteReader in) {
+        return new PartitionHash(in.varint32(), in.bool());
     }
 
     public static void expr(ByteWriter out, PartitionExpr expr) {
@@ -80,17 +122,21 @@ public final class TableCodec {
                 operator(out.u8(3).string(c.column()), c.operator());
                 literal(out, c.value());
             }
+            case PartitionExpr.HashRange range -> {
+                hash(out.u8(4), range.hash());
+                out.i64(range.first()).i64(range.last());
+            }
         }
     }
 
-    private static PartitionExpr expr(ByteReader in, int depth) {
+    private static PartitionExpr expr(ByteReader in, int tag, int depth) {
         if (depth == 0) {
             throw in.corrupt("expression deeper than " + EXPR_DEPTH_MAX);
         }
-        int tag = in.u8();
         return switch (tag) {
-            case 1 -> new And(expr(in, depth - 1), expr(in, depth - 1));
-            case 2 -> new Or(expr(in, depth - 1), expr(in, depth - 1));
+            case 1 -> new And(expr(in, in.u8(), depth - 1), expr(in, in.u8(), depth - 1));
+            case 2 -> new Or(expr(in, in.u8(), depth - 1), expr(in, in.u8(), depth - 1));
+            case 4 -> new PartitionExpr.HashRange(hash(in), in.i64(), in.i64());
             case 3 -> new Comparison(in.string(), operator(in), literal(in));
             default -> throw in.corrupt("unknown partition expression " + tag);
         };

@@ -121,6 +121,10 @@ public final class IdempotencyWindow {
         return new Image(floor, List.copyOf(order));
     }
 
+    public int size() {
+        return order.size();
+    }
+
     /// The offset of the record that carried this key, if it is remembered.
     public Optional<WalOffset> find(IdempotencyKey key) {
         return Optional.ofNullable(offsets.get(key));

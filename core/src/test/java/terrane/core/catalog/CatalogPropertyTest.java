@@ -15,6 +15,7 @@ import terrane.core.Node;
 import terrane.core.ProcedureId;
 import terrane.core.TableId;
 import terrane.core.WalOffset;
+import terrane.core.migration.MigrationMetrics;
 import terrane.core.migration.MigrationState;
 import terrane.core.migration.MigrationState.CatchingUp;
 import terrane.core.migration.MigrationState.Completed;

@@ -14,6 +14,7 @@ import terrane.core.WalPartition;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.migration.HandoverCertificate;
+import terrane.core.migration.MigrationMetrics;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.migration.MigrationState;
 import terrane.core.partition.PartitionExpr;

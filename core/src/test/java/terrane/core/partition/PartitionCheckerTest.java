@@ -275,6 +275,7 @@ class PartitionCheckerTest {
 
     private static PartitionExpr not(PartitionExpr expr) {
         return switch (expr) {
+            case PartitionExpr.HashRange _ -> throw new AssertionError(expr);
             case And and -> new Or(not(and.lhs()), not(and.rhs()));
             case Or or -> new And(not(or.lhs()), not(or.rhs()));
             case Comparison c -> new Comparison(c.column(), not(c.operator()), c.value());
@@ -294,6 +295,7 @@ class PartitionCheckerTest {
 
     private static boolean holds(PartitionExpr expr, Optional<String> host, long shard) {
         return switch (expr) {
+            case PartitionExpr.HashRange _ -> throw new AssertionError(expr);
             case And and -> holds(and.lhs(), host, shard) && holds(and.rhs(), host, shard);
             case Or or -> holds(or.lhs(), host, shard) || holds(or.rhs(), host, shard);
             case Comparison c -> {

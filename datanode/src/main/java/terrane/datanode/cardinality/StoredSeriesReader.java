@@ -58,7 +58,12 @@ record StoredSeriesReader(RegionEngine engine, FileFetcher fetcher, Clock clock)
                         MetricTables.DATA_ID_COLUMN,
                         MetricTables.LABELS_COLUMN,
                         MetricTables.VALUE_COLUMN);
-        var rows = new ScanRequest(columns, times, List.of(), ScanRequest.NO_LIMIT);
+        var rows =
+                new ScanRequest(
+                        columns,
+                        times,
+                        view.shareCondition(times).stream().toList(),
+                        ScanRequest.NO_LIMIT);
         var sinks = new ArrayList<LastTimes>();
         try (var open = new ReadFiles(fetcher, _ -> {})) {
             var step = ScanStep.divide(times, view.files(), Long.MAX_VALUE).getFirst();

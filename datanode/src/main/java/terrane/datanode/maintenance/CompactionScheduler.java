@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -83,6 +84,7 @@ public final class CompactionScheduler implements AutoCloseable {
     private final Clock clock;
     private final FlushScheduler.Settings settings;
     private final Listener listener;
+    private final RewriteBudget rewrites;
 
     /// Only for the scheduler's thread.
     private final Map<RegionReplica, FlushHistory> histories = new HashMap<>();
@@ -188,6 +190,11 @@ public final class CompactionScheduler implements AutoCloseable {
         this.clock = clock;
         this.settings = settings;
         this.listener = listener;
+        this.rewrites = new RewriteBudget(clock);
+    }
+
+    public RewriteBudget rewrites() {
+        return rewrites;
     }
 
     public void start() {
@@ -222,7 +229,7 @@ public final class CompactionScheduler implements AutoCloseable {
             }
         }
         requested.forEach((replica, request) -> {
-            if (!(replica.role() instanceof RegionRole.Leading)) {
+            if (!(replica.role() instanceof RegionRole.Leading) || replica.state().hasEnded()) {
                 finish(
                         replica,
                         request); // the client finds out that it has to ask another datanode
@@ -241,7 +248,9 @@ public final class CompactionScheduler implements AutoCloseable {
         var request = Optional.ofNullable(requested.get(replica));
         try {
             return replica.role() instanceof RegionRole.Leading leading
-                    && compactOnce(replica, leading.epoch(), history, request);
+                    && !replica.state().hasEnded()
+                    && (rewriteInherited(replica, leading.epoch(), history, request.isPresent())
+                            || compactOnce(replica, leading.epoch(), history, request));
         } catch (TerraneException e) {
             LOG.log(
                     Level.WARNING,
@@ -267,6 +276,38 @@ public final class CompactionScheduler implements AutoCloseable {
         if (request != null) {
             request.done.completeExceptionally(cause);
         }
+    }
+
+    /// Replaces the newest inherited file by one of the region's own. Queries read the newest most.
+    private boolean rewriteInherited(
+            RegionReplica replica, Epoch epoch, FlushHistory history, boolean isRequested)
+            throws InterruptedException {
+        if (replica.data().manifest().lineage().ancestry().isEmpty()
+                || (history.isPaused && !isRequested && !clock.passed(history.pausedUntilNanos))) {
+            return false;
+        }
+        var file =
+                replica.data().files().stream()
+                        .filter(each -> each.inheritance().isPresent())
+                        .max(Comparator.comparingLong(DataFile::maxTime))
+                        .filter(newest ->
+                                isRequested
+                                        || rewrites.trySpend(replica.region(), newest.sizeBytes()));
+        if (file.isEmpty()) {
+            return false;
+        }
+        try {
+            var files = List.of(file.get());
+            var name = newName(epoch);
+            var own = writeWhole(replica, files, name, sifter(replica)::rewrite);
+            return replace(replica, epoch, files, results(files, own, name, file.get().thinning()));
+        } finally {
+            unpublished = Set.of();
+        }
+    }
+
+    private ShareSifter sifter(RegionReplica replica) {
+        return new ShareSifter(engine, replica.data().manifest());
     }
 
     private boolean compactOnce(
@@ -445,7 +486,9 @@ public final class CompactionScheduler implements AutoCloseable {
                     ? cause
                     : new IllegalStateException("compaction failed", e.getCause());
         }
-        replica.position(epoch); // throws unless it still leads
+        try (var _ = replica.state().lock()) {
+            replica.state().checkServing(epoch);
+        }
         if (unmerged(replica, filesBelow(replica, flushed)).isPresent()) {
             // This request has joined an earlier one that was just ending.
             throw TerraneException.unavailable(
@@ -488,7 +531,7 @@ public final class CompactionScheduler implements AutoCloseable {
             boolean isReplaced =
                     hasSameTtl(replica, before) && replace(replica, epoch, files, result);
             if (isReplaced) {
-                listener.onCompaction(files, merged.orElseThrow());
+                merged.ifPresent(written -> listener.onCompaction(files, written));
             }
             return isReplaced;
         } finally {
@@ -571,7 +614,7 @@ public final class CompactionScheduler implements AutoCloseable {
     }
 
     /// Makes one local file of some others, as [RegionEngine#sift] does.
-    private interface FileWriter {
+    interface FileWriter {
         Optional<RegionEngine.Merged> write(List<SourceFile> files, TableSchema schema, Path target)
                 throws InterruptedException;
     }
@@ -580,8 +623,15 @@ public final class CompactionScheduler implements AutoCloseable {
         return (files, schema, target) -> engine.sift(files, older, sieve, schema, target);
     }
 
-    /// Writes and uploads the merged file. Nothing of it stays on the disk if this fails.
+    /// As [#writeWhole], and the writer sees only the rows that belong to the region.
     private Optional<RegionEngine.Merged> write(
+            RegionReplica replica, List<DataFile> files, String name, FileWriter writer)
+            throws InterruptedException {
+        return writeWhole(replica, files, name, sifter(replica).before(writer));
+    }
+
+    /// Writes and uploads the merged file. Nothing of it stays on the disk if this fails.
+    private Optional<RegionEngine.Merged> writeWhole(
             RegionReplica replica, List<DataFile> files, String name, FileWriter writer)
             throws InterruptedException {
         var paths = new RegionPaths(replica.region());
@@ -615,7 +665,7 @@ public final class CompactionScheduler implements AutoCloseable {
         cache.adopt(object, file.path(), file.sizeBytes());
     }
 
-    private static void discard(Path local) {
+    static void discard(Path local) {
         try {
             Files.deleteIfExists(local);
         } catch (IOException e) {
@@ -651,8 +701,8 @@ public final class CompactionScheduler implements AutoCloseable {
             RegionReplica replica, Epoch epoch, List<DataFile> files, List<DataFile> merged)
             throws InterruptedException {
         var now = replica.data().manifest();
-        if (!replica.data().files().containsAll(files)) {
-            return false; // they were truncated or have expired
+        if (!replica.data().files().containsAll(files) || replica.state().hasEnded()) {
+            return false; // they were truncated or have expired, or belong to the children
         }
         var left = new ArrayList<>(now.files());
         left.removeAll(Set.copyOf(files));

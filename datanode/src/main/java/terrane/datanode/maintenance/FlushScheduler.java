@@ -7,6 +7,8 @@ import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.core.wal.IdempotencyWindow;
+import terrane.core.wal.InheritedKeys;
 import terrane.datanode.replica.RegionReplica;
 import terrane.datanode.replica.RegionRole;
 import terrane.datanode.write.WriteBufferManager;
@@ -324,6 +326,7 @@ public final class FlushScheduler implements AutoCloseable {
                                 flushing.fenceEpoch(),
                                 files,
                                 flushing.keys())
+                        .with(now.lineage().with(keptInheritance(replica, flushing)))
                         .next(replica.manifests().writer(epoch, node.incarnation()));
         awaitThaw(replica);
         var created = replica.create(next);
@@ -340,6 +343,14 @@ public final class FlushScheduler implements AutoCloseable {
                     flushing.upTo(),
                     next.version());
         }
+    }
+
+    /// Inherited keys are older than all of the region's own, so they go when its window is full.
+    private static InheritedKeys keptInheritance(
+            RegionReplica replica, RegionData.Flushing flushing) {
+        return flushing.keys().entries().size() < IdempotencyWindow.KEYS_MAX
+                ? replica.data().inheritedKeys()
+                : InheritedKeys.NONE;
     }
 
     /// A handover freezes the manifest for a moment. The uploaded file can wait for that long.

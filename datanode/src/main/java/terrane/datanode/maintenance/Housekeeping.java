@@ -221,7 +221,7 @@ public final class Housekeeping implements AutoCloseable {
             throws InterruptedException {
         var epoch = leading.epoch();
         var cleaning = cleanings.computeIfAbsent(replica, _ -> startCleaning(replica, leading));
-        if (!replica.manifestLock().tryAcquire()) {
+        if (replica.state().hasEnded() || !replica.manifestLock().tryAcquire()) {
             return;
         }
         try {
@@ -311,7 +311,8 @@ public final class Housekeeping implements AutoCloseable {
     private boolean canDelete(RegionReplica replica, Epoch epoch) {
         return replica.role() instanceof RegionRole.Leading leading
                 && leading.epoch().equals(epoch)
-                && leases.isHeld(replica.region(), epoch);
+                && leases.isHeld(replica.region(), epoch)
+                && !replica.state().hasEnded(); // its children may list any of its files
     }
 
     /// Takes files off the manifest in which all rows have expired. [#deleteOrphans] deletes them

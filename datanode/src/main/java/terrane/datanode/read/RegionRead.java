@@ -1,6 +1,9 @@
 package terrane.datanode.read;
 
 import terrane.core.Epoch;
+import terrane.core.scan.AggregateRequest;
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.RowRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.datanode.replica.RegionReplica;
@@ -11,15 +14,16 @@ import terrane.query.promql.FragmentCodec;
 import terrane.wire.message.RegionRequest;
 
 import java.util.Optional;
-import java.util.function.LongFunction;
 
-/// The beginning of every read of a region: a view of its data, and a request from which the
-/// expired rows are cut off. What follows needs to know nothing of [Retention].
+/// The beginning of every read of a region: a view of its data, and a request without the rows that
+/// have expired or belong to other regions. What follows needs to know nothing of [Retention] and
+/// of inherited files.
 public record RegionRead<R>(RegionReplica replica, RegionData.View view, R request) {
     /// @throws terrane.core.TerraneException.NotLeader unless the replica leads under this epoch
     public static RegionRead<ScanRequest> ofLeader(
             RegionReplica replica, Epoch epoch, ScanRequest rows) throws InterruptedException {
-        return begin(replica, replica.read(epoch), rows::from);
+        var view = replica.read(epoch);
+        return new RegionRead<>(replica, view, narrow(rows, view, oldestTime(replica, view)));
     }
 
     /// @throws terrane.core.TerraneException.NotLeader unless the replica leads under the query's
@@ -39,7 +43,7 @@ public record RegionRead<R>(RegionReplica replica, RegionData.View view, R reque
             RegionReplica replica, RegionData.View view, RegionRequest.DirectQuery query) {
         var widened =
                 query instanceof RegionRequest.Evaluate evaluate ? widen(evaluate, view) : query;
-        return begin(replica, view, time -> from(widened, time));
+        return new RegionRead<>(replica, view, narrow(widened, view, oldestTime(replica, view)));
     }
 
     /// A function over thinned times needs the samples around its windows too.
@@ -73,36 +77,63 @@ public record RegionRead<R>(RegionReplica replica, RegionData.View view, R reque
         return task instanceof Fragment.Values || task instanceof Fragment.Groups;
     }
 
-    /// @param from makes the request without the rows before a time
-    private static <R> RegionRead<R> begin(
-            RegionReplica replica, RegionData.View view, LongFunction<R> from) {
-        return new RegionRead<>(
-                replica, view, from.apply(replica.retention(view.schema()).oldestTime()));
+    private static long oldestTime(RegionReplica replica, RegionData.View view) {
+        return replica.retention(view.schema()).oldestTime();
     }
 
-    private static RegionRequest.DirectQuery from(RegionRequest.DirectQuery query, long time) {
+    private static ScanRequest narrow(ScanRequest rows, RegionData.View view, long time) {
+        var young = rows.from(time);
+        return view.shareCondition(young.times()).map(young::and).orElse(young);
+    }
+
+    private static RowRequest narrow(RowRequest request, RegionData.View view, long time) {
+        return new RowRequest(narrow(request.rows(), view, time), request.selection());
+    }
+
+    private static AggregateRequest narrow(
+            AggregateRequest request, RegionData.View view, long time) {
+        var young = request.from(time);
+        return view.shareCondition(young.times()).map(young::and).orElse(young);
+    }
+
+    private static PieceRequest narrow(PieceRequest piece, RegionData.View view, long time) {
+        return new PieceRequest(narrow(piece.rows(), view, time), piece.filters(), piece.shape());
+    }
+
+    private static RegionRequest.DirectQuery narrow(
+            RegionRequest.DirectQuery query, RegionData.View view, long time) {
         var region = query.region();
         var epoch = query.epoch();
         var leader = query.leader();
         return switch (query) {
             case RegionRequest.Aggregate aggregate ->
                     new RegionRequest.Aggregate(
-                            region, epoch, leader, aggregate.request().from(time));
+                            region, epoch, leader, narrow(aggregate.request(), view, time));
             case RegionRequest.Compute compute ->
                     new RegionRequest.Compute(
                             region,
                             epoch,
                             leader,
-                            compute.pieces().stream().map(piece -> piece.from(time)).toList());
+                            compute.pieces().stream()
+                                    .map(piece -> narrow(piece, view, time))
+                                    .toList());
             case RegionRequest.Evaluate evaluate ->
                     new RegionRequest.Evaluate(
-                            region, epoch, leader, evaluate.rows().from(time), evaluate.fragment());
+                            region,
+                            epoch,
+                            leader,
+                            narrow(evaluate.rows(), view, time),
+                            evaluate.fragment());
             case RegionRequest.SelectRows select ->
                     new RegionRequest.SelectRows(
-                            region, epoch, leader, select.request().from(time));
+                            region, epoch, leader, narrow(select.request(), view, time));
             case RegionRequest.SelectText select ->
                     new RegionRequest.SelectText(
-                            region, epoch, leader, select.request().from(time), select.format());
+                            region,
+                            epoch,
+                            leader,
+                            narrow(select.request(), view, time),
+                            select.format());
         };
     }
 }

@@ -6,10 +6,12 @@ import terrane.core.ProcedureId;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.core.repartition.Ancestry;
 import terrane.datanode.heartbeat.LeaseTable;
 import terrane.datanode.maintenance.CompactionScheduler;
 import terrane.datanode.maintenance.FlushScheduler;
 import terrane.datanode.maintenance.HoldManager;
+import terrane.datanode.repartition.RepartitionHandler;
 import terrane.datanode.replica.FollowerManager;
 import terrane.datanode.replica.OpeningQueue;
 import terrane.datanode.replica.RegionMap;
@@ -52,6 +54,7 @@ final class InstructionHandler implements RequestHandler {
     private final FilePrefetcher filePrefetcher;
     private final CacheWarmer cacheWarmer;
     private final HoldManager holdManager;
+    private final RepartitionHandler repartitionHandler;
     private final EndedProcedures endedProcedures = new EndedProcedures();
 
     /// The procedures that no longer need a follower or a frozen manifest here, and the snapshots
@@ -98,7 +101,8 @@ final class InstructionHandler implements RequestHandler {
             FollowerManager followerManager,
             FilePrefetcher filePrefetcher,
             CacheWarmer cacheWarmer,
-            HoldManager holdManager) {
+            HoldManager holdManager,
+            RepartitionHandler repartitionHandler) {
         this.regionMap = regionMap;
         this.regionOpener = regionOpener;
         this.idleRanges = idleRanges;
@@ -111,6 +115,7 @@ final class InstructionHandler implements RequestHandler {
         this.filePrefetcher = filePrefetcher;
         this.cacheWarmer = cacheWarmer;
         this.holdManager = holdManager;
+        this.repartitionHandler = repartitionHandler;
     }
 
     @Override
@@ -144,13 +149,10 @@ final class InstructionHandler implements RequestHandler {
             case Instruction.PrepareToLead prepare -> prepare(prepare);
             case Instruction.HandOver over -> handOver(over);
             case Instruction.AwaitLead await -> awaitLead(await);
-            case Instruction.Claim claim -> {
-                var reply = claim(claim);
-                if (reply instanceof Instruction.Leading) {
-                    regionMap.find(claim.region()).ifPresent(filePrefetcher::prepareRecent);
-                }
-                yield reply;
-            }
+            case Instruction.Claim claim -> claimAndPrefetch(claim, Optional.empty());
+            case Instruction.ClaimInRepartition(var claim, var ancestry) ->
+                    claimAndPrefetch(claim, Optional.of(ancestry));
+            case Instruction.OfRepartition<?> step -> repartitionHandler.handle(step);
             case Instruction.Close close -> close(close);
             case Instruction.Alter alter -> {
                 regionMap
@@ -171,6 +173,7 @@ final class InstructionHandler implements RequestHandler {
             case Instruction.Hold hold -> {
                 endedProcedures.check(hold.snapshot());
                 var replica = regionMap.get(hold.region());
+                repartitionHandler.checkOwnsFiles(replica, hold.epoch());
                 yield holdManager.hold(replica, hold.epoch(), hold.snapshot());
             }
             case Instruction.Release release -> release(release);
@@ -390,9 +393,19 @@ final class InstructionHandler implements RequestHandler {
 
     // ------------------------------------------------------------ failover
 
+    private Reply claimAndPrefetch(Instruction.Claim claim, Optional<Ancestry> repartition)
+            throws InterruptedException {
+        var reply = claim(claim, repartition);
+        if (reply instanceof Instruction.Leading) {
+            regionMap.find(claim.region()).ifPresent(filePrefetcher::prepareRecent);
+        }
+        return reply;
+    }
+
     /// Makes this datanode the leader of a region that no leader hands over. In this order: lease,
     /// manifest, fence.
-    private Instruction.ClaimReply claim(Instruction.Claim instruction)
+    private Instruction.ClaimReply claim(
+            Instruction.Claim instruction, Optional<Ancestry> repartition)
             throws InterruptedException {
         var region = instruction.region();
         var epoch = instruction.epoch();
@@ -419,7 +432,7 @@ final class InstructionHandler implements RequestHandler {
                     taken.countProgress();
                     return copying.get();
                 }
-                replica = open(instruction, existing);
+                replica = open(instruction, existing, repartition);
                 taken.countProgress();
             }
             // Without a turn: the regions of a partition share one replay.
@@ -427,36 +440,42 @@ final class InstructionHandler implements RequestHandler {
         }
     }
 
-    private RegionReplica open(Instruction.Claim instruction, Optional<RegionReplica> existing)
+    private RegionReplica open(
+            Instruction.Claim instruction,
+            Optional<RegionReplica> existing,
+            Optional<Ancestry> repartition)
             throws InterruptedException {
         // Refuses an outdated epoch before anything is changed.
         leases.request(instruction.region(), instruction.epoch());
         boolean isFollowing =
                 existing.isPresent() && existing.get().role() instanceof RegionRole.Following;
         if (isFollowing && instruction.skip().isEmpty()) {
-            return claimWithFollower(instruction, existing.get());
+            return claimWithFollower(instruction, existing.get(), repartition);
         }
         // A former leader's memory may have rows that are not in the log.
         existing.ifPresent(regionMap::remove);
-        return claimAndOpen(instruction);
+        return claimAndOpen(instruction, repartition);
     }
 
     /// Announces the region to the reader of its partition first, so that regions that are claimed
     /// together are replayed together.
-    private RegionReplica claimAndOpen(Instruction.Claim instruction) throws InterruptedException {
+    private RegionReplica claimAndOpen(
+            Instruction.Claim instruction, Optional<Ancestry> repartition)
+            throws InterruptedException {
         var log = walClients.distributor(instruction.wal());
         try (var _ = log.announce()) {
             awaitLease(instruction.region(), instruction.epoch());
-            return fenceAndOpen(instruction, claimManifest(instruction), log);
+            return fenceAndOpen(instruction, claimManifest(instruction, repartition), log);
         }
     }
 
     /// The follower becomes the leader without replaying the log again, unless it is behind the
     /// claimed manifest. It is prepared before the fence is sent, so that it cannot miss the fence.
-    private RegionReplica claimWithFollower(Instruction.Claim instruction, RegionReplica follower)
+    private RegionReplica claimWithFollower(
+            Instruction.Claim instruction, RegionReplica follower, Optional<Ancestry> repartition)
             throws InterruptedException {
         awaitLease(instruction.region(), instruction.epoch());
-        var manifest = claimManifest(instruction);
+        var manifest = claimManifest(instruction, repartition);
         if (!tryPrepare(follower, instruction, manifest)) {
             regionMap.remove(follower);
             return fenceAndOpen(instruction, manifest, walClients.distributor(instruction.wal()));
@@ -494,11 +513,13 @@ final class InstructionHandler implements RequestHandler {
         return replica;
     }
 
-    private Manifest claimManifest(Instruction.Claim instruction) throws InterruptedException {
+    private Manifest claimManifest(Instruction.Claim instruction, Optional<Ancestry> repartition)
+            throws InterruptedException {
         if (instruction.epoch().isAbove(Epoch.NONE.next())) { // otherwise the region is new
             idleRanges.refresh();
         }
-        return regionOpener.claim(regionOpener.manifests(instruction.region()), instruction);
+        return regionOpener.claim(
+                regionOpener.manifests(instruction.region()), instruction, repartition);
     }
 
     private void fence(Instruction.Claim instruction, Manifest manifest)

@@ -8,6 +8,7 @@ import terrane.core.TerraneException;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.time.Clock;
+import terrane.core.wal.InheritedKeys;
 import terrane.datanode.cardinality.SeriesLimiter;
 import terrane.datanode.read.AnalyzedReplies;
 import terrane.datanode.read.LimitSearch;
@@ -103,7 +104,8 @@ public final class RegionRequestHandler implements RequestHandler {
     @Override
     public Reply handle(Request<?> request, RpcPeer from) throws InterruptedException {
         return switch (request) {
-            case RegionRequest.Write write -> write(write);
+            case RegionRequest.Write write -> write(write, List.of());
+            case RegionRequest.WriteRerouted(var write, var attempts) -> write(write, attempts);
             case RegionRequest.ListChanges(var region, var epoch, var since) -> {
                 var view = regionMap.get(region).read(epoch);
                 yield new RegionRequest.ChangedTimes(view.timesSince(since), view.applied());
@@ -115,7 +117,9 @@ public final class RegionRequestHandler implements RequestHandler {
         };
     }
 
-    private RegionRequest.Written write(RegionRequest.Write write) throws InterruptedException {
+    private RegionRequest.Written write(
+            RegionRequest.Write write, List<InheritedKeys.Attempt> attempts)
+            throws InterruptedException {
         if (write.batch().length > Wal.Producer.RECORD_BYTES_MAX - RECORD_OVERHEAD_BYTES) {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
@@ -127,7 +131,7 @@ public final class RegionRequestHandler implements RequestHandler {
         var replica = regionMap.get(write.region());
         checkIncarnation(replica, write.leader());
         writeBuffers.checkMemory();
-        var written = replica.writer().write(write, WRITE_TIMEOUT);
+        var written = replica.writer().write(write, attempts, WRITE_TIMEOUT);
         load.countWrite(write.batch().length);
         return written;
     }
@@ -344,13 +348,14 @@ public final class RegionRequestHandler implements RequestHandler {
             var relations = new ArrayList<RegionEngine.Relation>();
             for (var relation : query.relations()) {
                 var regions = new ArrayList<RegionEngine.RegionSources>();
-                var spec = relation.spec();
+                var specs = new ArrayList<ScanRequest>();
                 for (var led : relation.regions()) {
                     var replica = regionMap.get(led.region());
                     checkIncarnation(replica, query.leader());
-                    var read = RegionRead.ofLeader(replica, led.epoch(), spec);
+                    var read = RegionRead.ofLeader(replica, led.epoch(), relation.spec());
                     var view = read.view();
-                    spec = read.request();
+                    var spec = read.request();
+                    specs.add(spec);
                     var files =
                             openAll(
                                     replica,
@@ -366,7 +371,7 @@ public final class RegionRequestHandler implements RequestHandler {
                             new RegionEngine.RegionSources(view.schema(), files, view.memtables()));
                 }
 
-                relations.add(new RegionEngine.Relation(relation.name(), spec, regions));
+                relations.add(new RegionEngine.Relation(relation.name(), specs, regions));
             }
             try (var result = engine.query(query.sql(), relations, query.isReadOnce())) {
                 var _ = send(result, parts);

@@ -24,6 +24,8 @@ import terrane.datanode.maintenance.FlushScheduler;
 import terrane.datanode.maintenance.HoldManager;
 import terrane.datanode.maintenance.Housekeeping;
 import terrane.datanode.maintenance.IdleLogReleaser;
+import terrane.datanode.repartition.CutProposer;
+import terrane.datanode.repartition.RepartitionHandler;
 import terrane.datanode.replica.FollowerManager;
 import terrane.datanode.replica.OpeningQueue;
 import terrane.datanode.replica.RegionMap;
@@ -211,7 +213,7 @@ public final class RegionServer
         followerManager = createFollowerManager(config, regionOpener);
         filePrefetcher = new FilePrefetcher(regionMap, engine.cache(), engine.engine());
         requestHandler = createRequestHandler();
-        instructionHandler = createInstructionHandler(regionOpener);
+        instructionHandler = createInstructionHandler(regionOpener, config.cleanup());
         housekeeping = createHousekeeping(config.cleanup());
         loadMeter =
                 new LoadMeter(
@@ -303,7 +305,8 @@ public final class RegionServer
                 this::createReplica);
     }
 
-    private InstructionHandler createInstructionHandler(RegionOpener regionOpener) {
+    private InstructionHandler createInstructionHandler(
+            RegionOpener regionOpener, DatanodeConfig.Cleanup cleanup) {
         return new InstructionHandler(
                 regionMap,
                 regionOpener,
@@ -316,7 +319,14 @@ public final class RegionServer
                 followerManager,
                 filePrefetcher,
                 new CacheWarmer(requestHandler::warm, dependencies.clock()),
-                new HoldManager(flushScheduler, identity.node()));
+                new HoldManager(flushScheduler, identity.node()),
+                new RepartitionHandler(
+                        regionMap,
+                        regionOpener,
+                        flushScheduler,
+                        compactionScheduler.rewrites(),
+                        new CutProposer(engine.engine(), engine.cache()),
+                        cleanup.gracePeriod()));
     }
 
     private Housekeeping createHousekeeping(DatanodeConfig.Cleanup cleanup) {
@@ -386,8 +396,8 @@ public final class RegionServer
     private static DatanodeRequest.FlushedRegion flushed(RegionReplica replica) {
         var neededFrom = replica.data().neededFrom();
         var manifest = replica.data().manifest();
-        long bytes = manifest.files().stream().mapToLong(Manifest.DataFile::sizeBytes).sum();
-        long rows = manifest.files().stream().mapToLong(Manifest.DataFile::rowCount).sum();
+        long bytes = manifest.files().stream().mapToLong(Manifest.DataFile::ownSizeBytes).sum();
+        long rows = manifest.files().stream().mapToLong(Manifest.DataFile::ownRowCount).sum();
         return new DatanodeRequest.FlushedRegion(
                 replica.region(), neededFrom, bytes, rows, manifest.skipped());
     }

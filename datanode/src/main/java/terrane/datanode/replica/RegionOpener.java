@@ -10,13 +10,17 @@ import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
+import terrane.core.catalog.Restoration;
 import terrane.core.recovery.LostLog;
+import terrane.core.repartition.Ancestry;
 import terrane.core.time.Clock;
 import terrane.core.wal.IdempotencyWindow;
 import terrane.core.wal.WalRecord;
 import terrane.core.wal.WalRecordCodec;
 import terrane.datanode.wal.PartitionProducer;
 import terrane.datanode.wal.WalClientPool;
+import terrane.engine.manifest.InheritedFiles;
+import terrane.engine.manifest.Lineage;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestStore;
 import terrane.engine.manifest.ManifestWriteResult;
@@ -37,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.LongStream;
 
 /// Opens region replicas on this datanode from shared storage and the log. Also takes over a region
 /// that its last leader did not hand over: [#claim] its manifest, then [#fence] its log.
@@ -55,6 +60,8 @@ public final class RegionOpener {
 
     /// The versions of restored rows are below the number of files of a region.
     private static final long FILLED_MAX = 10_000;
+
+    private static final long FILLED_AT_ONCE = 512;
 
     private final ClusterId cluster;
     private final Node node;
@@ -266,6 +273,22 @@ public final class RegionOpener {
         return instruction.skip().map(next::withSkipped).orElse(next);
     }
 
+    /// The claimed version of a parent says that it has ended. That of a child must be this
+    /// repartition's.
+    private static Manifest within(Ancestry ancestry, Manifest claimed) {
+        if (ancestry.parentIds().contains(claimed.region())) {
+            return claimed.with(claimed.lineage().with(Lineage.Ending.ENDED));
+        }
+        if (!claimed.lineage().ancestry().equals(Optional.of(ancestry))) {
+            throw TerraneException.rejected(
+                    ErrorCode.CATALOG_LOST,
+                    "the storage has another region of this id, so the catalog is older; run"
+                        + " 'terrane recover catalog': region=%s",
+                    claimed.region());
+        }
+        return claimed;
+    }
+
     /// Gives up the lost log, which may have been the only place of the latest schema.
     private static Manifest moved(
             Manifest latest, Instruction.Claim instruction, String topicId, WalOffset end) {
@@ -286,7 +309,8 @@ public final class RegionOpener {
                 latest.files(),
                 latest.keys(),
                 latest.skipped(),
-                latest.holds());
+                latest.holds(),
+                latest.lineage());
     }
 
     /// Claims the manifest: after this, no leader of a lower epoch can create a version. The
@@ -295,7 +319,9 @@ public final class RegionOpener {
     /// the manifest's, the claimed version begins at the end of the new one.
     ///
     /// @throws TerraneException.Rejected if a leader of a higher epoch has claimed it
-    public Manifest claim(ManifestStore manifests, Instruction.Claim instruction)
+    /// @param repartition if it has made the region, or has ended it
+    public Manifest claim(
+            ManifestStore manifests, Instruction.Claim instruction, Optional<Ancestry> repartition)
             throws InterruptedException {
         // Before the claim, so that no version is created while the log does not reply. One request
         // only, because a failover claims many regions at once.
@@ -308,10 +334,11 @@ public final class RegionOpener {
                 manifests.claim(
                         instruction.epoch(),
                         node.incarnation(),
-                        () -> initialManifest(instruction, topicId),
+                        () -> initialManifest(instruction, topicId, repartition),
                         latest -> {
                             checkSuccessor(latest, partition, isRecreated);
-                            return claimed(latest, instruction, topicId, end);
+                            var next = claimed(latest, instruction, topicId, end);
+                            return repartition.map(ancestry -> within(ancestry, next)).orElse(next);
                         });
         return switch (result) {
             case ManifestWriteResult.Created created -> created.manifest();
@@ -356,15 +383,22 @@ public final class RegionOpener {
 
     /// No record of the region exists before its first fence. So the log's end at any time before
     /// that fence is a valid start for replay.
-    private Manifest initialManifest(Instruction.Claim instruction, String topicId)
+    private Manifest initialManifest(
+            Instruction.Claim instruction, String topicId, Optional<Ancestry> repartition)
             throws InterruptedException {
         var region = instruction.region();
+        var ancestry = repartition.filter(each -> each.children().contains(region));
+        if (ancestry.isEmpty() && instruction.epoch().value() >= Restoration.EPOCHS) {
+            checkNotReplaced(region);
+        }
         var partition = instruction.wal();
         List<Manifest.DataFile> files =
                 instruction.origin().isPresent()
                         ? copy(instruction, instruction.origin().get()).files()
                         : List.of();
-        var end = endAbove(files, region, partition);
+        long last = files.stream().mapToLong(file -> file.lastOffset().value()).max().orElse(-1);
+        var end =
+                endAbove(ancestry.isPresent() ? InheritedFiles.VERSIONS : last, region, partition);
         return new Manifest(
                 cluster,
                 region,
@@ -378,18 +412,35 @@ public final class RegionOpener {
                 files,
                 new IdempotencyWindow.Image(end, List.of()),
                 List.of(),
-                List.of());
+                List.of(),
+                ancestry.map(Lineage::pending).orElse(Lineage.NONE));
+    }
+
+    /// A restored catalog may name a region that was split and deleted since. It must not open
+    /// empty.
+    private void checkNotReplaced(RegionId region) throws InterruptedException {
+        for (var other : RegionPaths.findAll(store, region.table())) {
+            var lineage = manifests(other).latest().map(Manifest::lineage).orElse(Lineage.NONE);
+            if (!lineage.isPending()
+                    && lineage.ancestry()
+                            .filter(ancestry -> ancestry.rule().place(region.number()).isEmpty())
+                            .isPresent()) {
+                throw TerraneException.rejected(
+                        ErrorCode.CATALOG_LOST,
+                        "the region was split or merged after the catalog was saved; run 'terrane"
+                            + " recover catalog': region=%s",
+                        region);
+            }
+        }
     }
 
     /// Returns an end of the log that is above the versions of all rows in the files, because rows
     /// that are written from now on must replace those. Files of a snapshot are of the same
-    /// partition. Those of a backup have small versions; only a new log may have to be filled up to
-    /// them.
-    private WalOffset endAbove(
-            List<Manifest.DataFile> files, RegionId region, WalPartition partition)
+    /// partition. Those of a backup or a parent have small versions; only a new log may have to be
+    /// filled up to them.
+    private WalOffset endAbove(long last, RegionId region, WalPartition partition)
             throws InterruptedException {
         var end = wal.end(partition);
-        long last = files.stream().mapToLong(file -> file.lastOffset().value()).max().orElse(-1);
         if (last - end.value() > FILLED_MAX) {
             throw TerraneException.corrupt(
                     ErrorCode.WAL_PRUNED,
@@ -402,7 +453,15 @@ public final class RegionOpener {
         while (end.value() <= last) {
             var header = new WalRecord.Header(region, Epoch.NONE, 0);
             var filling = new WalRecord.WarmUp(header, new byte[0]);
-            await(append(walClients.producer(partition), filling), region);
+            var producer = walClients.producer(partition);
+            var appended =
+                    LongStream.rangeClosed(
+                                    end.value(), Math.min(last, end.value() + FILLED_AT_ONCE - 1))
+                            .mapToObj(_ -> append(producer, filling))
+                            .toList();
+            for (var each : appended) {
+                await(each, region);
+            }
             end = wal.end(partition);
         }
         return end;

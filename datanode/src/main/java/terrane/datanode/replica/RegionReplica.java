@@ -25,6 +25,7 @@ import terrane.datanode.write.ReplicaWriter;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestStore;
 import terrane.engine.manifest.ManifestWriteResult;
+import terrane.engine.region.ParentMemory;
 import terrane.engine.region.RegionData;
 import terrane.wire.message.Instruction;
 import terrane.wire.message.RegionRequest;
@@ -314,7 +315,7 @@ public final class RegionReplica {
             view = data.view();
         }
         try (var _ = state.lock()) {
-            state.checkLeader(epoch);
+            state.checkServing(epoch);
             state.checkLease(epoch);
             return view;
         }
@@ -418,6 +419,41 @@ public final class RegionReplica {
                 return handed.report();
             }
             throw state.notLeader(epoch);
+        }
+    }
+
+    /// Ends a parent of a repartition: it admits no write and serves no read any more.
+    ///
+    /// @throws TerraneException.NotLeader unless this replica leads under `epoch`
+    public void end(Epoch epoch) {
+        try (var _ = state.lock()) {
+            state.checkLeader(epoch);
+            state.end();
+        }
+    }
+
+    /// Blocks until an ended parent has applied all that it has sent to the log. Then its memory is
+    /// the region's final content: the lease proves that no record lies behind the fence of a
+    /// successor.
+    ///
+    /// @throws TerraneException if that is not certain in time
+    public ParentMemory.Parent awaitFinal(Epoch epoch, Duration timeout)
+            throws InterruptedException {
+        long deadline = clock.nanosAfter(timeout);
+        try (var _ = state.lock()) {
+            while (!writer.isIdle()) {
+                if (clock.passed(deadline)) {
+                    throw TerraneException.unavailable(
+                            ErrorCode.NOT_READY,
+                            "the log has not acknowledged earlier writes yet; check Kafka:"
+                                + " region=%s",
+                            region());
+                }
+                state.await(deadline);
+            }
+            state.checkLeader(epoch);
+            state.checkLease(epoch);
+            return data.asParent();
         }
     }
 

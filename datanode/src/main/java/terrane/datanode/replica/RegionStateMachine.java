@@ -20,6 +20,7 @@ import terrane.datanode.wal.PartitionProducer;
 import terrane.datanode.wal.WalEntryDistributor;
 import terrane.datanode.wal.WalSubscription;
 import terrane.datanode.write.ReplicaWriter;
+import terrane.engine.manifest.Lineage;
 import terrane.engine.region.RegionData;
 import terrane.wire.message.Instruction;
 
@@ -54,6 +55,9 @@ import java.util.concurrent.locks.ReentrantLock;
 ///               is closed (giveUp, stop)
 /// ```
 ///
+/// A leader serves nothing while it awaits its parents, or once it has ended as a parent itself
+/// (repartition.md). Both are independent of the role.
+///
 /// Two kinds of thread use a replica. Threads of requests (writes, scans, instructions) take the
 /// lock, decide by the role, and wait outside the lock. The [RegionWorker] handles what was read
 /// from the log and what Kafka acknowledged, in order. The lock makes the admission of a write one
@@ -79,6 +83,9 @@ public final class RegionStateMachine {
 
     /// Written under the lock. Heartbeats read it without the lock, because they must not wait.
     private volatile RegionRole role = new Following();
+
+    /// Written under the lock. See [#hasEnded].
+    private volatile boolean isEnded;
 
     private @Nullable WalSubscription subscription;
     private Optional<Instruction.FoundUnreadableRecord> unreadableRecord = Optional.empty();
@@ -257,6 +264,22 @@ public final class RegionStateMachine {
         }
     }
 
+    /// The region is replaced by its children: this replica admits no write and serves no read any
+    /// more. It still decides the writes in flight.
+    void end() {
+        isEnded = true;
+    }
+
+    /// A child has got the rows and keys of its parents. Takes the lock.
+    public void onInherited() {
+        try (var _ = lock()) {
+            signal();
+            if (role instanceof Leading) {
+                writer.admitStalledWrites();
+            }
+        }
+    }
+
     /// Stops the replica and, if it was the leader, tells the metasrv. Takes the lock.
     public void giveUp(String reason) {
         Optional<Epoch> leading = Optional.empty();
@@ -308,12 +331,12 @@ public final class RegionStateMachine {
         clock.await(changed, clock.until(deadlineNanos));
     }
 
-    /// Blocks while this replica prepares to lead under `epoch`.
+    /// Blocks while this replica [#willServe].
     ///
     /// @throws TerraneException.NotLeader if it does not become the leader
     void awaitLeader(Epoch epoch) throws InterruptedException {
         long deadline = clock.nanosAfter(FENCE_TIMEOUT);
-        while (isPreparing(epoch)) {
+        while (willServe(epoch)) {
             if (clock.passed(deadline)) {
                 throw TerraneException.unavailable(
                         ErrorCode.NOT_READY,
@@ -323,13 +346,49 @@ public final class RegionStateMachine {
             }
             await(deadline);
         }
-        checkLeader(epoch);
+        checkServing(epoch);
     }
 
     // ------------------------------------------------------------ what the role allows
 
     public boolean isPreparing(Epoch epoch) {
         return role instanceof Preparing preparing && preparing.epoch().equals(epoch);
+    }
+
+    /// Whether requests for `epoch` should wait, for its fence or for the parents of the region.
+    public boolean willServe(Epoch epoch) {
+        return isPreparing(epoch)
+                || (role instanceof Leading leading
+                        && leading.epoch().equals(epoch)
+                        && data.awaitsParents());
+    }
+
+    /// Whether the region is replaced by its children. Needs no lock.
+    public boolean hasEnded() {
+        return isEnded || data.manifest().lineage().ending() != Lineage.Ending.NONE;
+    }
+
+    /// @throws TerraneException.NotLeader unless this replica leads under `epoch`, and has not
+    ///   ended
+    /// @throws TerraneException.Unavailable if it awaits its parents
+    public void checkServing(Epoch epoch) {
+        checkLeader(epoch);
+        if (hasEnded()) {
+            throw new TerraneException.NotLeader(
+                    ErrorCode.REGION_ELSEWHERE,
+                    ("the region was split or merged; if the table's route still names it, the"
+                         + " catalog is older than the storage: run 'terrane recover catalog':"
+                         + " region="
+                            + region),
+                    null,
+                    null);
+        }
+        if (data.awaitsParents()) {
+            throw TerraneException.unavailable(
+                    ErrorCode.NOT_READY,
+                    "the region waits for the regions that it replaces: region=%s",
+                    region);
+        }
     }
 
     /// @throws TerraneException.NotLeader unless this replica leads under `epoch`

@@ -15,6 +15,7 @@ import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 
 /// Downloads the files that queries have read last on a region's leader, while the region moves to
 /// this datanode, and reads their indexes into memory. After a restart, reads those of the files
@@ -45,9 +46,15 @@ public final class FilePrefetcher implements AutoCloseable {
 
     /// The names of the files that queries have read here; the last one comes first.
     public List<String> recentFiles(RegionId region) {
-        var folder = new RegionPaths(region).folder();
-        return cache.recentlyRead(folder, FILES_MAX).stream()
-                .map(object -> object.substring(folder.length()))
+        var inherited =
+                regionMap.find(region).stream()
+                        .flatMap(replica -> replica.data().manifest().inheritedFolders().stream());
+        return Stream.concat(Stream.of(region), inherited)
+                .map(each -> new RegionPaths(each).folder())
+                .flatMap(folder ->
+                        cache.recentlyRead(folder, FILES_MAX).stream()
+                                .map(object -> object.substring(folder.length())))
+                .limit(FILES_MAX)
                 .toList();
     }
 

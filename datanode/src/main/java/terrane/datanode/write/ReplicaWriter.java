@@ -16,6 +16,7 @@ import terrane.core.table.AppendSwitch;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
 import terrane.core.wal.IdempotencyKey;
+import terrane.core.wal.InheritedKeys;
 import terrane.core.wal.ReplayRule.Verdict;
 import terrane.core.wal.UnflushedSum;
 import terrane.core.wal.WalRecord;
@@ -128,9 +129,18 @@ public final class ReplicaWriter {
     ///
     /// @param isStalled such a write keeps its tags, because a TRUNCATE may be stalled behind it,
     ///   and that cannot wait for the end of a dictionary
-    record DecodedWrite(RegionRequest.Write request, PackedBatch batch, boolean isStalled) {
+    /// @param attempts as in [RegionRequest.WriteRerouted]
+    record DecodedWrite(
+            RegionRequest.Write request,
+            PackedBatch batch,
+            boolean isStalled,
+            List<InheritedKeys.Attempt> attempts) {
+        DecodedWrite with(PackedBatch rows, boolean stalled) {
+            return new DecodedWrite(request, rows, stalled, attempts);
+        }
+
         long sizeBytes() {
-            return request.batch().length;
+            return batch.bytes().length;
         }
     }
 
@@ -147,7 +157,14 @@ public final class ReplicaWriter {
     /// Writes a batch, once for each idempotency key. Blocks until the outcome is known.
     public Written write(RegionRequest.Write request, Duration timeout)
             throws InterruptedException {
-        var write = new DecodedWrite(request, PackedBatch.read(request.batch()), false);
+        return write(request, List.of(), timeout);
+    }
+
+    /// @param attempts as in [RegionRequest.WriteRerouted]
+    public Written write(
+            RegionRequest.Write request, List<InheritedKeys.Attempt> attempts, Duration timeout)
+            throws InterruptedException {
+        var write = new DecodedWrite(request, PackedBatch.read(request.batch()), false, attempts);
         return switch (admitOrStall(write)) {
             case Admission.Sent sent -> {
                 traffic.countWritten(write.batch().rowCount(), write.sizeBytes());
@@ -164,13 +181,13 @@ public final class ReplicaWriter {
     private Admission admitOrStall(DecodedWrite write) throws InterruptedException {
         StalledWrites.Stalled stalled;
         try (var _ = state.lock()) {
-            if (!state.isPreparing(write.request().epoch())) {
+            if (!state.willServe(write.request().epoch())) {
                 if (write.batch().isTruncate()) {
                     numberer.endDictionary(epoch); // replicas forget their series there
                 }
                 return admit(write);
             }
-            stalled = stalledWrites.add(new DecodedWrite(write.request(), write.batch(), true));
+            stalled = stalledWrites.add(write.with(write.batch(), true));
         }
         return stalledWrites.await(stalled);
     }
@@ -186,7 +203,7 @@ public final class ReplicaWriter {
     /// Checks a write and gives its record to the producer. The caller holds the lock.
     private Admission admit(DecodedWrite write) {
         var request = write.request();
-        state.checkLeader(request.epoch());
+        state.checkServing(request.epoch());
         if (request.key().isPresent()) {
             var earlier = findEarlierAttempt(request.key().get(), request);
             if (earlier.isPresent()) {
@@ -215,7 +232,11 @@ public final class ReplicaWriter {
         }
         // This check only saves work. The one that counts comes after the append.
         state.checkLease(request.epoch());
-        return new Admission.Sent(appendRows(write));
+        var unwritten = InheritedWrites.findUnwritten(data, write);
+        return unwritten.isPresent()
+                ? new Admission.Sent(appendRows(write.with(unwritten.get(), write.isStalled())))
+                : new Admission.AlreadyWritten(
+                        new Written(data.applied(), data.applied(), Optional.empty()));
     }
 
     /// What became of an earlier request with the same key; empty if there was none. The caller
@@ -263,7 +284,7 @@ public final class ReplicaWriter {
                 write.isStalled()
                         ? Optional.<NumberedBatch>empty()
                         : numberer.number(epoch, write.batch());
-        byte[] batch = numbered.map(NumberedBatch::encode).orElse(request.batch());
+        byte[] batch = numbered.map(NumberedBatch::encode).orElse(write.batch().bytes());
         var record =
                 new WalRecord.Rows(nextHeader(), request.schemaVersion(), request.key(), batch);
         var append =
@@ -458,6 +479,9 @@ public final class ReplicaWriter {
             if (NumberedBatch.isNumbered(rows.batch())) {
                 numberer.onApplied();
             }
+        }
+        if (inFlight.isEmpty() && state.hasEnded()) {
+            state.signal();
         }
     }
 

@@ -6,6 +6,7 @@ import terrane.core.Epoch;
 import terrane.core.ErrorCode;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
+import terrane.core.repartition.CutChooser;
 import terrane.core.rows.RowWriter;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
@@ -213,6 +214,12 @@ public final class FlushFixture implements AutoCloseable {
                 throws InterruptedException {
             written.incrementAndGet();
             return engine.write(snapshot, schema, older, target);
+        }
+
+        @Override
+        public CutChooser.Source series(SourceFile file, TableSchema schema)
+                throws InterruptedException {
+            return engine.series(file, schema);
         }
 
         @Override

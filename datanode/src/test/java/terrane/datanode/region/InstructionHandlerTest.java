@@ -32,6 +32,8 @@ import terrane.datanode.heartbeat.LeaseTable;
 import terrane.datanode.maintenance.CompactionScheduler;
 import terrane.datanode.maintenance.FlushScheduler;
 import terrane.datanode.maintenance.HoldManager;
+import terrane.datanode.repartition.CutProposer;
+import terrane.datanode.repartition.RepartitionHandler;
 import terrane.datanode.replica.FollowerManager;
 import terrane.datanode.replica.OpeningQueue;
 import terrane.datanode.replica.RegionMap;
@@ -154,7 +156,22 @@ class InstructionHandlerTest {
                         followers,
                         new FilePrefetcher(regionMap, cache, engine),
                         new CacheWarmer((_, _) -> {}, new SystemClock()),
-                        new HoldManager(flushScheduler, me));
+                        new HoldManager(flushScheduler, me),
+                        repartitions(
+                                flushScheduler,
+                                compactionScheduler,
+                                new CutProposer(engine, cache)));
+    }
+
+    private RepartitionHandler repartitions(
+            FlushScheduler flushes, CompactionScheduler compactions, CutProposer cuts) {
+        return new RepartitionHandler(
+                regionMap,
+                regionOpener,
+                flushes,
+                compactions.rewrites(),
+                cuts,
+                Duration.ofHours(1));
     }
 
     private FollowerManager followerManager(long bytesMax, Duration claimDelay) {

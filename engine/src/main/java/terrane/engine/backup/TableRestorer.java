@@ -80,9 +80,8 @@ public final class TableRestorer {
         checkLevel(table);
         long sizeBytes = table.files().mapToLong(DataFile::sizeBytes).sum();
         var done = new AtomicLong();
-        for (int i = 0; i < table.regions().size(); i++) {
-            var manifest = table.regions().get(i);
-            var regionFolder = target + i + "/";
+        for (var manifest : table.regions()) {
+            var regionFolder = target + manifest.region().number() + "/";
             var files =
                     files(
                             manifest,

@@ -14,6 +14,7 @@ import terrane.core.table.TableSchema;
 import terrane.core.wal.IdempotencyWindow;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -39,7 +40,8 @@ public record Manifest(
         List<DataFile> files,
         IdempotencyWindow.Image keys,
         List<WalOffset> skipped,
-        List<Hold> holds) {
+        List<Hold> holds,
+        Lineage lineage) {
     /// Operators skip records one by one, so there are few. Each takes ten bytes.
     private static final int SKIPPED_MAX = 1_000;
 
@@ -50,6 +52,75 @@ public record Manifest(
         files = List.copyOf(files);
         skipped = List.copyOf(skipped);
         holds = List.copyOf(holds);
+    }
+
+    /// Of a region that no repartition has made or ended.
+    public Manifest(
+            ClusterId cluster,
+            RegionId region,
+            long version,
+            Writer writer,
+            WalPartition wal,
+            String walTopicId,
+            TableSchema schema,
+            WalOffset flushed,
+            Epoch fenceEpoch,
+            List<DataFile> files,
+            IdempotencyWindow.Image keys,
+            List<WalOffset> skipped,
+            List<Hold> holds) {
+        this(
+                cluster,
+                region,
+                version,
+                writer,
+                wal,
+                walTopicId,
+                schema,
+                flushed,
+                fenceEpoch,
+                files,
+                keys,
+                skipped,
+                holds,
+                Lineage.NONE);
+    }
+
+    public Manifest with(Lineage newLineage) {
+        return new Manifest(
+                cluster,
+                region,
+                version,
+                writer,
+                wal,
+                walTopicId,
+                schema,
+                flushed,
+                fenceEpoch,
+                files,
+                keys,
+                skipped,
+                holds,
+                newLineage);
+    }
+
+    /// Whether this is the final content of a region that a repartition has replaced.
+    public boolean isSealed() {
+        return lineage.ending() == Lineage.Ending.SEALED;
+    }
+
+    /// The files that lie in the folders of other regions.
+    public List<DataFile> inheritedFiles() {
+        return files.stream().filter(file -> file.inheritance().isPresent()).toList();
+    }
+
+    /// The regions in whose folders the [#inheritedFiles] lie.
+    public List<RegionId> inheritedFolders() {
+        return files.stream()
+                .flatMap(file -> file.inheritance().stream())
+                .map(Inheritance::folder)
+                .distinct()
+                .toList();
     }
 
     /// The version after this one, with the same content.
@@ -71,7 +142,8 @@ public record Manifest(
                 files,
                 keys,
                 skipped,
-                holds);
+                holds,
+                lineage);
     }
 
     /// This version, with one more unreadable record that every replay skips.
@@ -100,7 +172,8 @@ public record Manifest(
                 files,
                 keys,
                 newSkipped,
-                holds);
+                holds,
+                lineage);
     }
 
     /// This version, with itself held for a snapshot. Its successor must have the result: then
@@ -139,7 +212,8 @@ public record Manifest(
                 files,
                 keys,
                 skipped,
-                newHolds);
+                newHolds,
+                lineage);
     }
 
     /// Whether a file has a [FileThinning], which only format level 4 can store.
@@ -176,7 +250,8 @@ public record Manifest(
                 newFiles,
                 newKeys,
                 skipped,
-                holds);
+                holds,
+                lineage);
     }
 
     /// A version that a snapshot keeps.
@@ -184,6 +259,12 @@ public record Manifest(
 
     /// @param nonce random; by it a writer recognizes a version that it created itself
     public record Writer(Epoch epoch, Incarnation incarnation, long nonce) {}
+
+    /// Where a file of a replaced region lies. Its column `__offset` has versions of that region,
+    /// and means nothing here.
+    ///
+    /// @param parts among how many regions its series were divided
+    public record Inheritance(RegionId folder, int parts) {}
 
     /// A sorted Parquet file. It has one version of each row, unless the table keeps duplicates.
     ///
@@ -203,8 +284,9 @@ public record Manifest(
             WalOffset lastOffset,
             int schemaVersion,
             boolean hasState,
-            FileThinning thinning) {
-        /// A file that has not been thinned.
+            FileThinning thinning,
+            Optional<Inheritance> inheritance) {
+        /// A file of the region's own that has not been thinned.
         public DataFile(
                 String name,
                 long sizeBytes,
@@ -225,7 +307,38 @@ public record Manifest(
                     lastOffset,
                     schemaVersion,
                     hasState,
-                    FileThinning.NONE);
+                    FileThinning.NONE,
+                    Optional.empty());
+        }
+
+        /// Whether it may have series of other regions too.
+        public boolean isPartial() {
+            return inheritance.isPresent() && inheritance.get().parts() > 1;
+        }
+
+        /// For statistics: about how many of its rows belong to the region.
+        public long ownRowCount() {
+            return rowCount / inheritance.map(Inheritance::parts).orElse(1);
+        }
+
+        /// As [#ownRowCount].
+        public long ownSizeBytes() {
+            return sizeBytes / inheritance.map(Inheritance::parts).orElse(1);
+        }
+
+        DataFile inherited(Inheritance from, WalOffset version) {
+            return new DataFile(
+                    name,
+                    sizeBytes,
+                    rowCount,
+                    minTime,
+                    maxTime,
+                    version,
+                    version,
+                    schemaVersion,
+                    hasState,
+                    thinning,
+                    Optional.of(from));
         }
 
         /// The same file under another name.
@@ -249,7 +362,8 @@ public record Manifest(
                     lastOffset,
                     schemaVersion,
                     hasState,
-                    newThinning);
+                    newThinning,
+                    inheritance);
         }
 
         /// From the smallest to the greatest.

@@ -25,6 +25,9 @@ public final class ManifestCodec {
     /// Form 2 was that of format level 1.
     private static final int FORM = 3;
 
+    /// Only for a manifest that a repartition has touched, which needs format level 7.
+    private static final int FORM_WITH_LINEAGE = 4;
+
     private static final long DAY_SECONDS = 86_400;
     private static final int CHECKSUM_BYTES = 4;
     private static final int DIGEST_BYTES = 16;
@@ -33,8 +36,9 @@ public final class ManifestCodec {
 
     public static byte[] encode(Manifest manifest) {
         var out = new ByteWriter(1024);
-        boolean hasThinning = manifest.hasThinning();
-        out.u8(hasThinning ? FORM : FORM_WITHOUT_THINNING);
+        boolean hasLineage = !manifest.lineage().equals(Lineage.NONE);
+        boolean hasThinning = hasLineage || manifest.hasThinning();
+        out.u8(hasLineage ? FORM_WITH_LINEAGE : hasThinning ? FORM : FORM_WITHOUT_THINNING);
         out.uuid(manifest.cluster().value());
         CoreTypeCodec.region(out, manifest.region());
         out.varint(manifest.version());
@@ -51,6 +55,9 @@ public final class ManifestCodec {
                     if (hasThinning) {
                         thinning(o, file.thinning());
                     }
+                    if (hasLineage) {
+                        o.optional(file.inheritance(), ManifestCodec::inheritance);
+                    }
                 });
         manifest.keys().encode(out);
         out.list(manifest.skipped(), CoreTypeCodec::offset);
@@ -60,6 +67,9 @@ public final class ManifestCodec {
                     CoreTypeCodec.procedure(o, hold.snapshot());
                     o.varint(hold.version());
                 });
+        if (hasLineage) {
+            manifest.lineage().encode(out);
+        }
         out.i32(checksum(out.toBytes(), out.size()));
         return out.toBytes();
     }
@@ -78,8 +88,19 @@ public final class ManifestCodec {
     /// Returns the first 128 bits of the SHA-256 of the encoded manifest, in hexadecimal. Two nodes
     /// compare it to find out whether they have the same manifest.
     public static String digest(Manifest manifest) {
+        return digest(encode(manifest));
+    }
+
+    /// As [#digest], of the files and keys alone.
+    public static String contentDigest(Manifest manifest) {
+        var out = new ByteWriter(1024).list(manifest.files(), ManifestCodec::file);
+        manifest.keys().encode(out);
+        return digest(out.toBytes());
+    }
+
+    private static String digest(byte[] bytes) {
         try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(encode(manifest));
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes);
             return HexFormat.of().formatHex(hash, 0, DIGEST_BYTES);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);
@@ -93,23 +114,24 @@ public final class ManifestCodec {
         }
         // Check the form first: a newer one may have another checksum.
         int form = Byte.toUnsignedInt(bytes[0]);
-        if (form != FORM && form != FORM_WITHOUT_THINNING) {
+        if (form != FORM && form != FORM_WITHOUT_THINNING && form != FORM_WITH_LINEAGE) {
             throw new ByteReader(bytes)
                     .corrupt(
-                            "manifest has version %d, this program reads %d and %d"
-                                    .formatted(form, FORM_WITHOUT_THINNING, FORM));
+                            "manifest has version %d, this program reads %d, %d and %d"
+                                    .formatted(
+                                            form, FORM_WITHOUT_THINNING, FORM, FORM_WITH_LINEAGE));
         }
         int expected = new ByteReader(bytes, length, CHECKSUM_BYTES).i32();
         if (checksum(bytes, length) != expected) {
             throw new ByteReader(bytes).corrupt("checksum does not match");
         }
         var in = new ByteReader(bytes, 0, length);
-        var manifest = fields(in, in.u8() == FORM);
+        var manifest = fields(in, in.u8());
         in.end("manifest");
         return manifest;
     }
 
-    private static Manifest fields(ByteReader in, boolean hasThinning) {
+    private static Manifest fields(ByteReader in, int form) {
         return new Manifest(
                 new ClusterId(in.uuid()),
                 CoreTypeCodec.region(in),
@@ -121,10 +143,33 @@ public final class ManifestCodec {
                 TableSchema.decode(in),
                 CoreTypeCodec.offset(in),
                 CoreTypeCodec.epoch(in),
-                in.list(each -> hasThinning ? file(each).with(thinning(each)) : file(each)),
+                in.list(each -> file(each, form)),
                 IdempotencyWindow.Image.decode(in),
                 in.list(CoreTypeCodec::offset),
-                in.list(each -> new Manifest.Hold(CoreTypeCodec.procedure(each), each.varint())));
+                in.list(each -> new Manifest.Hold(CoreTypeCodec.procedure(each), each.varint())),
+                form == FORM_WITH_LINEAGE ? Lineage.decode(in) : Lineage.NONE);
+    }
+
+    private static Manifest.DataFile file(ByteReader in, int form) {
+        var file = form == FORM_WITHOUT_THINNING ? file(in) : file(in).with(thinning(in));
+        return form == FORM_WITH_LINEAGE
+                ? in.optional(ManifestCodec::inheritance)
+                        .map(from -> file.inherited(from, file.lastOffset()))
+                        .orElse(file)
+                : file;
+    }
+
+    private static void inheritance(ByteWriter out, Manifest.Inheritance inheritance) {
+        CoreTypeCodec.region(out, inheritance.folder());
+        out.varint(inheritance.parts());
+    }
+
+    private static Manifest.Inheritance inheritance(ByteReader in) {
+        var inheritance = new Manifest.Inheritance(CoreTypeCodec.region(in), in.varint32());
+        if (inheritance.parts() < 1) {
+            throw in.corrupt("parts of an inherited file");
+        }
+        return inheritance;
     }
 
     private static void writer(ByteWriter out, Manifest.Writer writer) {

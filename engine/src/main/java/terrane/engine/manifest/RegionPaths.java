@@ -4,6 +4,7 @@ import terrane.core.Epoch;
 import terrane.core.IntegerParser;
 import terrane.core.Invariant;
 import terrane.core.RegionId;
+import terrane.core.TableId;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
@@ -37,7 +38,18 @@ public record RegionPaths(RegionId region) {
 
     /// Finds the regions that have objects in a store, in order of their ids.
     public static List<RegionId> findAll(ObjectStore store) throws InterruptedException {
-        return store.list(REGIONS).stream()
+        return findBelow(store, REGIONS);
+    }
+
+    /// As [#findAll(ObjectStore)], for one table.
+    public static List<RegionId> findAll(ObjectStore store, TableId table)
+            throws InterruptedException {
+        return findBelow(store, REGIONS + table + "/");
+    }
+
+    private static List<RegionId> findBelow(ObjectStore store, String prefix)
+            throws InterruptedException {
+        return store.list(prefix).stream()
                 .map(object -> REGION.matcher(object.name()))
                 .filter(Matcher::lookingAt)
                 .map(matcher -> IntegerParser.find(matcher.group(1), IntegerParser.UNSIGNED))
@@ -72,7 +84,10 @@ public record RegionPaths(RegionId region) {
     }
 
     public String object(Manifest.DataFile file) {
-        return object(file.name());
+        return file.inheritance()
+                .map(from -> new RegionPaths(from.folder()))
+                .orElse(this)
+                .object(file.name());
     }
 
     /// @param fileName as in [Manifest.DataFile#name]

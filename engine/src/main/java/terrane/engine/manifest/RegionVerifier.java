@@ -257,10 +257,11 @@ public final class RegionVerifier {
         if (content.maxTime() != file.maxTime()) {
             return differs("as greatest time", content.maxTime(), file.maxTime());
         }
-        if (content.minOffset() < file.firstOffset().value()) {
+        boolean hasOwnVersions = file.inheritance().isEmpty();
+        if (hasOwnVersions && content.minOffset() < file.firstOffset().value()) {
             return differs("as first offset", content.minOffset(), file.firstOffset().value());
         }
-        if (content.maxOffset() != file.lastOffset().value()) {
+        if (hasOwnVersions && content.maxOffset() != file.lastOffset().value()) {
             return differs("as last offset", content.maxOffset(), file.lastOffset().value());
         }
         return content.hasState() == file.hasState()

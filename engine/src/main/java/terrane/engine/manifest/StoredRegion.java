@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// What shared storage has of one region at one moment. For operators: no cluster need run.
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 /// @param manifest the latest version
 /// @param held the versions that snapshots keep, as far as they are there
 /// @param versions all manifest versions that are stored, the latest one last
-/// @param files all data files that are stored, by their names in the manifest
+/// @param files all data files that are stored, inherited ones too, by their names in the manifest
 /// @param unknown objects whose names Terrane gives to none
 public record StoredRegion(
         Manifest manifest,
@@ -63,6 +64,7 @@ public record StoredRegion(
             var latest = read(store, paths, versions.getLast().name());
             if (latest.isPresent()) {
                 var held = held(store, paths, latest.get());
+                addInherited(store, latest.get(), files);
                 return new StoredRegion(latest.get(), held, versions, files, unknown);
             }
         }
@@ -70,6 +72,22 @@ public record StoredRegion(
                 ErrorCode.STORAGE_UNAVAILABLE,
                 "manifest versions are deleted while they are read, try again: region=%s",
                 region);
+    }
+
+    private static void addInherited(
+            ObjectStore store, Manifest manifest, Map<String, ObjectInfo> files)
+            throws InterruptedException {
+        var paths = new RegionPaths(manifest.region());
+        var names =
+                manifest.inheritedFiles().stream()
+                        .collect(Collectors.toMap(paths::object, Manifest.DataFile::name));
+        for (var folder : manifest.inheritedFolders()) {
+            for (var object : store.list(new RegionPaths(folder).dataFolder())) {
+                if (names.containsKey(object.name())) {
+                    files.put(names.get(object.name()), object);
+                }
+            }
+        }
     }
 
     private static List<Manifest> held(ObjectStore store, RegionPaths paths, Manifest latest)

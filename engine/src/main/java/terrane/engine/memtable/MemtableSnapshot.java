@@ -147,6 +147,18 @@ public final class MemtableSnapshot {
         return new BatchColumns(batch, batch.packed(), series);
     }
 
+    /// How many rows each series has in the last records.
+    public long[] countRowsOfSeries(int recordsMax) {
+        long[] rows = new long[series.count()];
+        for (var batch :
+                batches.subList(Math.max(0, batches.size() - recordsMax), batches.size())) {
+            for (int number : columns(batch).series()) {
+                rows[number]++;
+            }
+        }
+        return rows;
+    }
+
     /// All series of the rows, by their numbers.
     public SeriesTable.View series() {
         return series;

@@ -132,6 +132,15 @@ public final class SeriesTable {
             return count;
         }
 
+        /// The tags as a batch has them. The arrays are shared, and may be longer than needed.
+        public List<PackedBatch.Tag> asTags() {
+            return tags.stream()
+                    .map(tag ->
+                            new PackedBatch.Tag(
+                                    tag.columnId(), tag.type(), tag.values(), tag.codes()))
+                    .toList();
+        }
+
         public List<TagView> tags() {
             return tags;
         }

@@ -59,7 +59,7 @@ public record WordFilters(List<ParquetFooter.Extent> extents, boolean hasParts) 
                             compare.operator() == PartitionExpr.Operator.EQ
                                     ? List.of(compare.value())
                                     : List.of();
-                    case Predicate.IsNull _ -> List.of();
+                    case Predicate.IsNull _, Predicate.InShare _ -> List.of();
                 };
         return values.stream().allMatch(Literal.Text.class::isInstance)
                 ? values.stream().map(value -> ((Literal.Text) value).value()).toList()

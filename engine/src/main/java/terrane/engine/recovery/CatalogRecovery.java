@@ -13,6 +13,7 @@ import terrane.core.recovery.Era;
 import terrane.core.recovery.NumberedCopy;
 import terrane.core.recovery.RegionEvidence;
 import terrane.core.table.TableSchema;
+import terrane.engine.manifest.Lineage;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.StoredRegion;
 import terrane.engine.storage.StorageMark;
@@ -126,8 +127,8 @@ public final class CatalogRecovery {
             var id = region.manifest().region();
             evidence.put(id, evidence(region));
             boolean isNew = id.table().compareTo(RecoveryChanges.nextTable(copy)) >= 0;
-            if (!isNew && copy.region(id).isEmpty()) {
-                continue; // it stays unread
+            if ((!isNew && copy.table(id.table()).isEmpty()) || region.manifest().isSealed()) {
+                continue; // it stays unread, or has nothing in its log
             }
             if (logs.isIntact(region.manifest())) {
                 intact.add(region.manifest());
@@ -135,16 +136,18 @@ public final class CatalogRecovery {
                 lost++;
             }
         }
-        var schemas = logs.schemas(intact);
-        schemas.forEach((id, schema) ->
-                evidence.computeIfPresent(id, (_, known) -> known.withSchema(schema)));
+        var tails = logs.tails(intact);
+        tails.forEach((id, tail) ->
+                evidence.computeIfPresent(
+                        id, (_, known) -> known.with(tail.schema(), tail.hasRows())));
         if (lost > 0) {
             findings.add(
                     "Kafka has lost the log of regions; run 'terrane recover wal' too: regions="
                             + lost);
         }
         intact.stream()
-                .filter(manifest -> !schemas.containsKey(manifest.region()))
+                .filter(manifest ->
+                        !tails.containsKey(manifest.region()) && !manifest.lineage().isPending())
                 .forEach(manifest ->
                         findings.add(
                                 "the log of region %s is pruned, so it cannot open: topic=%s"
@@ -166,7 +169,11 @@ public final class CatalogRecovery {
                 manifest.flushed(),
                 manifest.schema(),
                 holds,
-                manifest.files().stream().mapToLong(Manifest.DataFile::rowCount).sum());
+                manifest.files().stream().mapToLong(Manifest.DataFile::ownRowCount).sum(),
+                manifest.lineage().ancestry(),
+                manifest.lineage().isPending(),
+                manifest.lineage().ending() != Lineage.Ending.NONE,
+                false);
     }
 
     /// Stores the recovered catalog, so that no later recovery uses its ids and epochs.

@@ -79,24 +79,30 @@ final class LogSurvey {
                 manifest.schema());
     }
 
+    /// What replay would find behind a manifest.
+    record Tail(TableSchema schema, boolean hasRows) {}
+
     /// Replays the logs without their rows.
     ///
     /// @param manifests whose logs are intact
     /// @return the schema that each region has at the end; none for a region whose log is pruned,
     ///   as that of a table which no catalog knows will be
-    Map<RegionId, TableSchema> schemas(List<Manifest> manifests) throws InterruptedException {
+    Map<RegionId, Tail> tails(List<Manifest> manifests) throws InterruptedException {
         var byPartition = new TreeMap<WalPartition, Map<RegionId, Replay>>();
         for (var manifest : manifests) {
             byPartition
                     .computeIfAbsent(manifest.wal(), _ -> new TreeMap<>())
                     .put(manifest.region(), replay(manifest));
         }
-        var schemas = new TreeMap<RegionId, TableSchema>();
+        var tails = new TreeMap<RegionId, Tail>();
         for (var partition : byPartition.entrySet()) {
             readUnlessPruned(partition.getKey(), partition.getValue());
-            partition.getValue().forEach((region, replay) -> schemas.put(region, replay.schema));
+            partition
+                    .getValue()
+                    .forEach((region, replay) ->
+                            tails.put(region, new Tail(replay.schema, replay.hasRows)));
         }
-        return schemas;
+        return tails;
     }
 
     /// Removes the regions that begin below what is left of the log.
@@ -151,6 +157,7 @@ final class LogSurvey {
         private final WalOffset from;
         private ReplayRule rule;
         private TableSchema schema;
+        private boolean hasRows;
 
         Replay(WalOffset from, Epoch inForce, TableSchema schema) {
             this.from = from;
@@ -159,6 +166,7 @@ final class LogSurvey {
         }
 
         void apply(Wal.Entry entry) {
+            hasRows |= !entry.offset().isBelow(from) && WalRecordCodec.isRows(entry.record());
             if (entry.offset().isBelow(from) || WalRecordCodec.isRows(entry.record())) {
                 return;
             }

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// Replaces the topics that Kafka has lost: [#plan], then [#carryOut]. The metasrv leader does the
 /// rest, at once or when it next runs.
@@ -79,7 +80,7 @@ public final class WalRecovery {
                         .filter(CatalogCopy::hasCatalog)
                         .map(CatalogCopy::catalog);
         var logs = new LogSurvey(site, cluster);
-        var regions = storage.regions(ids, cluster).values();
+        var regions = withoutRetired(storage.regions(ids, cluster).values());
         var lineages = new TreeMap<WalPartition, Lineage>();
         for (var partition : partitions(cluster, catalog)) {
             lineage(lineages, partition).used.add(partition);
@@ -92,6 +93,21 @@ public final class WalRecovery {
         }
         var level = storage.mark().map(StorageMark::level).orElse(FormatLevel.RELEASE_2);
         return new Plan(cluster, catalog, level, steps, earlier, intact, storage.findings());
+    }
+
+    /// A sealed region needs a log only while it may have to open for a child that is pending.
+    private static List<StoredRegion> withoutRetired(Collection<StoredRegion> regions) {
+        var awaited =
+                regions.stream()
+                        .map(region -> region.manifest().lineage())
+                        .filter(lineage -> lineage.isPending())
+                        .flatMap(lineage -> lineage.ancestry().orElseThrow().parentIds().stream())
+                        .collect(Collectors.toSet());
+        return regions.stream()
+                .filter(region ->
+                        !region.manifest().isSealed()
+                                || awaited.contains(region.manifest().region()))
+                .toList();
     }
 
     private List<WalPartition> partitions(ClusterId cluster, Optional<Catalog> catalog) {

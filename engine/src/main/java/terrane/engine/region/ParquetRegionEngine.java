@@ -2,6 +2,7 @@ package terrane.engine.region;
 
 import org.apache.arrow.memory.BufferAllocator;
 
+import terrane.core.repartition.CutChooser;
 import terrane.core.rows.RowWriter;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
@@ -125,6 +126,12 @@ public final class ParquetRegionEngine implements RegionEngine {
     @Override
     public void prepare(SourceFile file, TableSchema schema) throws InterruptedException {
         aggregates.prepare(file, schema);
+    }
+
+    @Override
+    public CutChooser.Source series(SourceFile file, TableSchema schema)
+            throws InterruptedException {
+        return aggregates.series(file, schema);
     }
 
     @Override

@@ -7,12 +7,15 @@ import terrane.core.ErrorCode;
 import terrane.core.Invariant;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.core.partition.PartitionExpr;
 import terrane.core.rows.NumberedBatch;
 import terrane.core.rows.PackedBatch;
+import terrane.core.scan.Predicate;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableSchema;
 import terrane.core.wal.IdempotencyKey;
 import terrane.core.wal.IdempotencyWindow;
+import terrane.core.wal.InheritedKeys;
 import terrane.core.wal.ReplayRule;
 import terrane.core.wal.UnflushedSum;
 import terrane.core.wal.WalRecord;
@@ -26,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /// The data of one region on one node: the files that its manifest lists, and the rows that the log
 /// has added since.
@@ -53,6 +57,11 @@ public final class RegionData implements AutoCloseable {
 
     /// Until this replica leads.
     private @Nullable RecordSums sums = new RecordSums();
+
+    private InheritedKeys inheritedKeys;
+
+    /// Of a child, from the end of its parents until its manifest has their files.
+    private @Nullable ParentMemory parents;
 
     private long droppedRows;
     private boolean closed;
@@ -85,12 +94,29 @@ public final class RegionData implements AutoCloseable {
             UnflushedSum sum) {}
 
     /// The files and memtables that a scan reads, as of one moment.
+    ///
+    /// @param share of a region that a repartition has made
+    /// @param hasForeignRows whether the memtables may have series of other shares too
     public record View(
             TableSchema schema,
             List<Manifest.DataFile> files,
             List<MemtableSnapshot> memtables,
             DeletedTimes deleted,
-            WalOffset applied) {
+            WalOffset applied,
+            Optional<PartitionExpr> share,
+            boolean hasForeignRows) {
+        /// The condition that a scan of some times must add, so that it reads no rows of other
+        /// regions.
+        public Optional<Predicate> shareCondition(TimeRange times) {
+            return share.filter(_ ->
+                            hasForeignRows
+                                    || files.stream()
+                                            .anyMatch(file ->
+                                                    file.isPartial()
+                                                            && file.times().overlaps(times)))
+                    .map(own -> new Predicate.InShare(schema.tags().getFirst().id(), own));
+        }
+
         /// Covers the times of all rows that were written or deleted from an offset on. It misses
         /// deleted rows that a compaction has removed, unless [DeletedTimes] still has them.
         public List<TimeRange> timesSince(WalOffset since) {
@@ -111,6 +137,7 @@ public final class RegionData implements AutoCloseable {
         this.rule = new ReplayRule(manifest.fenceEpoch());
         this.applied = manifest.flushed();
         this.keys = IdempotencyWindow.of(manifest.keys());
+        this.inheritedKeys = manifest.lineage().keys();
         this.current = new Generation(new Memtable(schema));
     }
 
@@ -198,6 +225,7 @@ public final class RegionData implements AutoCloseable {
         if (batch.isTruncate()) {
             truncated = offset;
             keys.forgetContent();
+            inheritedKeys = inheritedKeys.withoutContent();
             deleted = DeletedTimes.NONE;
             current.memtable.dropBelow(offset);
         } else {
@@ -421,7 +449,7 @@ public final class RegionData implements AutoCloseable {
     public long rowCount() {
         lock.lock();
         try {
-            long inFiles = files().stream().mapToLong(Manifest.DataFile::rowCount).sum();
+            long inFiles = files().stream().mapToLong(Manifest.DataFile::ownRowCount).sum();
             return inFiles + memtables().stream().mapToLong(Memtable::rowCount).sum();
         } finally {
             lock.unlock();
@@ -437,7 +465,16 @@ public final class RegionData implements AutoCloseable {
                     memtables().stream()
                             .flatMap(memtable -> memtable.snapshots().stream())
                             .toList();
-            return new View(schema, files(), snapshots, deleted, applied);
+            var share =
+                    manifest.lineage()
+                            .ancestry()
+                            .map(ancestry -> ancestry.share(manifest.region()));
+            if (parents == null || !truncated.equals(WalOffset.ZERO)) {
+                return new View(schema, files(), snapshots, deleted, applied, share, false);
+            }
+            boolean hasSiblings = manifest.lineage().ancestry().orElseThrow().children().size() > 1;
+            var all = Stream.concat(parents.memtables().stream(), snapshots.stream()).toList();
+            return new View(schema, parents.files(), all, deleted, applied, share, hasSiblings);
         } finally {
             lock.unlock();
         }
@@ -458,6 +495,13 @@ public final class RegionData implements AutoCloseable {
     public Optional<Flushing> beginFlush() {
         lock.lock();
         try {
+            if (manifest.lineage().isPending()) {
+                // The flush would drop deletes of rows that only the parents have.
+                throw TerraneException.unavailable(
+                        ErrorCode.NOT_READY,
+                        "the region waits for the files of the regions that it replaces: region=%s",
+                        manifest.region());
+            }
             if (flushing == null && !current.sum.equals(UnflushedSum.NOTHING)) {
                 flushing =
                         new Flushing(
@@ -489,8 +533,7 @@ public final class RegionData implements AutoCloseable {
     public void endFlush(Manifest next) {
         lock.lock();
         try {
-            manifest = next;
-            digest = "";
+            take(next);
             flushing = null;
         } finally {
             lock.unlock();
@@ -531,8 +574,7 @@ public final class RegionData implements AutoCloseable {
             }
             if (next.version() > manifest.version()) {
                 current.dropBelow(next.flushed(), sums);
-                manifest = next;
-                digest = "";
+                take(next);
             }
             return true;
         } finally {
@@ -559,8 +601,77 @@ public final class RegionData implements AutoCloseable {
                     "manifest went back: region=%s version=%d",
                     next.region(),
                     next.version());
-            manifest = next;
-            digest = "";
+            take(next);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// The caller holds the lock.
+    private void take(Manifest next) {
+        if (!next.lineage().isPending()
+                && !next.lineage().keys().equals(manifest.lineage().keys())) {
+            useKeys(next.lineage().keys());
+        }
+        parents = next.lineage().isPending() ? parents : null;
+        manifest = next;
+        digest = "";
+    }
+
+    private void useKeys(InheritedKeys inherited) {
+        inheritedKeys = truncated.equals(WalOffset.ZERO) ? inherited : inherited.withoutContent();
+    }
+
+    /// Whether this is a child that has nothing of its parents yet, and so must not serve.
+    public boolean awaitsParents() {
+        lock.lock();
+        try {
+            return manifest.lineage().isPending() && parents == null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// For the children of a region that applies no more rows.
+    public ParentMemory.Parent asParent() {
+        lock.lock();
+        try {
+            return new ParentMemory.Parent(view(), keys, inheritedKeys);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Goes on with the rows and keys of the parents, unless this replica has them already.
+    public void continueFrom(ParentMemory ended) {
+        lock.lock();
+        try {
+            if (awaitsParents()) {
+                parents = ended;
+                useKeys(ended.keys());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// False if this replica goes on with other writes than the final manifests of its parents
+    /// have.
+    public boolean agreesWith(List<Manifest> sealed) {
+        ParentMemory memory;
+        lock.lock();
+        try {
+            memory = parents;
+        } finally {
+            lock.unlock();
+        }
+        return memory == null || memory.matches(sealed);
+    }
+
+    public InheritedKeys inheritedKeys() {
+        lock.lock();
+        try {
+            return inheritedKeys;
         } finally {
             lock.unlock();
         }

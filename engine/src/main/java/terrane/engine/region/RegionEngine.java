@@ -1,5 +1,6 @@
 package terrane.engine.region;
 
+import terrane.core.repartition.CutChooser;
 import terrane.core.rows.RowWriter;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
@@ -16,6 +17,7 @@ import terrane.engine.scan.ScanPart;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -147,8 +149,19 @@ public interface RegionEngine extends AutoCloseable {
     /// @return DuckDB's syntax tree as JSON; for another statement or a mistake, an error as JSON
     String parse(String sql) throws InterruptedException;
 
+    /// Reads the series of a file, and how many rows each has.
+    ///
+    /// @throws terrane.core.TerraneException.Corrupt if the file cannot be read
+    CutChooser.Source series(SourceFile file, TableSchema schema) throws InterruptedException;
+
     /// The rows of a table that a statement reads.
-    record Relation(String name, ScanRequest spec, List<RegionSources> regions) {}
+    ///
+    /// @param specs one for each region, all with the same columns
+    record Relation(String name, List<ScanRequest> specs, List<RegionSources> regions) {
+        public Relation(String name, ScanRequest spec, List<RegionSources> regions) {
+            this(name, Collections.nCopies(regions.size(), spec), regions);
+        }
+    }
 
     /// What a region consists of, as [#scan] takes it.
     ///

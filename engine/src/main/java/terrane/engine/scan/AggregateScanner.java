@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.repartition.CutChooser;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.PieceRequest;
@@ -32,6 +33,7 @@ import terrane.engine.series.SeriesSlice;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -259,6 +261,21 @@ public final class AggregateScanner implements AutoCloseable {
     public void prepare(SourceFile file, TableSchema schema) throws InterruptedException {
         try {
             pool.submit(() -> files.prepare(file.file().name(), file.path(), schema)).get();
+        } catch (ExecutionException e) {
+            throw failure(e.getCause());
+        }
+    }
+
+    /// See [RegionEngine#series].
+    public CutChooser.Source series(SourceFile file, TableSchema schema)
+            throws InterruptedException {
+        try {
+            var found =
+                    pool.submit(() -> files.index(file.file().name(), file.path(), schema)).get();
+            long[] rows = new long[found.series().count()];
+            Arrays.setAll(
+                    rows, series -> found.index().endRow(series) - found.index().firstRow(series));
+            return new CutChooser.Source(found.series().asTags(), rows);
         } catch (ExecutionException e) {
             throw failure(e.getCause());
         }

@@ -54,8 +54,13 @@ public final class RegionScanner {
         var views = new ArrayList<String>();
         for (var relation : relations) {
             var selects = new ArrayList<String>();
-            for (var region : relation.regions()) {
-                var plan = new ScanPlanner(relation.spec(), region, streams.size(), caches);
+            for (int i = 0; i < relation.regions().size(); i++) {
+                var plan =
+                        new ScanPlanner(
+                                relation.specs().get(i),
+                                relation.regions().get(i),
+                                streams.size(),
+                                caches);
                 selects.add(plan.relation());
                 plan.stream().ifPresent(streams::add);
             }

@@ -7,6 +7,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowWriter;
+import terrane.core.scan.Predicate;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.RowRequest.Selection;
 import terrane.core.scan.ScanRequest;
@@ -182,7 +183,9 @@ public final class RowScanner implements AutoCloseable {
     static List<Column> columns(ScanRequest rows, TableSchema schema) {
         for (var predicate : rows.predicates()) {
             var type = ParquetColumns.known(schema, predicate.columnId()).type();
-            var _ = Sql.predicate("", type, predicate); // refuses constants of another kind
+            if (!(predicate instanceof Predicate.InShare)) {
+                var _ = Sql.predicate("", type, predicate); // refuses constants of another kind
+            }
         }
         return rows.columnIds().stream().map(id -> ParquetColumns.known(schema, id)).toList();
     }

@@ -79,6 +79,7 @@ final class ScanPlanner {
             boolean isUnique = schema.mergeMode() == MergeMode.APPEND || group.files().size() == 1;
             if (!isUnique
                     || !searches.isEmpty()
+                    || keys.stream().anyMatch(Predicate.InShare.class::isInstance)
                     || !group.memtables().isEmpty()
                     || group.hasDeletes(region.memtables())
                     || group.files().stream().anyMatch(file -> RangeReader.Served.has(file.path()))

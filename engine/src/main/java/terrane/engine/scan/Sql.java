@@ -52,6 +52,8 @@ public final class Sql {
             case Predicate.Compare(int _, var operator, var value) ->
                     name + " " + operator.symbol() + " " + constant(type, value);
             case Predicate.In(int _, var values) -> in(name, type, values);
+            case Predicate.InShare _ ->
+                    throw new IllegalArgumentException("DuckDB cannot test a share");
             case Predicate.HasTerm(int _, var terms) ->
                     terms.stream()
                             .map(term ->

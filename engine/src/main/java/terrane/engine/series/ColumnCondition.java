@@ -75,6 +75,8 @@ final class ColumnCondition {
             case Predicate.HasTerm terms ->
                     terms.terms().stream().<Literal>map(Literal.Text::new).toList();
             case Predicate.IsNull _ -> List.of();
+            case Predicate.InShare _ ->
+                    throw new IllegalArgumentException("a share is no condition on one column");
         };
     }
 

@@ -81,6 +81,10 @@ public final class SeriesSelector {
                 request.schema(), request.tagConditions(), SeriesChoice.ALL, files);
     }
 
+    TableSchema schema() {
+        return schema;
+    }
+
     SeriesFilter filter() {
         return filter;
     }

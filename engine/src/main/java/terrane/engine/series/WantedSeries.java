@@ -1,5 +1,6 @@
 package terrane.engine.series;
 
+import terrane.core.rows.ShareFilter;
 import terrane.core.scan.Predicate;
 import terrane.engine.memtable.SeriesTable;
 
@@ -53,6 +54,13 @@ public class WantedSeries {
             }
         }
         for (var condition : filter.others()) {
+            if (condition instanceof Predicate.InShare(int _, var share)) {
+                var isIn = ShareFilter.of(share, selector.schema(), series.asTags());
+                for (int at = wanted.nextSetBit(0); at >= 0; at = wanted.nextSetBit(at + 1)) {
+                    wanted.set(at, isIn.test(at));
+                }
+                continue;
+            }
             var tag = series.tag(condition.columnId());
             if (tag.isPresent()) {
                 narrow(wanted, tag.get(), condition);

@@ -125,6 +125,7 @@ public final class RegionModel {
     private static boolean holds(Predicate predicate, Map<Integer, Object> row) {
         var value = row.get(predicate.columnId());
         return switch (predicate) {
+            case Predicate.InShare _ -> throw new AssertionError(predicate);
             case Predicate.IsNull(int _, boolean negated) -> (value == null) != negated;
             case Predicate.HasTerm(int _, var terms) ->
                     value != null

@@ -151,7 +151,7 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
         return awaitChange(() -> view.version() != seen, atMost);
     }
 
-    /// Waits until a region has a leader under an epoch above `seen`.
+    /// Waits until a region has a leader under an epoch above `seen`, or is gone.
     ///
     /// @return whether it came in time
     public boolean awaitLeaderAbove(RegionId region, Epoch seen, Duration atMost)
@@ -159,9 +159,9 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
         return awaitChange(
                 () ->
                         view.leader(region)
-                                .filter(known -> known.leader().isPresent())
-                                .filter(known -> known.epoch().isAbove(seen))
-                                .isPresent(),
+                                .map(known ->
+                                        known.leader().isPresent() && known.epoch().isAbove(seen))
+                                .orElse(true),
                 atMost);
     }
 
@@ -279,6 +279,15 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
     /// region.
     public Optional<RegionLeader> leader(RegionId region) {
         return locked(known -> known.leader(region));
+    }
+
+    /// The table of a region that a split or a merge has replaced; empty if the region lives, or
+    /// the table was dropped.
+    public Optional<Table> replacedIn(RegionId region) {
+        return locked(known ->
+                known.leader(region).isEmpty()
+                        ? known.table(region.table())
+                        : Optional.<Table>empty());
     }
 
     /// The unreadable log record because of which the region has no leader, as the metasrv last

@@ -176,6 +176,11 @@ final class CatalogView {
         var before = tables.put(table.id(), table);
         if (before != null) {
             names.remove(before.name(), before);
+            if (before.partitions().version() != table.partitions().version()) {
+                before.regions().stream()
+                        .filter(region -> table.share(region).isEmpty())
+                        .forEach(leaders::remove);
+            }
         }
         names.put(table.name(), table);
         for (var route : description.route().regions()) {

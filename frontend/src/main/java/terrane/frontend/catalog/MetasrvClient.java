@@ -112,6 +112,7 @@ public final class MetasrvClient {
                             FrontendRequest.UndropTable _,
                             FrontendRequest.AlterTable _,
                             FrontendRequest.RenameTable _,
+                            FrontendRequest.Repartition _,
                             FrontendRequest.ReplaceObjects _,
                             FrontendRequest.FlushTable _,
                             FrontendRequest.FlushRegion _,

@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
+import terrane.core.partition.PartitionRule;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.KeptOption;
@@ -40,7 +41,10 @@ final class MetricDdl {
         return new FrontendRequest.CreateTable(
                 request.name(),
                 new TableSchema(plain.version(), columns, plain.mergeMode()),
-                MetricTables.partitions(request.partitions().regionCount()),
+                request.partitions().hash().isPresent()
+                        ? PartitionRule.hashed(
+                                MetricTables.HASH, request.partitions().regionCount())
+                        : MetricTables.partitions(request.partitions().regionCount()),
                 request.options(),
                 request.ifNotExists());
     }

@@ -3,11 +3,14 @@ package terrane.frontend.catalog;
 import terrane.core.partition.PartitionExpr;
 import terrane.core.rows.RegionLocator;
 import terrane.core.rows.RowBatch;
+import terrane.core.rows.TagBytes;
 import terrane.core.scan.Predicate;
 import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.Table;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -43,14 +46,26 @@ public final class RegionPruner {
         return table.partitions().regionCount();
     }
 
-    /// The number of the region of each row.
+    /// The place of the region of each row.
     public int[] locate(RowBatch batch) {
         return locator.locate(batch);
     }
 
-    /// The numbers of the regions that may hold a row that satisfies all predicates, ascending.
-    /// Regions are left out only if the predicates bind every partition column to constants.
+    /// The places of the regions that may hold a row that satisfies all predicates, ascending.
+    /// Regions are left out only if the predicates bind every partition column to constants, or the
+    /// lead of a hash.
     public int[] mayHold(List<Predicate> predicates) {
+        var lead = table.partitions().hash().flatMap(hash -> table.schema().column(hash.leadId()));
+        var values = lead.map(column -> constants(column, predicates)).orElse(List.of());
+        if (!values.isEmpty()
+                && (lead.orElseThrow().type() == ColumnType.STRING
+                        || values.getFirst() instanceof Literal.Whole)) {
+            return values.stream()
+                    .flatMapToInt(value -> locator.placesOfLead(bytes(lead.orElseThrow(), value)))
+                    .distinct()
+                    .sorted()
+                    .toArray();
+        }
         var constants = new ArrayList<List<Literal>>();
         long combinations = 1;
         for (var column : columns) {
@@ -65,6 +80,12 @@ public final class RegionPruner {
             mark(may, constants, new HashMap<>());
         }
         return IntStream.range(0, may.length).filter(number -> may[number]).toArray();
+    }
+
+    private static byte[] bytes(Column tag, Literal value) {
+        return value instanceof Literal.Whole(long number)
+                ? TagBytes.of(tag.type(), number)
+                : ((Literal.Text) value).value().getBytes(StandardCharsets.UTF_8);
     }
 
     private void mark(boolean[] may, List<List<Literal>> constants, Map<String, Literal> chosen) {
@@ -91,7 +112,8 @@ public final class RegionPruner {
                                         ? List.of(compare.value())
                                         : List.of();
                         case Predicate.In in -> in.values();
-                        case Predicate.IsNull _, Predicate.HasTerm _ -> List.of();
+                        case Predicate.IsNull _, Predicate.HasTerm _, Predicate.InShare _ ->
+                                List.of();
                     };
             if (predicate.columnId() == column.id()
                     && values.stream().allMatch(value -> isOf(column, value))

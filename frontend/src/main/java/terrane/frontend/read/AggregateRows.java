@@ -89,12 +89,9 @@ final class AggregateRows {
     /// Whether no group has rows in several regions, because groups have the columns that decide
     /// about the region.
     private static boolean hasWholeGroups(AggregateQuery query) {
-        var schema = query.table().schema();
-        var columns = query.table().partitions().columns();
-        return !columns.isEmpty()
-                && columns.stream()
-                        .map(name -> schema.column(name).orElseThrow().id())
-                        .allMatch(query.request().tagIds()::contains);
+        return query.table().partitions().regionCount() > 1
+                && query.table()
+                        .keepsTogether(column -> query.request().tagIds().contains(column.id()));
     }
 
     private void reserve(int more) {

@@ -4,13 +4,12 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
-import terrane.frontend.catalog.RegionPruner;
+import terrane.frontend.catalog.RegionPart;
 import terrane.frontend.catalog.RpcClient;
 import terrane.query.execute.ChunkStream;
 import terrane.query.execute.TableSource;
 
 import java.time.Duration;
-import java.util.Arrays;
 
 /// Reads tables from the leaders of their regions, several at a time. It leaves out regions that
 /// have no rows for the query.
@@ -42,10 +41,8 @@ public final class DistributedTableSource implements TableSource {
     public ChunkStream scan(Table table, ScanRequest spec) {
         long deadline = world.clock().nanosAfter(atMost);
         var scans =
-                Arrays.stream(new RegionPruner(table).mayHold(spec.predicates()))
-                        .mapToObj(number -> table.id().region(number))
-                        .map(region ->
-                                new RemoteRegionScan(world, region, spec, deadline, leaderWait))
+                RegionPart.of(table, spec).stream()
+                        .map(part -> new RemoteRegionScan(world, part, deadline, leaderWait))
                         .toList();
         return new MergeScan(scans);
     }

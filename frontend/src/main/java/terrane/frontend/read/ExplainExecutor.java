@@ -182,7 +182,8 @@ public final class ExplainExecutor {
         int[] read = new RegionPruner(table).mayHold(predicates);
         for (var region : table.regions()) {
             var name = "%s of %s".formatted(region, table.name().table());
-            if (Arrays.binarySearch(read, region.number()) < 0) {
+            if (Arrays.binarySearch(read, table.partitions().place(region.number()).orElseThrow())
+                    < 0) {
                 rows.add(List.of("pruned region", name));
                 continue;
             }

@@ -255,7 +255,7 @@ public final class QueryPlanner {
         int[] numbers = new RegionPruner(table).mayHold(predicates);
         var leaders = new ArrayList<LeaderHint>(numbers.length);
         for (int number : numbers) {
-            var region = cache.leader(table.id().region(number));
+            var region = cache.leader(table.regionAt(number));
             var leader = region.flatMap(known -> known.leader());
             if (leader.isEmpty()) {
                 return Optional.empty();

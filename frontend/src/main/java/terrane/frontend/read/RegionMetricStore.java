@@ -1,5 +1,6 @@
 package terrane.frontend.read;
 
+import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
@@ -11,7 +12,7 @@ import terrane.core.table.Literal;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
-import terrane.frontend.catalog.RegionPruner;
+import terrane.frontend.catalog.RegionPart;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.promql.Fragment;
@@ -65,7 +66,15 @@ public final class RegionMetricStore implements MetricStore {
     }
 
     /// One request.
-    record RegionRead(TableName table, RegionId region, ScanRequest rows, byte[] fragment) {}
+    record RegionRead(TableName table, RegionPart part, byte[] fragment) {
+        RegionId region() {
+            return part.region();
+        }
+
+        ScanRequest rows() {
+            return part.rows();
+        }
+    }
 
     List<RegionRead> plan(List<LabelMatcher> matchers, Fragment.Task task)
             throws InterruptedException {
@@ -89,9 +98,8 @@ public final class RegionMetricStore implements MetricStore {
             var rows = new ScanRequest(columns, times, target.conditions(), ScanRequest.NO_LIMIT);
             byte[] fragment =
                     FragmentCodec.encode(new Fragment(target.source(), target.matchers(), task));
-            for (int number : new RegionPruner(table).mayHold(target.conditions())) {
-                reads.add(new RegionRead(table.name(), table.id().region(number), rows, fragment));
-            }
+            RegionPart.of(table, rows)
+                    .forEach(part -> reads.add(new RegionRead(table.name(), part, fragment)));
         }
         return reads;
     }
@@ -185,6 +193,7 @@ public final class RegionMetricStore implements MetricStore {
         return switch (condition) {
             case PartitionExpr.And(var lhs, var rhs) -> hasEmptyText(lhs) || hasEmptyText(rhs);
             case PartitionExpr.Or(var lhs, var rhs) -> hasEmptyText(lhs) || hasEmptyText(rhs);
+            case PartitionExpr.HashRange _ -> false;
             case PartitionExpr.Comparison comparison ->
                     comparison.value().equals(new Literal.Text(""));
         };
@@ -223,6 +232,24 @@ public final class RegionMetricStore implements MetricStore {
     }
 
     List<RawSeries> read(RegionRead read, QueryMemory memory) throws InterruptedException {
+        try {
+            return evaluate(read, memory);
+        } catch (TerraneException.Rejected e) {
+            var now =
+                    sources.cache()
+                            .replacedIn(read.region())
+                            .filter(_ -> e.code() == ErrorCode.REGION_NOT_FOUND)
+                            .orElseThrow(() -> e);
+            return read(
+                    read.part().successors(now).stream()
+                            .map(part -> new RegionRead(read.table(), part, read.fragment()))
+                            .toList(),
+                    memory);
+        }
+    }
+
+    private List<RawSeries> evaluate(RegionRead read, QueryMemory memory)
+            throws InterruptedException {
         return runner.askLeader(
                 read.region(),
                 deadlineNanos,

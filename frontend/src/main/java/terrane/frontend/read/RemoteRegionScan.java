@@ -10,10 +10,11 @@ import terrane.core.TerraneException.NotLeader;
 import terrane.core.TerraneException.Rejected;
 import terrane.core.TerraneException.Unavailable;
 import terrane.core.TerraneException.Uncertain;
-import terrane.core.scan.ScanRequest;
+import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.RegionLeader;
+import terrane.frontend.catalog.RegionPart;
 import terrane.frontend.catalog.RpcClient;
 import terrane.wire.message.RegionRequest.Scan;
 import terrane.wire.message.RegionRequest.ScanChunk;
@@ -21,11 +22,14 @@ import terrane.wire.message.UnreadableRecordReport;
 import terrane.wire.rpc.ReplyStream;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.stream.Collectors;
 
-/// Scans one region. It follows the region's leader until the first part arrives. After that,
-/// losing the leader is an error, because rows that were returned cannot be taken back. For one
-/// thread.
+/// Scans one region, or those that have replaced it. It follows the region's leader until the first
+/// part arrives. After that, losing the leader is an error, because rows that were returned cannot
+/// be taken back. For one thread.
 final class RemoteRegionScan implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(10);
 
@@ -37,7 +41,7 @@ final class RemoteRegionScan implements AutoCloseable {
 
     private final World world;
     private final RegionId region;
-    private final ScanRequest spec;
+    private final RegionPart wanted;
     private final long deadlineNanos;
     private final Duration leaderWait;
 
@@ -47,16 +51,14 @@ final class RemoteRegionScan implements AutoCloseable {
     private @Nullable ReplyStream<ScanChunk> stream;
     private boolean started;
 
-    RemoteRegionScan(
-            World world,
-            RegionId region,
-            ScanRequest spec,
-            long deadlineNanos,
-            Duration leaderWait) {
+    /// What is left to read if the region was replaced.
+    private @Nullable Queue<RemoteRegionScan> successors;
+
+    RemoteRegionScan(World world, RegionPart wanted, long deadlineNanos, Duration leaderWait) {
         this.leaderWait = leaderWait;
         this.world = world;
-        this.region = region;
-        this.spec = spec;
+        this.region = wanted.region();
+        this.wanted = wanted;
         this.deadlineNanos = deadlineNanos;
     }
 
@@ -68,6 +70,12 @@ final class RemoteRegionScan implements AutoCloseable {
             giveUpNanos = world.clock().nanosAfter(remaining(leaderWait));
         }
         while (true) {
+            if (successors == null && stream == null) {
+                world.cache().replacedIn(region).ifPresent(this::followSuccessors);
+            }
+            if (successors != null) {
+                return next(successors);
+            }
             var asked = Epoch.NONE;
             try {
                 var open = stream;
@@ -96,9 +104,28 @@ final class RemoteRegionScan implements AutoCloseable {
         }
     }
 
+    private void followSuccessors(Table now) {
+        successors =
+                wanted.successors(now).stream()
+                        .map(part -> new RemoteRegionScan(world, part, deadlineNanos, leaderWait))
+                        .collect(Collectors.toCollection(ArrayDeque::new));
+    }
+
+    private static Optional<ScanChunk> next(Queue<RemoteRegionScan> scans)
+            throws InterruptedException {
+        for (var scan = scans.peek(); scan != null; scan = scans.peek()) {
+            var part = scan.next();
+            if (part.isPresent()) {
+                return part;
+            }
+            scans.remove().close();
+        }
+        return Optional.empty();
+    }
+
     private ReplyStream<ScanChunk> open(RegionLeader leader) throws InterruptedException {
         var node = leader.leader().orElseThrow();
-        var request = new Scan(region, leader.epoch(), node.node().incarnation(), spec);
+        var request = new Scan(region, leader.epoch(), node.node().incarnation(), wanted.rows());
         return world.calls().stream(node.address(), request, remaining(PART_MAX));
     }
 
@@ -107,7 +134,11 @@ final class RemoteRegionScan implements AutoCloseable {
             var known = world.cache().leader(region);
             if (known.isEmpty()) {
                 throw TerraneException.rejected(
-                        ErrorCode.TABLE_NOT_FOUND, "table of region %s is gone", region);
+                        world.cache().replacedIn(region).isPresent()
+                                ? ErrorCode.REGION_NOT_FOUND
+                                : ErrorCode.TABLE_NOT_FOUND,
+                        "table of region %s is gone",
+                        region);
             }
             if (known.get().leader().isPresent()) {
                 return known.get();
@@ -159,6 +190,9 @@ final class RemoteRegionScan implements AutoCloseable {
 
     @Override
     public void close() {
+        if (successors != null) {
+            successors.forEach(RemoteRegionScan::close);
+        }
         var open = stream;
         if (open != null) {
             open.close();

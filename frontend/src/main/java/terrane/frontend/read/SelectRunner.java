@@ -11,6 +11,7 @@ import terrane.core.TerraneException.Unavailable;
 import terrane.core.TerraneException.Uncertain;
 import terrane.core.WalOffset;
 import terrane.core.scan.ScanRequest;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.core.time.InterruptedOutage;
@@ -34,6 +35,7 @@ import terrane.query.sql.system.InformationSchemaSource;
 import terrane.wire.message.RegionRequest;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -210,9 +212,28 @@ final class SelectRunner {
                         () -> false);
     }
 
-    /// Asks a region's leader at which times rows have changed from an offset on.
+    /// Asks a region's leader at which times rows have changed from an offset on. For a region that
+    /// was replaced, all times of the table count.
     RegionRequest.ChangedTimes changes(RegionId region, WalOffset since, Session session)
             throws InterruptedException {
+        try {
+            return askForChanges(region, since, session);
+        } catch (Rejected e) {
+            var now =
+                    sources.cache()
+                            .replacedIn(region)
+                            .filter(_ -> e.code() == ErrorCode.REGION_NOT_FOUND)
+                            .orElseThrow(() -> e);
+            var times = new ArrayList<TimeRange>();
+            for (var other : now.regions()) {
+                times.addAll(changes(other, WalOffset.ZERO, session).times());
+            }
+            return new RegionRequest.ChangedTimes(TimeRange.union(times), since);
+        }
+    }
+
+    private RegionRequest.ChangedTimes askForChanges(
+            RegionId region, WalOffset since, Session session) throws InterruptedException {
         return askLeader(
                 region,
                 session,
@@ -269,7 +290,8 @@ final class SelectRunner {
                         .orElseThrow(() ->
                                 TerraneException.rejected(
                                         ErrorCode.REGION_NOT_FOUND,
-                                        "the table was dropped: region=%s",
+                                        "the region was split or merged, or its table was dropped:"
+                                            + " region=%s",
                                         region));
         var lost = sources.cache().lostLog(region);
         if (known.leader().isEmpty() && lost.isPresent()) {

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
+import terrane.core.IntegerParser;
 import terrane.core.PeerId;
 import terrane.core.ProcedureId;
 import terrane.core.Randomness;
@@ -11,6 +12,7 @@ import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
 import terrane.core.migration.MigrationPlan;
+import terrane.core.repartition.RepartitionOrder;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableCodec;
@@ -67,6 +69,8 @@ final class AdminFunctions {
                 count(statement, 3, 4, "migrate_region(4398046511104, 1, 2, 60)");
                 yield migrate(statement, arguments);
             }
+            case "split_region" -> split(statement, schema);
+            case "merge_regions" -> merge(statement, schema);
             case "procedure_state" -> {
                 count(statement, 1, 1, "procedure_state('538b7476-9f79-4e50-aa9c-b1de90710839')");
                 yield one(statement, "String", state(text(arguments.getFirst())));
@@ -109,15 +113,31 @@ final class AdminFunctions {
                 var started = metasrv.call(new RunBalance(), AT_MOST).procedures();
                 yield one(statement, "Int64", (long) started.size());
             }
-            default ->
-                    throw TerraneException.rejected(
-                            ErrorCode.UNSUPPORTED,
-                            "there is no ADMIN function '%s'; there are: migrate_region,"
-                                + " procedure_state, flush_table, flush_region, compact_table,"
-                                + " compact_region, build_index, snapshot_content, restore_table,"
-                                + " balance_run, flush_flow",
-                            statement.function());
+            default -> throw unknown(statement);
         };
+    }
+
+    private static TerraneException unknown(Admin statement) {
+        return TerraneException.rejected(
+                ErrorCode.UNSUPPORTED,
+                "there is no ADMIN function '%s'; there are: migrate_region, split_region,"
+                    + " merge_regions, procedure_state, flush_table, flush_region, compact_table,"
+                    + " compact_region, build_index, snapshot_content, restore_table, balance_run,"
+                    + " flush_flow",
+                statement.function());
+    }
+
+    private StatementResult split(Admin statement, String schema) throws InterruptedException {
+        count(statement, 1, 1, "split_region('cpu/0')");
+        return repartition(
+                statement,
+                new RepartitionOrder.Split(region(statement.arguments().getFirst(), schema)));
+    }
+
+    private StatementResult merge(Admin statement, String schema) throws InterruptedException {
+        count(statement, 2, 2, "merge_regions('cpu/1', 'cpu/2')");
+        var both = statement.arguments().stream().map(each -> region(each, schema)).toList();
+        return repartition(statement, new RepartitionOrder.Merge(both.getFirst(), both.getLast()));
     }
 
     /// The table that has the regions: for a logical one, its physical table.
@@ -131,6 +151,37 @@ final class AdminFunctions {
 
     private static RegionId region(SqlValue id) {
         return RegionId.parse("region id", number(id, "region id"));
+    }
+
+    /// Takes an id, or a name such as `cpu/7`.
+    private RegionId region(SqlValue value, String schema) {
+        if (!(value instanceof SqlValue.Text(var text)) || !text.contains("/")) {
+            return region(value);
+        }
+        int slash = text.lastIndexOf('/');
+        var name = new TableName(TableName.CATALOG, schema, text.substring(0, slash));
+        var table =
+                tables.table(name)
+                        .orElseThrow(() ->
+                                TerraneException.rejected(
+                                        ErrorCode.TABLE_NOT_FOUND, "no such table: %s", name));
+        return table.id()
+                .region(
+                        (int)
+                                IntegerParser.parse(
+                                        "region number",
+                                        text.substring(slash + 1),
+                                        Integer.MAX_VALUE,
+                                        "0"));
+    }
+
+    private StatementResult repartition(Admin statement, RepartitionOrder order)
+            throws InterruptedException {
+        return one(
+                statement,
+                "String",
+                RepartitionExecutor.submit(metasrv, order, MigrationPlan.Limits.DEFAULT, randomness)
+                        .toString());
     }
 
     /// Waits until the metasrv has done what it was asked for.
@@ -153,6 +204,12 @@ final class AdminFunctions {
         var table = TableCodec.table(new ByteReader(definition));
         if (MetricTables.hasHistograms(table)) {
             metasrv.level().require(FormatLevel.METRICS, "a table with native histograms");
+        }
+        if (table.partitions().needsRepartitionLevel()) {
+            metasrv.level()
+                    .require(
+                            FormatLevel.REPARTITION,
+                            "a table that was split, or has partitions by hash");
         }
         var folder = text(statement.arguments().get(2));
         metasrv.call(

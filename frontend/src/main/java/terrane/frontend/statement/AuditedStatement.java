@@ -55,6 +55,8 @@ final class AuditedStatement {
                     Optional.of("CREATE SNAPSHOT %s ON %s".formatted(s.name(), table(s.table())));
             case Statement.DropSnapshot s -> Optional.of("DROP SNAPSHOT " + s.name());
             case Statement.AlterTable s -> Optional.of("ALTER " + table(s.table()));
+            case Statement.Repartition s ->
+                    Optional.of("ALTER %s REPARTITION".formatted(table(s.table())));
             case Statement.RenameTable s ->
                     Optional.of("ALTER %s RENAME %s".formatted(table(s.table()), s.name().table()));
             case Statement.Truncate s -> Optional.of("TRUNCATE " + table(s.table()));

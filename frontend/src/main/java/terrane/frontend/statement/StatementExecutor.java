@@ -47,6 +47,7 @@ public final class StatementExecutor {
     private final CopyDatabaseExecutor databaseCopies;
     private final LoadExecutor loads;
     private final AdminFunctions admin;
+    private final RepartitionExecutor repartitions;
     private final SnapshotStatements snapshots;
     private final UserExecutor users;
     private final BackupFunctions backups;
@@ -78,6 +79,8 @@ public final class StatementExecutor {
         this.databaseCopies = new CopyDatabaseExecutor(cache, ddl, exports);
         this.loads = new LoadExecutor(cache, ddl, writes, clock);
         this.admin = new AdminFunctions(catalog.metasrv(), cache, randomness);
+        this.repartitions =
+                new RepartitionExecutor(catalog.metasrv(), cache, catalog.ddl(), randomness, clock);
         this.users = new UserExecutor(catalog.metasrv(), cache, randomness, clock);
         this.backups = new BackupFunctions(catalog, users);
         this.prepared = new PrepareExecutor(cache, queries);
@@ -229,6 +232,7 @@ public final class StatementExecutor {
             case Statement.UndropTable undrop -> tables.undrop(undrop);
             case Statement.AlterTable alter -> tables.alter(alter, session);
             case Statement.RenameTable rename -> tables.rename(rename);
+            case Statement.Repartition repartition -> repartitions.run(repartition);
             case Statement.Insert insert -> inserts.insert(insert, session, keys);
             case Statement.InsertComputed insert -> inserts.insert(insert, session, keys);
             case Statement.InsertQuery insert -> inserts.insertQuery(insert, session, keys);

@@ -65,6 +65,7 @@ final class StatementPrivileges {
             case Statement.CreateTableLike s ->
                     List.of(on(Privilege.READ, s.source()), on(Privilege.DEFINE, s.name()));
             case Statement.AlterTable s -> List.of(on(Privilege.DEFINE, s.table()));
+            case Statement.Repartition s -> List.of(on(Privilege.DEFINE, s.table()));
             case Statement.RenameTable s ->
                     List.of(on(Privilege.DEFINE, s.table()), on(Privilege.DEFINE, s.name()));
             case Statement.UndropTable s ->

@@ -1,5 +1,7 @@
 package terrane.frontend.write;
 
+import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.MemoryLimiter;
 import terrane.core.RegionId;
 import terrane.core.TableId;
@@ -15,7 +17,9 @@ import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.write.PartialWriteReport.RegionReport;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -49,7 +53,9 @@ public final class Inserter {
             MemoryLimiter budget,
             WriteMeters meters,
             WriteGapReporter gaps) {
-        this.dependencies = new RegionBatchSender.Dependencies(cache, rpcClient, clock, meters);
+        this.dependencies =
+                new RegionBatchSender.Dependencies(
+                        cache, rpcClient, clock, meters, this::trafficOf, this::prunerOf);
         this.limits = limits;
         this.budget = budget;
         this.gaps = gaps::report;
@@ -63,7 +69,7 @@ public final class Inserter {
     ///   was written, `Uncertain` otherwise
     public WriteResult write(List<TableRows> tables, IdempotencyKeyFactory.RequestKeys keys)
             throws InterruptedException {
-        return writeBatches(split(tables), keys);
+        return writeBatches(split(tables, keys.ofClient()), keys);
     }
 
     /// Begins the time of a request that may have to create tables before it writes.
@@ -72,13 +78,44 @@ public final class Inserter {
     }
 
     /// The rows as [#writeBatches] takes them.
-    public List<List<RegionBatch>> split(List<TableRows> tables) {
-        return splitStored(tables.stream().map(LogicalRows::toStored).toList());
+    ///
+    /// @param isRepeatable whether they will go under a client's key
+    public List<List<RegionBatch>> split(List<TableRows> tables, boolean isRepeatable)
+            throws InterruptedException {
+        var stored = tables.stream().map(LogicalRows::toStored).toList();
+        var uncut = new HashSet<TableId>();
+        for (var rows : stored) {
+            if (isRepeatable && staysUncut(rows.table())) {
+                uncut.add(rows.table().id());
+            }
+        }
+        return new ArrayList<>(
+                RowSplitter.split(stored, this::prunerOf, table -> uncut.contains(table.id()))
+                        .values());
     }
 
-    /// As [#split], for rows of tables that have regions. It takes those of physical tables too.
+    /// Whether batches under a client's key are made before they are cut by region. Frontends of
+    /// earlier releases cut first, and all must number the batches of a request alike.
+    public boolean staysUncut(Table table) throws InterruptedException {
+        var rule = table.partitions();
+        return rule.regionCount() > 1
+                && (rule.needsRepartitionLevel()
+                        || dependencies.cache().level().hasIfAvailable(FormatLevel.REPARTITION));
+    }
+
+    /// As [#split], for rows of tables that have regions, under fresh keys. It takes those of
+    /// physical tables too.
     public List<List<RegionBatch>> splitStored(List<TableRows> tables) {
-        return new ArrayList<>(RowSplitter.split(tables, this::prunerOf).values());
+        return new ArrayList<>(RowSplitter.split(tables, this::prunerOf, _ -> false).values());
+    }
+
+    /// As [#split], for rows of one table.
+    ///
+    /// @param isUncut see [#staysUncut]
+    public List<List<RegionBatch>> split(TableRows rows, boolean isUncut) {
+        return new ArrayList<>(
+                RowSplitter.split(List.of(LogicalRows.toStored(rows)), this::prunerOf, _ -> isUncut)
+                        .values());
     }
 
     /// As [#write], for rows that are split and encoded already.
@@ -115,7 +152,7 @@ public final class Inserter {
             var acknowledged = new ArrayList<WriteResult.Acknowledged>(reports.size());
             for (var report : reports) {
                 rows += report.writtenRows();
-                acknowledged.add(report.acknowledged());
+                acknowledged.addAll(report.acknowledged());
             }
             return new WriteResult(rows, acknowledged);
         }
@@ -186,12 +223,40 @@ public final class Inserter {
         var schema = table.schema();
         byte[] bytes = RowBatchCodec.encodeTruncate(schema);
         var name = table.name().table();
-        var regions =
-                table.regions().stream()
-                        .map(id ->
-                                List.of(new RegionBatch(id, name, 0, 0, schema.version(), bytes)))
-                        .toList();
-        PartialWriteReport.checkTruncate(name, sendAll(regions, keys, deadline().nanos()));
+        long deadline = deadline().nanos();
+        var done = new ArrayList<RegionReport>();
+        for (var now = Optional.of(table); now.isPresent(); ) {
+            var regions =
+                    now.get().regions().stream()
+                            .filter(id ->
+                                    done.stream().noneMatch(report -> report.region().equals(id)))
+                            .map(id ->
+                                    List.of(
+                                            new RegionBatch(
+                                                    id, name, 0, 0, schema.version(), bytes)))
+                            .toList();
+            // Under one key, so that a child whose parents were truncated is not truncated again.
+            var reports =
+                    sendKeyed(
+                            regions.stream()
+                                    .map(one -> List.of(new KeyedBatch(one.getFirst(), keys)))
+                                    .toList(),
+                            deadline);
+            var replaced =
+                    reports.stream()
+                            .filter(report ->
+                                    report.error()
+                                            .filter(e ->
+                                                    e.code() == ErrorCode.REGION_NOT_FOUND
+                                                            && e
+                                                                    instanceof
+                                                                    TerraneException.Rejected)
+                                            .isPresent())
+                            .toList();
+            reports.stream().filter(report -> !replaced.contains(report)).forEach(done::add);
+            PartialWriteReport.checkTruncate(name, done);
+            now = replaced.isEmpty() ? Optional.empty() : dependencies.cache().table(table.id());
+        }
     }
 
     RpcClient rpcClient() {
@@ -221,26 +286,44 @@ public final class Inserter {
             List<List<RegionBatch>> regions, IdempotencyKeyFactory.RequestKeys keys, long deadline)
             throws InterruptedException {
         var keyed = new ArrayList<List<KeyedBatch>>(regions.size());
+        int number = 0;
         for (var batches : regions) {
-            keyed.add(batches.stream().map(batch -> new KeyedBatch(batch, keys)).toList());
+            var own = new ArrayList<KeyedBatch>(batches.size());
+            for (var batch : batches) {
+                // Regions may merge, so no two batches of a table may have one key. Those of a
+                // client are uncut.
+                own.add(new KeyedBatch(keys.ofClient() ? batch : batch.numbered(number++), keys));
+            }
+            keyed.add(own);
         }
         return sendKeyed(keyed, deadline);
     }
 
     private List<RegionReport> sendKeyed(List<List<KeyedBatch>> regions, long deadline)
             throws InterruptedException {
+        return atOnce(regions, batches -> send(batches, deadline));
+    }
+
+    /// Sends something to one region.
+    interface Sending<T, R> {
+        R send(T rows) throws InterruptedException;
+    }
+
+    /// Sends to all regions at the same time, and blocks until each has ended.
+    static <T, R> List<R> atOnce(List<T> regions, Sending<T, R> sending)
+            throws InterruptedException {
         if (regions.size() == 1) {
-            return List.of(send(regions.getFirst(), deadline));
+            return List.of(sending.send(regions.getFirst()));
         }
-        var reports = new ArrayList<RegionReport>(regions.size());
+        var results = new ArrayList<R>(regions.size());
         try (var tasks = Executors.newVirtualThreadPerTaskExecutor()) {
-            var running = new ArrayList<Future<RegionReport>>(regions.size());
+            var running = new ArrayList<Future<R>>(regions.size());
             try {
-                for (var batches : regions) {
-                    running.add(tasks.submit(() -> send(batches, deadline)));
+                for (var rows : regions) {
+                    running.add(tasks.submit(() -> sending.send(rows)));
                 }
-                for (var report : running) {
-                    reports.add(report.get());
+                for (var result : running) {
+                    results.add(result.get());
                 }
             } catch (InterruptedException e) {
                 tasks.shutdownNow();
@@ -250,7 +333,7 @@ public final class Inserter {
                 throw new IllegalStateException("sending to a region failed", e.getCause());
             }
         }
-        return reports;
+        return results;
     }
 
     /// Sends the batches one after the other: rows with the same tags and time must reach the log
@@ -285,10 +368,31 @@ public final class Inserter {
         if (traffic.size() > dependencies.cache().regionCount() + FORGOTTEN_REGIONS_MAX) {
             traffic.keySet().removeIf(known -> dependencies.cache().leader(known).isEmpty());
         }
-        return traffic.computeIfAbsent(
-                region,
-                id ->
-                        new RegionBatchSender.RegionTraffic(
-                                id, limits.regionHeldBytesMax(), gaps, dependencies.clock()));
+        var known = traffic.get(region);
+        if (known != null) {
+            return known;
+        }
+        var made =
+                new RegionBatchSender.RegionTraffic(
+                        region, limits.regionHeldBytesMax(), gaps, dependencies.clock());
+        if (replacesWrittenRegion(region)) {
+            made.gaps.expectChange();
+        }
+        return Objects.requireNonNullElse(traffic.putIfAbsent(region, made), made);
+    }
+
+    /// Whether clients were writing to a region of the table that a split or a merge has just
+    /// replaced.
+    private boolean replacesWrittenRegion(RegionId region) {
+        var cache = dependencies.cache();
+        long now = dependencies.clock().nanos();
+        return cache.table(region.table())
+                        .filter(table -> table.partitions().version() > 0)
+                        .isPresent()
+                && traffic.entrySet().stream()
+                        .anyMatch(other ->
+                                other.getKey().table().equals(region.table())
+                                        && cache.leader(other.getKey()).isEmpty()
+                                        && other.getValue().gaps.isWritten(now));
     }
 }

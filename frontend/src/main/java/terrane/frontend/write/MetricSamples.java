@@ -585,7 +585,14 @@ public final class MetricSamples {
             metricOf[rows.length + i] = own.get(i).shape();
             hashes[rows.length + i] = SeriesHash.of(own.get(i).series());
         }
-        return new RequestSeries(metrics, metricOf, hashes);
+        return new RequestSeries(
+                metrics,
+                metricOf,
+                hashes,
+                i ->
+                        i < rows.length
+                                ? labelTexts.shared()[labelsOf[rows[i]]]
+                                : own.get(i - rows.length).series());
     }
 
     /// The code for [#reason].

@@ -2,7 +2,6 @@ package terrane.frontend.write;
 
 import org.jspecify.annotations.Nullable;
 
-import terrane.core.Epoch;
 import terrane.core.ErrorCode;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
@@ -11,7 +10,10 @@ import terrane.core.TerraneException.Unavailable;
 import terrane.core.TerraneException.Uncertain;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Combines the results of all regions into the error that tells a client which rows were written
@@ -32,7 +34,7 @@ final class PartialWriteReport {
         private final long totalRows;
         private long writtenRows;
         private long triedRows;
-        private Epoch epoch = Epoch.NONE;
+        private final Map<RegionId, WriteResult.Acknowledged> acknowledged = new LinkedHashMap<>(2);
         private @Nullable TerraneException error;
 
         RegionReport(RegionId region, String table, long totalRows) {
@@ -45,8 +47,13 @@ final class PartialWriteReport {
             triedRows = rows;
         }
 
-        void written(long rows, Epoch under) {
-            epoch = under;
+        RegionId region() {
+            return region;
+        }
+
+        /// @param by other regions if this one was split or merged
+        void written(long rows, List<WriteResult.Acknowledged> by) {
+            by.forEach(each -> acknowledged.put(each.region(), each));
             writtenRows += rows;
             triedRows = 0;
         }
@@ -63,9 +70,9 @@ final class PartialWriteReport {
             return writtenRows;
         }
 
-        /// The region and the epoch of the leader that acknowledged the rows.
-        WriteResult.Acknowledged acknowledged() {
-            return new WriteResult.Acknowledged(region, epoch);
+        /// The regions that acknowledged the rows, and the epochs of their leaders.
+        Collection<WriteResult.Acknowledged> acknowledged() {
+            return acknowledged.values();
         }
 
         long unknownRows() {

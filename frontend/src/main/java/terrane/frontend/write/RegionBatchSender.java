@@ -13,23 +13,30 @@ import terrane.core.TerraneException.Unavailable;
 import terrane.core.TerraneException.Uncertain;
 import terrane.core.WalOffset;
 import terrane.core.rows.RegionBatch;
+import terrane.core.table.Table;
 import terrane.core.table.TableRoute;
 import terrane.core.time.Clock;
 import terrane.core.wal.IdempotencyKey;
+import terrane.core.wal.InheritedKeys;
 import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.RegionPruner;
 import terrane.frontend.catalog.RpcClient;
+import terrane.frontend.write.WriteResult.Acknowledged;
+import terrane.wire.message.RegionRequest;
 import terrane.wire.message.RegionRequest.Describe;
 import terrane.wire.message.RegionRequest.Write;
 import terrane.wire.message.RegionRequest.Written;
 import terrane.wire.message.UnreadableRecordReport;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// Writes one batch into its region's log under one idempotency key. It finds the leader, repeats
-/// the request until a leader acknowledges it, and follows the region when it moves. Used once, by
-/// one thread.
+/// the request until a leader acknowledges it, and follows the region when it moves. If the region
+/// is split or merged, a [BatchRerouter] goes on. Used once, by one thread.
 final class RegionBatchSender {
     /// How many redirects are followed at once. One change of leader needs two at most. With more,
     /// some datanode has outdated information, so each further redirect waits like any other
@@ -53,7 +60,30 @@ final class RegionBatchSender {
     private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(250);
 
     /// What the senders of all requests share.
-    record Dependencies(CatalogCache cache, RpcClient rpcClient, Clock clock, WriteMeters meters) {}
+    record Dependencies(
+            CatalogCache cache,
+            RpcClient rpcClient,
+            Clock clock,
+            WriteMeters meters,
+            Function<RegionId, RegionTraffic> traffic,
+            Function<Table, RegionPruner> pruners) {}
+
+    /// The region was split or merged before it acknowledged the batch.
+    static final class Replaced extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        /// Whether it may have applied the batch.
+        final boolean isUnknown;
+
+        /// Present if so, unless the key is a client's.
+        final transient Optional<InheritedKeys.Attempt> attempt;
+
+        private Replaced(boolean isUnknown, Optional<InheritedKeys.Attempt> attempt) {
+            super(null, null, false, false);
+            this.isUnknown = isUnknown;
+            this.attempt = attempt;
+        }
+    }
 
     /// What this frontend remembers about its writes to one region.
     static final class RegionTraffic {
@@ -101,6 +131,7 @@ final class RegionBatchSender {
     private final Duration room;
 
     private Optional<WalOffset> since = Optional.empty();
+    private List<InheritedKeys.Attempt> earlierAttempts = List.of();
     private int redirects;
     private int attempts;
     private Duration pause = RETRY_DELAY_MIN;
@@ -134,49 +165,98 @@ final class RegionBatchSender {
 
     /// Blocks until the batch is in the log.
     ///
-    /// @return the epoch of the leader that acknowledged it
+    /// @return the regions that acknowledged its rows
     /// @throws Rejected if it was not written, and repeating it cannot help
     /// @throws Unavailable if it was not written in time
     /// @throws Uncertain if it may have been written
-    Epoch send() throws InterruptedException {
-        var sent = traffic.gaps.sent(dependencies.clock().nanos());
+    List<Acknowledged> send() throws InterruptedException {
+        long began = dependencies.clock().nanos();
         boolean done = false;
         try {
-            long began = dependencies.clock().nanos();
-            var under =
-                    keys.isFresh() && WriteCoalescer.isSmall(batch)
-                            ? writeInGroup()
-                            : repeatUntilWritten();
-            long now = dependencies.clock().nanos();
-            if (isBeingReplaced(under)) {
-                traffic.gaps.held(sent, now);
-            }
-            traffic.gaps.acknowledged(sent, under, under.equals(firstEpoch), now);
-            dependencies.meters().written(batch.rowCount(), now - began);
+            var acknowledged =
+                    batch.isUncut() ? reroute(Optional.empty(), began) : sendMeasured(began);
+            dependencies.meters().written(batch.rowCount(), dependencies.clock().nanos() - began);
             done = true;
-            return under;
+            return acknowledged;
         } finally {
             if (!done) {
-                if (isOver) {
-                    traffic.gaps.held(sent, dependencies.clock().nanos());
-                }
-                traffic.gaps.failed(sent);
                 dependencies.meters().failed();
             }
         }
     }
 
+    private List<Acknowledged> sendMeasured(long began) throws InterruptedException {
+        var sent = traffic.gaps.sent(began);
+        List<Acknowledged> acknowledged = List.of();
+        try {
+            acknowledged =
+                    keys.isFresh() && WriteCoalescer.isSmall(batch)
+                            ? writeInGroup()
+                            : writeOrReroute();
+            return acknowledged;
+        } finally {
+            measure(sent, acknowledged);
+        }
+    }
+
+    /// As [#send], for rows that a [BatchRerouter] has cut for this region.
+    ///
+    /// @param began when the client's write began
+    Acknowledged sendPiece(List<InheritedKeys.Attempt> earlier, long began)
+            throws InterruptedException, Replaced {
+        earlierAttempts = earlier;
+        var sent = traffic.gaps.sent(began);
+        List<Acknowledged> acknowledged = List.of();
+        try {
+            acknowledged = List.of(new Acknowledged(batch.region(), repeatUntilWritten()));
+            return acknowledged.getFirst();
+        } finally {
+            measure(sent, acknowledged);
+        }
+    }
+
+    /// @param acknowledged empty if the write has failed
+    private void measure(WriteGapMeter.Sent sent, List<Acknowledged> acknowledged) {
+        long now = dependencies.clock().nanos();
+        if (acknowledged.isEmpty() || !acknowledged.getFirst().region().equals(batch.region())) {
+            if (isOver) {
+                traffic.gaps.held(sent, now);
+            }
+            traffic.gaps.failed(sent);
+            return;
+        }
+        var under = acknowledged.getFirst().epoch();
+        if (isBeingReplaced(under)) {
+            traffic.gaps.held(sent, now);
+        }
+        traffic.gaps.acknowledged(sent, under, under.equals(firstEpoch), now);
+    }
+
+    private List<Acknowledged> writeOrReroute() throws InterruptedException {
+        long began = dependencies.clock().nanos();
+        try {
+            return List.of(new Acknowledged(batch.region(), repeatUntilWritten()));
+        } catch (Replaced e) {
+            return reroute(Optional.of(e), began);
+        }
+    }
+
+    private List<Acknowledged> reroute(Optional<Replaced> cause, long began)
+            throws InterruptedException {
+        return new BatchRerouter(dependencies, batch, keys, deadlineNanos, began).send(cause);
+    }
+
     /// What became of a batch that another sender has sent.
     ///
-    /// @param under the epoch under which it was acknowledged, if it has not failed
+    /// @param acknowledged empty if it has failed
     private record Outcome(
-            Epoch under,
+            List<Acknowledged> acknowledged,
             @Nullable TerraneException failure,
             @Nullable Epoch firstEpoch,
             boolean isOver) {}
 
     /// Writes the rows with those of other requests, under the key of the first of them.
-    private Epoch writeInGroup() throws InterruptedException {
+    private List<Acknowledged> writeInGroup() throws InterruptedException {
         var appended =
                 traffic.groups.write(
                         batch,
@@ -186,22 +266,22 @@ final class RegionBatchSender {
                                         .outcome());
         var outcome = appended.outcome();
         if (appended.isShared() && outcome.failure() instanceof Rejected) {
-            return repeatUntilWritten(); // nothing was written, perhaps because of another's rows
+            return writeOrReroute(); // nothing was written, perhaps because of another's rows
         }
         firstEpoch = outcome.firstEpoch();
         isOver = outcome.isOver();
         if (outcome.failure() != null) {
             throw outcome.failure();
         }
-        return outcome.under();
+        return outcome.acknowledged();
     }
 
     private Outcome outcome() throws InterruptedException {
         try {
-            var under = repeatUntilWritten();
-            return new Outcome(under, null, firstEpoch, isOver);
+            var acknowledged = writeOrReroute();
+            return new Outcome(acknowledged, null, firstEpoch, isOver);
         } catch (TerraneException e) {
-            return new Outcome(Epoch.NONE, e, firstEpoch, isOver);
+            return new Outcome(List.of(), e, firstEpoch, isOver);
         }
     }
 
@@ -214,7 +294,7 @@ final class RegionBatchSender {
     }
 
     /// @return the epoch under which it was acknowledged
-    private Epoch repeatUntilWritten() throws InterruptedException {
+    private Epoch repeatUntilWritten() throws InterruptedException, Replaced {
         while (true) {
             checkLog();
             var epoch = Epoch.NONE;
@@ -251,9 +331,15 @@ final class RegionBatchSender {
 
     private record Known(Epoch epoch, TableRoute.Leader leader) {}
 
-    private Known awaitLeader() throws InterruptedException {
+    private Known awaitLeader() throws InterruptedException, Replaced {
         while (true) {
             var known = dependencies.cache().leader(batch.region());
+            if (known.isEmpty() && dependencies.cache().replacedIn(batch.region()).isPresent()) {
+                throw new Replaced(
+                        unknown,
+                        since.filter(_ -> unknown)
+                                .map(offset -> new InheritedKeys.Attempt(batch.region(), offset)));
+            }
             if (known.isEmpty()) {
                 throw TerraneException.rejected(
                         ErrorCode.TABLE_NOT_FOUND,
@@ -298,7 +384,11 @@ final class RegionBatchSender {
                         since,
                         batch.schemaVersion(),
                         batch.bytes());
-        Written written = dependencies.rpcClient().call(leader.address(), request, left);
+        RegionRequest<Written> asked =
+                earlierAttempts.isEmpty()
+                        ? request
+                        : new RegionRequest.WriteRerouted(request, earlierAttempts);
+        Written written = dependencies.rpcClient().call(leader.address(), asked, left);
         traffic.advance(written.end());
         written.successor().ifPresent(dependencies.cache()::learn);
     }
@@ -376,7 +466,10 @@ final class RegionBatchSender {
     /// because the key's first offset is too old. If no earlier attempt can have been written, a
     /// new offset is as good.
     private void keyForgotten(Rejected e) {
-        if (unknown || keys.ofClient() || ++redirects > REDIRECTS_MAX) {
+        if (unknown
+                || keys.ofClient()
+                || !earlierAttempts.isEmpty()
+                || ++redirects > REDIRECTS_MAX) {
             throw refusal(e);
         }
         last = e;

@@ -15,36 +15,48 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/// Splits rows by region, into batches that fit into a log record. The result depends only on the
-/// rows and the partition rule, so a client that repeats its request with its own key gets the same
-/// batches with the same numbers.
+/// Splits rows by region, into batches that fit into a log record. Rows that are to stay uncut are
+/// divided as if their table had one region. So a client that repeats its request with its own key
+/// gets the same batches with the same numbers, also after a split or a merge.
 final class RowSplitter {
     private final Map<RegionId, List<RegionBatch>> batches = new LinkedHashMap<>();
 
     private final Function<Table, RegionPruner> partitions;
 
-    private RowSplitter(Function<Table, RegionPruner> partitions) {
+    private final Predicate<Table> isUncut;
+
+    private RowSplitter(Function<Table, RegionPruner> partitions, Predicate<Table> isUncut) {
+        this.isUncut = isUncut;
         this.partitions = partitions;
     }
 
     /// @return for each region its batches in the order in which they must be written
     /// @throws TerraneException.Rejected if a row is too large
     static Map<RegionId, List<RegionBatch>> split(
-            List<TableRows> tables, Function<Table, RegionPruner> partitions) {
-        var rowSplitter = new RowSplitter(partitions);
+            List<TableRows> tables,
+            Function<Table, RegionPruner> partitions,
+            Predicate<Table> isUncut) {
+        var rowSplitter = new RowSplitter(partitions, isUncut);
         tables.forEach(rowSplitter::add);
         return rowSplitter.batches;
     }
 
     private void add(TableRows rows) {
+        if (isUncut.test(rows.table())) {
+            rows.batches().stream()
+                    .filter(batch -> batch.rowCount() > 0)
+                    .forEach(batch -> add(rows, rows.table().regionAt(0), batch));
+            return;
+        }
         var rule = partitions.apply(rows.table());
         for (var batch : rows.batches()) {
             var cut = RowBatchSplitter.split(batch, rule.locate(batch), rule.regionCount());
             for (int number = 0; number < cut.size(); number++) {
                 if (cut.get(number).rowCount() > 0) {
-                    add(rows, rows.table().id().region(number), cut.get(number));
+                    add(rows, rows.table().regionAt(number), cut.get(number));
                 }
             }
         }
@@ -88,6 +100,14 @@ final class RowSplitter {
     private void put(TableRows rows, RegionId region, int count, int version, byte[] bytes) {
         var before = batches.computeIfAbsent(region, _ -> new ArrayList<>());
         var table = rows.table().name().table();
-        before.add(new RegionBatch(region, table, before.size(), count, version, bytes));
+        before.add(
+                new RegionBatch(
+                        region,
+                        table,
+                        before.size(),
+                        count,
+                        version,
+                        bytes,
+                        isUncut.test(rows.table())));
     }
 }

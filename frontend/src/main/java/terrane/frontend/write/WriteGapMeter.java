@@ -51,6 +51,8 @@ final class WriteGapMeter {
 
     private @Nullable Cutover cutover;
 
+    private boolean replacesRegion;
+
     WriteGapMeter(RegionId region, Consumer<Gap> told) {
         this.region = region;
         this.told = told;
@@ -67,6 +69,17 @@ final class WriteGapMeter {
             this.epoch = epoch;
             this.waiting = waiting;
         }
+    }
+
+    /// The region takes the writes of one that was split or merged, so its first writes tell that
+    /// gap.
+    synchronized void expectChange() {
+        replacesRegion = true;
+    }
+
+    /// Whether a client writes to the region.
+    synchronized boolean isWritten(long nanos) {
+        return !inFlight.isEmpty() || !isIdle(nanos);
     }
 
     /// Call this before a write is sent for the first time.
@@ -118,6 +131,9 @@ final class WriteGapMeter {
 
     /// Whether the first write under an epoch says something about the change to it.
     private boolean isChange(Sent sent, Epoch under, boolean direct) {
+        if (replacesRegion && epoch.equals(Epoch.NONE)) {
+            return true;
+        }
         if (under.equals(Epoch.NONE.next())) {
             return false; // the region's first leader
         }

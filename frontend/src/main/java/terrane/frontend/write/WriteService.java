@@ -147,13 +147,16 @@ public final class WriteService {
 
     /// Checks all rows, then creates the tables and columns that they need.
     public CheckedBatches prepare(
-            Session.Client client, List<SchemalessRows> all, WriteDeadline deadline)
+            Session.Client client,
+            List<SchemalessRows> all,
+            boolean isRepeatable,
+            WriteDeadline deadline)
             throws InterruptedException {
         for (var rows : all) {
             check(client, rows.table());
             tables.check(rows);
         }
-        return new CheckedBatches(inserter.split(tables.bind(all, deadline)));
+        return new CheckedBatches(inserter.split(tables.bind(all, deadline), isRepeatable));
     }
 
     /// Blocks until every row is in the log of its region.
@@ -172,7 +175,7 @@ public final class WriteService {
     public long write(Session.Client client, List<TableRows> all, WriteDeadline deadline)
             throws InterruptedException {
         all.forEach(rows -> check(client, rows.table().name()));
-        return inserter.writeBatches(inserter.split(all), keys.fresh(), deadline).rows();
+        return inserter.writeBatches(inserter.split(all, false), keys.fresh(), deadline).rows();
     }
 
     /// Takes rows that a protocol has split and encoded itself.

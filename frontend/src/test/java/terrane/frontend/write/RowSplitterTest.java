@@ -57,7 +57,7 @@ class RowSplitterTest {
             text.put(texts[i]);
         }
         var rows = new TableRows(TABLE, List.of(builder.build()));
-        var parts = RowSplitter.split(List.of(rows), RegionPruner::new);
+        var parts = RowSplitter.split(List.of(rows), RegionPruner::new, _ -> false);
         return parts.getOrDefault(TableId.FIRST.region(0), List.of());
     }
 

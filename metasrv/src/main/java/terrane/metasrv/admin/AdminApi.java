@@ -18,13 +18,14 @@ import terrane.core.table.TableName;
 import terrane.core.time.Durations;
 import terrane.metasrv.live.LiveFeed;
 import terrane.metasrv.migration.RegionMigrationManager;
-import terrane.metasrv.procedure.ProcedureReporter;
 import terrane.metasrv.raft.CatalogBackup;
 import terrane.metasrv.raft.CatalogStore;
-import terrane.wire.message.ProcedureReport;
+
+import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /// Answers the requests of the admin API, independent of HTTP.
@@ -35,6 +36,7 @@ final class AdminApi {
                 + " /admin/node-lease, /admin/quarantine, /admin/drains, /admin/maintenance,"
                 + " /admin/format, /admin/live, /admin/history, /metrics; GET or POST"
                 + " /admin/region-migration; POST /admin/procedure/cancel, /admin/member/replace,"
+                + " /admin/region/split, /admin/region/merge, /admin/region/change-wal,"
                 + " /admin/region/skip, /admin/drain, /admin/undrain, /admin/node/remove,"
                 + " /admin/maintenance/begin, /admin/maintenance/end, /admin/format/raise; and"
                 + " /admin/balance/plan";
@@ -47,6 +49,7 @@ final class AdminApi {
     private final AdminLogin login;
     private final MetasrvStatus status;
     private final OrderApi orders;
+    private final RepartitionApi repartitions;
     private final SessionApi sessions;
     private final LiveFeed live;
     private final FormatUpgrade format;
@@ -65,6 +68,7 @@ final class AdminApi {
         this.login = login;
         this.status = status;
         this.orders = new OrderApi(status);
+        this.repartitions = new RepartitionApi(store, status);
         this.sessions = new SessionApi(store, login);
         this.live = live;
     }
@@ -131,6 +135,9 @@ final class AdminApi {
             case REPLACE_MEMBER -> replace(request);
             case QUARANTINE -> get(request, quarantine());
             case SKIP -> skip(request);
+            case SPLIT -> repartitions.split(request);
+            case MERGE -> repartitions.merge(request);
+            case CHANGE_WAL -> repartitions.changeWal(request);
             // AdminServer sends the stream itself. This refuses other methods than GET.
             case LIVE -> get(request, noLeader());
             case LOGIN -> sessions.logIn(request, client);
@@ -269,7 +276,7 @@ final class AdminApi {
         if (wait) {
             var timeout = migration.limits().replayTimeout().plus(HANDOVER_TIMEOUT);
             migrations().awaitEnd(id.get(), timeout);
-            return AdminResponse.json(AdminJson.write(AdminJson.procedure(report(id.get()))));
+            return AdminResponse.json(AdminJson.write(report(id.get())));
         }
         return AdminResponse.json(
                 AdminJson.write(AdminJson.object().put("procedure_id", id.get().toString())));
@@ -296,8 +303,9 @@ final class AdminApi {
                 "this metasrv has just lost the leadership; try again");
     }
 
-    private ProcedureReport report(ProcedureId id) {
-        return store.read(catalog -> catalog.procedure(id).map(ProcedureReporter::of))
+    private ObjectNode report(ProcedureId id) {
+        return store.read(catalog -> catalog.procedure(id))
+                .map(RepartitionApi::describe)
                 .orElseThrow(() ->
                         TerraneException.rejected(
                                 ErrorCode.PROCEDURE_NOT_FOUND, "no such procedure: %s", id));
@@ -309,19 +317,14 @@ final class AdminApi {
     }
 
     private AdminResponse procedure(AdminRequest request) {
-        return AdminResponse.json(
-                AdminJson.write(AdminJson.procedure(report(procedureId(request)))));
+        return AdminResponse.json(AdminJson.write(report(procedureId(request))));
     }
 
     private AdminResponse procedures() {
-        var reports =
-                store.read(catalog ->
-                        catalog.procedures().stream()
-                                .map(ProcedureReporter::of)
-                                .toList()
-                                .reversed());
         var all = AdminJson.array();
-        reports.forEach(report -> all.add(AdminJson.procedure(report)));
+        store.read(catalog -> List.copyOf(catalog.procedures()))
+                .reversed()
+                .forEach(each -> all.add(RepartitionApi.describe(each)));
         return AdminResponse.json(AdminJson.write(AdminJson.object().set("procedures", all)));
     }
 
@@ -330,8 +333,10 @@ final class AdminApi {
             return wrongMethod(request, "POST");
         }
         var id = procedureId(request);
-        migrations().cancel(id);
-        return AdminResponse.json(AdminJson.write(AdminJson.procedure(report(id))));
+        if (!status.repartitions().orElseThrow(AdminApi::notLeader).cancel(id)) {
+            migrations().cancel(id);
+        }
+        return AdminResponse.json(AdminJson.write(report(id)));
     }
 
     private AdminResponse quarantine() {

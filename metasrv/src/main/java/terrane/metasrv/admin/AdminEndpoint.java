@@ -15,6 +15,9 @@ enum AdminEndpoint {
     /// Shows where tables are divided, which are values of their rows.
     ROUTE("/admin/route", Audience.READERS),
     REGION_MIGRATION("/admin/region-migration", Audience.OPERATORS),
+    SPLIT("/admin/region/split", Audience.OPERATORS),
+    MERGE("/admin/region/merge", Audience.OPERATORS),
+    CHANGE_WAL("/admin/region/change-wal", Audience.OPERATORS),
     PROCEDURE("/admin/procedure", Audience.OPERATORS),
     PROCEDURES("/admin/procedures", Audience.OPERATORS),
     LIVE("/admin/live", Audience.OPERATORS),

@@ -11,6 +11,7 @@ import terrane.core.catalog.RegionRecord;
 import terrane.core.partition.PartitionExpr;
 import terrane.core.table.Literal;
 import terrane.core.table.Table;
+import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
 import terrane.metasrv.frontend.ClusterInfo;
 import terrane.metasrv.live.LiveFeed;
@@ -127,7 +128,7 @@ final class LiveDocument implements LiveFeed.Cluster {
             if (!table.partitions().regions().isEmpty()) {
                 node.put(
                         "holds",
-                        text(table.partitions().regions().get(region.id().number()), false));
+                        text(table.share(region.id()).orElseThrow(), table.schema(), false));
             }
             addLeader(node, region);
         }
@@ -145,12 +146,14 @@ final class LiveDocument implements LiveFeed.Cluster {
     }
 
     /// @param inner whether it is a part of another expression
-    private static String text(PartitionExpr expr, boolean inner) {
+    private static String text(PartitionExpr expr, TableSchema schema, boolean inner) {
         return switch (expr) {
-            case PartitionExpr.And and -> text(and.lhs(), true) + " AND " + text(and.rhs(), true);
+            case PartitionExpr.HashRange range -> range.describe(schema);
+            case PartitionExpr.And and ->
+                    text(and.lhs(), schema, true) + " AND " + text(and.rhs(), schema, true);
             case PartitionExpr.Or or ->
                     (inner ? "(%s OR %s)" : "%s OR %s")
-                            .formatted(text(or.lhs(), true), text(or.rhs(), true));
+                            .formatted(text(or.lhs(), schema, true), text(or.rhs(), schema, true));
             case PartitionExpr.Comparison comparison ->
                     comparison.column()
                             + " "

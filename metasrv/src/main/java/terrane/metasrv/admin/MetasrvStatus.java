@@ -9,6 +9,7 @@ import terrane.metasrv.migration.RegionMigrationManager;
 import terrane.metasrv.placement.BalanceDriver;
 import terrane.metasrv.placement.DrainManager;
 import terrane.metasrv.placement.MaintenanceManager;
+import terrane.metasrv.repartition.RepartitionManager;
 import terrane.wire.message.NodeReport;
 
 import java.time.Duration;
@@ -20,6 +21,9 @@ import java.util.Optional;
 public interface MetasrvStatus {
     /// Empty while this metasrv does not lead.
     Optional<RegionMigrationManager> migrations();
+
+    /// Empty while this metasrv does not lead.
+    Optional<RepartitionManager> repartitions();
 
     /// Empty while this metasrv does not lead.
     Optional<DrainManager> drains();

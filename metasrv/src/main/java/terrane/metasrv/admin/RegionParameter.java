@@ -8,6 +8,8 @@ import terrane.core.catalog.Catalog;
 import terrane.core.table.TableName;
 import terrane.metasrv.raft.CatalogStore;
 
+import java.util.Collections;
+
 /// Reads and writes the names of regions. Besides its id, region 7 of the table `cpu` has the name
 /// `cpu/7`; if the table is not in the database `public`, the name is `database.cpu/7`.
 final class RegionParameter {
@@ -43,7 +45,7 @@ final class RegionParameter {
                                 TerraneException.rejected(
                                         ErrorCode.TABLE_NOT_FOUND, "no such table: %s", name))
                         .table();
-        int last = table.partitions().regionCount() - 1;
+        int last = Collections.max(table.partitions().numbers());
         return table.id()
                 .region((int) IntegerParser.parse(parameter, text.substring(slash + 1), last, "0"));
     }

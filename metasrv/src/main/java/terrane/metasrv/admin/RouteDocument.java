@@ -5,6 +5,7 @@ import terrane.core.partition.PartitionExpr;
 import terrane.core.partition.PartitionExpr.And;
 import terrane.core.partition.PartitionExpr.Comparison;
 import terrane.core.partition.PartitionExpr.Or;
+import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.Table;
@@ -13,6 +14,7 @@ import terrane.core.table.TableRoute.RegionRoute;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 
@@ -44,7 +46,7 @@ final class RouteDocument {
             values.add("\"MaxValue\"");
         } else {
             table.partitions().columns().forEach(columns::add);
-            var expr = table.partitions().regions().get(route.region().number());
+            var expr = table.share(route.region()).orElseThrow();
             values.add(AdminJson.write(expr(table, expr)));
         }
         region.putObject("attrs");
@@ -74,6 +76,19 @@ final class RouteDocument {
             case Or or -> {
                 inner.set("lhs", expr(table, or.lhs()));
                 inner.put("op", "Or").set("rhs", expr(table, or.rhs()));
+            }
+            case PartitionExpr.HashRange range -> {
+                inner.putObject("lhs")
+                        .put(
+                                "Hash",
+                                table.schema()
+                                        .column(range.hash().leadId())
+                                        .map(Column::name)
+                                        .orElse(""));
+                inner.put("op", "Between")
+                        .putArray("rhs")
+                        .add(HexFormat.of().toHexDigits(range.first()))
+                        .add(HexFormat.of().toHexDigits(range.last()));
             }
             case Comparison c -> {
                 inner.putObject("lhs").put("Column", c.column());

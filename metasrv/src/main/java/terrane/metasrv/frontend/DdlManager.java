@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
@@ -220,8 +221,8 @@ final class DdlManager {
             return awaitLeaders(known.get().table(), deadline);
         }
         var origins =
-                IntStream.range(0, request.table().partitions().regionCount())
-                        .mapToObj(number ->
+                request.table().partitions().numbers().stream()
+                        .map(number ->
                                 new RegionOrigin(
                                         request.folder() + number + "/",
                                         1,
@@ -272,15 +273,14 @@ final class DdlManager {
     /// Each region continues in the log partition of its origin, because the versions of the rows
     /// are offsets there.
     private List<RegionOrigin> origins(Snapshot snapshot) {
-        return snapshot.held().entrySet().stream()
-                .map(entry -> {
-                    var region = entry.getKey();
-                    return new RegionOrigin(
-                            "regions/%s/%s/".formatted(region.table(), region),
-                            entry.getValue().version(),
-                            store.read(catalog -> catalog.region(region)).map(RegionRecord::wal),
-                            Optional.of(snapshot.id()));
-                })
+        return snapshot.table().regions().stream()
+                .map(region ->
+                        new RegionOrigin(
+                                "regions/%s/%s/".formatted(region.table(), region),
+                                Objects.requireNonNull(snapshot.held().get(region)).version(),
+                                store.read(catalog -> catalog.regionOrRetired(region))
+                                        .map(RegionRecord::wal),
+                                Optional.of(snapshot.id())))
                 .toList();
     }
 

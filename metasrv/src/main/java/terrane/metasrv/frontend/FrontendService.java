@@ -18,6 +18,7 @@ import terrane.metasrv.placement.DrainManager;
 import terrane.metasrv.placement.MaintenanceManager;
 import terrane.metasrv.procedure.ProcedureReporter;
 import terrane.metasrv.raft.CatalogStore;
+import terrane.metasrv.repartition.RepartitionManager;
 import terrane.wire.Reply;
 import terrane.wire.message.DatanodeRequest.FlushedRegion;
 import terrane.wire.message.FrontendRequest;
@@ -30,6 +31,7 @@ public final class FrontendService {
     private final CatalogStore store;
     private final RegionStats regionStats;
     private final RegionMigrationManager migrations;
+    private final RepartitionManager repartitions;
     private final BalanceDriver balanceDriver;
     private final DdlManager ddlManager;
     private final RegionMaintenance maintenance;
@@ -48,6 +50,7 @@ public final class FrontendService {
             DatanodeRegistry registry,
             RegionStats regionStats,
             RegionMigrationManager migrations,
+            RepartitionManager repartitions,
             Duration dropKeep,
             long logicalBytesMax,
             DrainManager drains,
@@ -59,6 +62,7 @@ public final class FrontendService {
         this.store = store;
         this.regionStats = regionStats;
         this.migrations = migrations;
+        this.repartitions = repartitions;
         this.maintenanceModes = maintenanceModes;
         this.balanceDriver = balanceDriver;
         this.maintenance = new RegionMaintenance(store, registry, clock);
@@ -117,6 +121,10 @@ public final class FrontendService {
                                     catalog.formatLevel().number()));
             case FrontendRequest.RestoreTable r -> ddlManager.restore(r);
             case FrontendRequest.MigrateRegion r -> migrate(r);
+            case FrontendRequest.Repartition r -> {
+                repartitions.submit(r.procedure(), r.order(), r.limits());
+                yield new Reply.Ack();
+            }
             case FrontendRequest.CancelProcedure r -> cancel(r);
             case FrontendRequest.ListProcedures r -> procedures(r);
             case FrontendRequest.ListNodes _ -> nodes();
@@ -224,7 +232,9 @@ public final class FrontendService {
     }
 
     private Reply cancel(FrontendRequest.CancelProcedure r) throws InterruptedException {
-        migrations.cancel(r.procedure());
+        if (!repartitions.cancel(r.procedure())) {
+            migrations.cancel(r.procedure());
+        }
         return new Reply.Ack();
     }
 

@@ -139,7 +139,15 @@ final class RegionMaintenance {
             throws InterruptedException {
         var region = store.read(catalog -> catalog.region(id));
         if (region.isEmpty()) {
-            return Optional.empty(); // the table was dropped
+            // The table was dropped, or the region was replaced: its rows are in files, but perhaps
+            // not merged.
+            for (var other : store.read(catalog -> catalog.regions(id.table()))) {
+                var failure = attempt(other.id(), task, deadline);
+                if (failure.isPresent()) {
+                    return failure;
+                }
+            }
+            return Optional.empty();
         }
         if (!(region.get().leadership() instanceof Leadership.Led(Node node, var epoch))) {
             return Optional.of(

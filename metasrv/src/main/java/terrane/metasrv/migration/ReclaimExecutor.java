@@ -7,12 +7,12 @@ import terrane.core.ProcedureId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.catalog.Catalog;
-import terrane.core.catalog.MigrationMetrics;
 import terrane.core.catalog.NodeRecord;
 import terrane.core.catalog.Procedure.Migrating;
 import terrane.core.catalog.RecoveryChanges;
 import terrane.core.lease.LeaseLedger;
 import terrane.core.migration.HandoverCertificate;
+import terrane.core.migration.MigrationMetrics;
 import terrane.core.migration.MigrationOutcome;
 import terrane.core.migration.MigrationStep;
 import terrane.core.recovery.LostLog;
@@ -238,9 +238,26 @@ public final class ReclaimExecutor {
     private Result<ClaimReply> send(
             Migrating migration, Node claimant, Instruction.Claim claim, Duration timeout)
             throws InterruptedException {
+        // A parent serves until the switch, which is never committed during a claim. A region that
+        // is
+        // retired meanwhile must not get an ordinary claim, so both are read at once.
+        var instruction =
+                store.read(catalog ->
+                                catalog.repartitionOf(
+                                        Selector.region(catalog, claim.region()).id()))
+                        .filter(each ->
+                                !each.state().canRollBack()
+                                        || each.ancestry().children().contains(claim.region()))
+                        .<Instruction<ClaimReply>>map(
+                                each -> new Instruction.ClaimInRepartition(claim, each.ancestry()))
+                        .orElse(claim);
         return instructionSender
                 .checkingEvery(CHECK_INTERVAL)
-                .send(claimant, claim, timeout, () -> abortCheck.claimantLost(migration, claimant));
+                .send(
+                        claimant,
+                        instruction,
+                        timeout,
+                        () -> abortCheck.claimantLost(migration, claimant));
     }
 
     private StepResult unreadableRecord(

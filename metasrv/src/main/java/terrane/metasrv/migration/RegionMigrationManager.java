@@ -124,6 +124,23 @@ public final class RegionMigrationManager {
                 move.region());
     }
 
+    /// Moves a region for another procedure, and blocks until that has ended, well or not.
+    ///
+    /// @throws TerraneException.Rejected if the move is refused
+    public void moveAndWait(Move move) throws InterruptedException {
+        var id = submit(move, MigrationPlan.Cause.BALANCED);
+        if (id.isPresent()) {
+            var _ =
+                    await(
+                            move.limits().replayTimeout(),
+                            () ->
+                                    store.read(catalog ->
+                                            catalog.procedure(id.get())
+                                                    .map(Procedure::finished)
+                                                    .orElse(true)));
+        }
+    }
+
     /// Returns the unreadable record of each region that waits at one.
     public List<Quarantine.UnreadableRecord> unreadableRecords() {
         return procedures.quarantine().all();
@@ -309,7 +326,7 @@ public final class RegionMigrationManager {
                                         id));
         return switch (procedure) {
             case Migrating migrating -> migrating;
-            case Procedure.Altering _, Procedure.Dropping _ ->
+            case Procedure.Altering _, Procedure.Dropping _, Procedure.Repartitioning _ ->
                     throw rejected(
                             ErrorCode.PAST_CANCELLING, "not a migration: procedure_id=%s", id);
         };

@@ -27,9 +27,12 @@ import terrane.metasrv.migration.InstructionSender;
 import terrane.metasrv.migration.LeaseRefresher;
 import terrane.metasrv.migration.MigrationProcedure;
 import terrane.metasrv.migration.ReclaimExecutor;
+import terrane.metasrv.migration.RegionMigrationManager;
 import terrane.metasrv.placement.FollowerAllocator;
 import terrane.metasrv.placement.Selector;
 import terrane.metasrv.raft.CatalogStore;
+import terrane.metasrv.repartition.RepartitionProcedure;
+import terrane.metasrv.repartition.RetiredRegionSweeper;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -56,6 +59,9 @@ public final class ProcedureManager implements AutoCloseable {
     private final MigrationProcedure migrations;
     private final AlterTableProcedure alters;
     private final DropTableProcedure drops;
+    private final RegionMigrationManager migrationManager;
+    private final RepartitionProcedure repartitions;
+    private final RetiredRegionSweeper retiredSweeper;
 
     /// One thread for each unfinished procedure; there is at most one for each region and table.
     private final ConcurrentHashMap<ProcedureId, Thread> running = new ConcurrentHashMap<>();
@@ -85,6 +91,10 @@ public final class ProcedureManager implements AutoCloseable {
                         store, nodeHealth, followerAllocator, failureDetector, clock, randomness);
         alters = new AlterTableProcedure(store, mailbox, clock);
         drops = new DropTableProcedure(store, mailbox, ledger, nodeHealth, clock);
+        migrationManager = new RegionMigrationManager(store, mailbox, this, clock, randomness);
+        repartitions =
+                new RepartitionProcedure(store, mailbox, migrationManager, clock, randomness);
+        retiredSweeper = new RetiredRegionSweeper(store, mailbox, ledger, nodeHealth, clock);
         var instructionSender = new InstructionSender(mailbox, clock);
         var leaseRefresher = new LeaseRefresher(mailbox, ledger, clock);
         var reclaim =
@@ -128,6 +138,14 @@ public final class ProcedureManager implements AutoCloseable {
     /// How suspicious the silence of each datanode is; see [PhiAccrualFailureDetector#phi].
     public Map<PeerId, Double> phi() {
         return failureDetector.phi();
+    }
+
+    public RegionMigrationManager migrationManager() {
+        return migrationManager;
+    }
+
+    public RetiredRegionSweeper retiredSweeper() {
+        return retiredSweeper;
     }
 
     public FollowerAllocator followers() {
@@ -204,6 +222,7 @@ public final class ProcedureManager implements AutoCloseable {
                     case Procedure.Migrating _ -> migrate(id);
                     case Procedure.Altering _ -> alters.run(id);
                     case Procedure.Dropping _ -> drops.run(id);
+                    case Procedure.Repartitioning _ -> repartitions.run(id);
                 }
             });
         } finally {

@@ -22,6 +22,7 @@ public final class ProcedureReporter {
     public static ProcedureReport of(Procedure procedure) {
         return switch (procedure) {
             case Migrating migrating -> migration(migrating);
+            case Procedure.Repartitioning repartition -> repartition(repartition);
             case Altering altering ->
                     ddl(
                             altering,
@@ -54,6 +55,39 @@ public final class ProcedureReporter {
                 metrics.predictedGap(),
                 metrics.writeGap(),
                 metrics.certificate().map(ProcedureReporter::certificate));
+    }
+
+    private static ProcedureReport repartition(Procedure.Repartitioning repartition) {
+        var state = repartition.state();
+        var error =
+                Optional.of(repartition.ending())
+                        .filter(ending ->
+                                !ending.isEmpty()
+                                        && !ending.equals(Procedure.Repartitioning.DRY_RUN));
+        var status =
+                error.map(ending ->
+                                ending.equals(Procedure.Repartitioning.CANCELLED)
+                                        ? "Cancelled"
+                                        : "Failed")
+                        .orElse(state.isFinished() ? "Done" : "Running");
+        var metrics = repartition.measured();
+        return new ProcedureReport(
+                repartition.id(),
+                "region_" + repartition.ancestry().kind(),
+                status,
+                error.or(() ->
+                        metrics.agreed()
+                                .filter(agreed -> !agreed)
+                                .map(_ -> "parents and children disagree; see the metasrv's log")),
+                Optional.of(repartition.ancestry().parentIds().getFirst()),
+                Optional.empty(),
+                Optional.empty(),
+                state.label(),
+                stages(repartition),
+                Optional.empty(),
+                metrics.predictedGap(),
+                metrics.writeGap(),
+                Optional.empty());
     }
 
     private static String kind(MigrationPlan.Cause cause) {

@@ -100,6 +100,9 @@ public final class SnapshotManager {
                 if (region.map(RegionRecord::leadership).orElse(null)
                         instanceof Leadership.Led led) {
                     carryOut(task, led);
+                } else if (region.isEmpty() && task.isRelease()) {
+                    // The region is retired. Its objects are deleted when no snapshot names it.
+                    store.commit(new Change.ReleaseRegion(task.snapshot(), task.region()));
                 }
             } finally {
                 slots.release();

@@ -47,6 +47,7 @@ import terrane.metasrv.procedure.MetasrvFixture;
 import terrane.metasrv.procedure.ProcedureManager;
 import terrane.metasrv.raft.CatalogStore;
 import terrane.metasrv.raft.CatalogStore.Member;
+import terrane.metasrv.repartition.RepartitionManager;
 import terrane.wire.message.DatanodeRequest;
 import terrane.wire.message.NodeReport;
 
@@ -97,6 +98,11 @@ class AdminServerTest {
             Optional<DrainManager> drains,
             Optional<MaintenanceManager> maintenance)
             implements MetasrvStatus {
+        @Override
+        public Optional<RepartitionManager> repartitions() {
+            return Optional.empty();
+        }
+
         FakeStatus(Optional<RegionMigrationManager> migrations) {
             this(migrations, Optional.empty(), Optional.empty()); // see [OrderApiTest]
         }

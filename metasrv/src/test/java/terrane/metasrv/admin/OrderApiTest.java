@@ -25,6 +25,7 @@ import terrane.metasrv.placement.DrainManager;
 import terrane.metasrv.placement.MaintenanceManager;
 import terrane.metasrv.procedure.MetasrvFixture;
 import terrane.metasrv.procedure.ProcedureManager;
+import terrane.metasrv.repartition.RepartitionManager;
 import terrane.wire.message.NodeReport;
 
 import java.util.List;
@@ -44,6 +45,11 @@ class OrderApiTest {
             implements MetasrvStatus {
         @Override
         public Optional<RegionMigrationManager> migrations() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<RepartitionManager> repartitions() {
             return Optional.empty();
         }
 

@@ -167,6 +167,8 @@ public final class FakeDatanodes implements Mailbox {
 
     private Reply carryOut(Node node, Instruction<?> instruction) {
         return switch (instruction) {
+            case Instruction.ClaimInRepartition _, Instruction.OfRepartition<?> _ ->
+                    throw new AssertionError(instruction);
             case Instruction.SendHeartbeat _,
                     Instruction.Thaw _,
                     Instruction.Alter _,

@@ -120,6 +120,7 @@ public final class Cluster implements TableSource {
         var value = row.get(table.schema().columns().indexOf(column));
         boolean isNull = value.equals(Optional.empty());
         return switch (predicate) {
+            case Predicate.InShare _ -> throw new AssertionError(predicate);
             case Predicate.IsNull(int _, boolean negated) -> isNull != negated;
             case Predicate.HasTerm(int _, var terms) ->
                     !isNull && terms.stream().anyMatch(((String) value)::contains);

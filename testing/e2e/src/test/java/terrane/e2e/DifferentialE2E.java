@@ -19,8 +19,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Random tables of every type live through writes, deletes, changes, flushes, compactions, moves
-/// and the death of datanodes, and answer every query as a plain reference does.
+/// Random tables of every type live through writes, deletes, changes, flushes, compactions, moves,
+/// splits, merges and the death of datanodes, and answer every query as a plain reference does.
 ///
 /// Each table has a seed of its own, which a failure prints. `-Dterrane.seed=N` begins with that
 /// table. With `-Dterrane.soak=true` the test takes twenty minutes.
@@ -40,6 +40,7 @@ class DifferentialE2E {
 
     private final AtomicLong seeds = new AtomicLong(SEED);
     private final AtomicInteger migrations = new AtomicInteger();
+    private final AtomicInteger repartitions = new AtomicInteger();
 
     @Test
     void tablesAnswerAsTheReferenceDoes(TestCluster cluster) throws Exception {
@@ -56,14 +57,18 @@ class DifferentialE2E {
             }
             killDatanodes(cluster, end);
         }
-        System.out.printf("tables=%d migrations=%s%n", seeds.get() - SEED, migrations);
+        System.out.printf(
+                "tables=%d migrations=%s repartitions=%s%n",
+                seeds.get() - SEED, migrations, repartitions);
         assertThat(failures).isEmpty();
         assertThat(migrations).hasPositiveValue();
+        assertThat(repartitions).hasPositiveValue();
     }
 
     private void run(RandomTable table, Collection<String> failures) {
         try {
             migrations.addAndGet(table.run());
+            repartitions.addAndGet(table.repartitions());
         } catch (AssertionError | IOException e) {
             System.out.println(e.getMessage());
             failures.add(e.toString());

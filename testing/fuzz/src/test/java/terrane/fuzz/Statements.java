@@ -65,6 +65,7 @@ final class Statements {
                     Statement.Truncate _,
                     Statement.AlterTable _,
                     Statement.RenameTable _,
+                    Statement.Repartition _,
                     Statement.OfObject _,
                     Statement.CopyTo _,
                     Statement.CopyFrom _,

@@ -1,6 +1,7 @@
 package terrane.sim;
 
 import static terrane.sim.cluster.FaultKind.*;
+import static terrane.sim.cluster.FaultKind.REPARTITION;
 
 import terrane.sim.cluster.FaultKind;
 import terrane.sim.cluster.SimCluster.Shape;
@@ -92,6 +93,7 @@ public final class Scenarios {
     /// brings about their moment.
     private static final Set<FaultKind> TARGETED_ONLY =
             Set.of(
+                    REPARTITION,
                     CANCEL,
                     SNAPSHOT,
                     DRAIN,
@@ -111,6 +113,7 @@ public final class Scenarios {
     private static final String READING_BACK = "-reading-back";
     private static final String FOLLOWED = "-followed";
     private static final String NUMBERED = "-numbered";
+    private static final String REPARTITIONING = "-repartitioning";
     private static final int MIXED_KINDS = 7;
 
     /// Nine basic scenarios and two mixed ones take turns.
@@ -184,7 +187,30 @@ public final class Scenarios {
         return new Scenario(MIXED, kinds, LONG, Shape.USUAL);
     }
 
+    /// Returns the scenario of a seed, in which regions also split and merge. The kinds of cluster
+    /// take turns.
+    public static Scenario repartitioning(long seed) {
+        return repartitioning(
+                switch (Math.floorMod(seed, 4)) {
+                    case 0 -> of(seed);
+                    case 1 -> followed(seed);
+                    case 2 -> readingBack(seed);
+                    default -> numbered(of(seed));
+                });
+    }
+
+    static Scenario repartitioning(Scenario usual) {
+        var kinds = EnumSet.of(REPARTITION);
+        kinds.addAll(usual.kinds());
+        return new Scenario(
+                usual.name() + REPARTITIONING, kinds, usual.faults(), usual.shape().cleaningSoon());
+    }
+
     public static Scenario named(String name, long seed) {
+        if (name.endsWith(REPARTITIONING)) {
+            return repartitioning(
+                    named(name.substring(0, name.length() - REPARTITIONING.length()), seed));
+        }
         if (name.endsWith(NUMBERED)) {
             return numbered(named(name.substring(0, name.length() - NUMBERED.length()), seed));
         }

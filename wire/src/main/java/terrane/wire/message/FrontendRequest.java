@@ -14,6 +14,7 @@ import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.logical.LogicalTablePage;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.partition.PartitionRule;
+import terrane.core.repartition.RepartitionOrder;
 import terrane.core.table.Table;
 import terrane.core.table.TableAlteration;
 import terrane.core.table.TableName;
@@ -135,6 +136,12 @@ public sealed interface FrontendRequest<R extends Reply> extends Request<R> {
             MigrationPlan.Limits limits,
             Optional<String> requestId)
             implements FrontendRequest<Submitted> {}
+
+    /// Begins a split or a merge. From format level 7 on. Repeated, it begins no second one.
+    ///
+    /// @param procedure the id that it gets
+    record Repartition(ProcedureId procedure, RepartitionOrder order, MigrationPlan.Limits limits)
+            implements FrontendRequest<Reply.Ack> {}
 
     /// Cancels a procedure. The metasrv refuses to cancel a migration after the handover.
     record CancelProcedure(ProcedureId procedure) implements FrontendRequest<Reply.Ack> {}

@@ -7,6 +7,9 @@ import terrane.core.ProcedureId;
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
+import terrane.core.partition.PartitionExpr;
+import terrane.core.repartition.Ancestry;
+import terrane.core.repartition.CutChooser;
 import terrane.core.table.TableSchema;
 import terrane.core.wal.UnflushedSum;
 import terrane.wire.Reply;
@@ -155,6 +158,62 @@ public sealed interface Instruction<R extends Reply> extends Request<R> {
     /// Closes the region and deletes its files. The metasrv sends this only after a table was
     /// dropped and no datanode may lead its regions any more.
     record Drop(RegionId region) implements Instruction<Reply.Ack> {}
+
+    /// As [Claim], for a child of a repartition, or for a parent that must not serve any more. From
+    /// format level 7 on, as are all instructions of repartitions.
+    record ClaimInRepartition(Claim claim, Ancestry ancestry) implements Instruction<ClaimReply> {}
+
+    /// What the leader of a region does for splits and merges.
+    sealed interface OfRepartition<R extends Reply> extends Instruction<R> {}
+
+    /// Asks the leader where its region should be cut.
+    ///
+    /// @param range the region's; empty if the table has no rule yet
+    record ProposeCut(RegionId region, Epoch epoch, Optional<PartitionExpr.HashRange> range)
+            implements OfRepartition<ProposedCut> {}
+
+    record ProposedCut(CutChooser.Cut cut) implements Reply {}
+
+    /// Asks a leader that serves what its manifest still needs of other regions.
+    ///
+    /// @param isUrgent whether it must rewrite its inherited files now, beyond its budget
+    record ListInherited(RegionId region, Epoch epoch, boolean isUrgent)
+            implements OfRepartition<InheritedReport> {}
+
+    /// @param folders the regions in whose folders its inherited files lie
+    /// @param partialFiles how many of these files have series of other shares too
+    /// @param gracePeriod how long a scan may still read a file that has left the manifest
+    /// @param obstacle why no child could inherit its files; empty if one can
+    record InheritedReport(
+            List<RegionId> folders,
+            long partialFiles,
+            Duration gracePeriod,
+            Optional<String> obstacle)
+            implements Reply {}
+
+    /// Tells the leader of all parents and children to end the parents, and to let the children go
+    /// on with what these have in memory.
+    ///
+    /// @param leases one for each parent and child
+    record Switch(Ancestry ancestry, List<DatanodeRequest.RegionEpoch> leases)
+            implements OfRepartition<Reply.Ack> {}
+
+    /// Tells the leader of a parent to end it, to flush, and to mark the manifest as final.
+    record Seal(RegionId region, Epoch epoch) implements OfRepartition<Sealed> {}
+
+    /// @param digest of the files and keys in the final manifest
+    record Sealed(long fileCount, String digest) implements Reply {}
+
+    /// Tells the leader of a child to take over the final manifests of its parents.
+    record Inherit(RegionId region, Epoch epoch) implements OfRepartition<Inherited> {}
+
+    /// @param digests as in [Sealed], for each parent
+    /// @param matchesMemory false if the child had gone on with other writes than the manifests
+    ///   have
+    record Inherited(List<String> digests, boolean matchesMemory) implements Reply {}
+
+    /// Deletes the objects of a retired region, which no live region and no snapshot needs.
+    record DeleteRetired(RegionId region) implements OfRepartition<Reply.Ack> {}
 
     /// The progress of a follower.
     ///

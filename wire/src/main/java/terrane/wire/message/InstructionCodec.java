@@ -182,28 +182,8 @@ final class InstructionCodec {
                         25,
                         Instruction.Claim.class,
                         Instruction.ClaimReply.class,
-                        (out, m) -> {
-                            step(out, m.procedure(), m.region(), m.epoch());
-                            CoreTypeCodec.partition(out, m.wal());
-                            m.schema().encode(out);
-                            out.optional(m.skip(), CoreTypeCodec::offset);
-                            out.optional(
-                                    m.origin(),
-                                    (o, origin) ->
-                                            o.string(origin.folder())
-                                                    .varint(origin.manifestVersion()));
-                        },
-                        in ->
-                                new Instruction.Claim(
-                                        CoreTypeCodec.procedure(in),
-                                        CoreTypeCodec.region(in),
-                                        CoreTypeCodec.epoch(in),
-                                        CoreTypeCodec.partition(in),
-                                        TableSchema.decode(in),
-                                        in.optional(CoreTypeCodec::offset),
-                                        in.optional(each ->
-                                                new Instruction.Origin(
-                                                        each.string(), each.varint())))),
+                        InstructionCodec::claim,
+                        InstructionCodec::claim),
                 MessageType.request(
                         21,
                         Instruction.Alter.class,
@@ -464,5 +444,26 @@ final class InstructionCodec {
                 CoreTypeCodec.region(in),
                 in.list(ByteReader::bytes),
                 CoreTypeCodec.duration(in));
+    }
+
+    static void claim(ByteWriter out, Instruction.Claim m) {
+        step(out, m.procedure(), m.region(), m.epoch());
+        CoreTypeCodec.partition(out, m.wal());
+        m.schema().encode(out);
+        out.optional(m.skip(), CoreTypeCodec::offset);
+        out.optional(
+                m.origin(),
+                (o, origin) -> o.string(origin.folder()).varint(origin.manifestVersion()));
+    }
+
+    static Instruction.Claim claim(ByteReader in) {
+        return new Instruction.Claim(
+                CoreTypeCodec.procedure(in),
+                CoreTypeCodec.region(in),
+                CoreTypeCodec.epoch(in),
+                CoreTypeCodec.partition(in),
+                TableSchema.decode(in),
+                in.optional(CoreTypeCodec::offset),
+                in.optional(each -> new Instruction.Origin(each.string(), each.varint())));
     }
 }

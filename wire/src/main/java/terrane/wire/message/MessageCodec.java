@@ -32,7 +32,8 @@ public final class MessageCodec {
                             PieceCodec.all(),
                             CatalogPageCodec.all(),
                             RefusedRowsCodec.all(),
-                            SeriesLimitCodec.all())
+                            SeriesLimitCodec.all(),
+                            RepartitionMessageCodec.all())
                     .<MessageType<?>>flatMap(types -> types)
                     .toList();
     private static final MessageType<?>[] BY_TAG = new MessageType<?>[256];

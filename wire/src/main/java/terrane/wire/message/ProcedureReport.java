@@ -15,7 +15,8 @@ import java.util.Optional;
 /// The state and the history of one procedure.
 ///
 /// @param kind `region_migration`, `region_balancing`, `region_drain`, `region_return`,
-///   `region_failover`, `region_creation`, `alter_table`, `drop_table`
+///   `region_failover`, `region_creation`, `region_split`, `region_merge`, `region_repartition`,
+///   `alter_table`, `drop_table`
 /// @param status `Running`, `Done`, `Failed` or `Cancelled`
 /// @param stage the state's name, for example `CatchingUp`
 /// @param lagRecords how many records the target is behind the log while it catches up

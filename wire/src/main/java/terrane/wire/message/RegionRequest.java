@@ -13,6 +13,7 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TextFormat;
 import terrane.core.scan.TimeRange;
 import terrane.core.wal.IdempotencyKey;
+import terrane.core.wal.InheritedKeys;
 import terrane.wire.Reply;
 import terrane.wire.Request;
 
@@ -41,6 +42,17 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
             int schemaVersion,
             byte[] batch)
             implements RegionRequest<Written> {}
+
+    /// Writes rows of a batch that was sent to a region which has been replaced since, without a
+    /// reply. The leader refuses it if it cannot tell what became of these attempts. From format
+    /// level 7 on.
+    record WriteRerouted(Write write, List<InheritedKeys.Attempt> attempts)
+            implements RegionRequest<Written> {
+        @Override
+        public RegionId region() {
+            return write.region();
+        }
+    }
 
     /// Asks the leader which of some series the limits let in, before their samples are written.
     /// From format level 6 on. Repeating it is harmless.

@@ -269,7 +269,7 @@ final class RegionRequestCodec {
                 in -> new RegionRequest.FetchStatistics(in.varint(), in.varint()));
     }
 
-    private static void write(ByteWriter out, RegionRequest.Write m) {
+    static void write(ByteWriter out, RegionRequest.Write m) {
         CoreTypeCodec.region(out, m.region());
         CoreTypeCodec.epoch(out, m.epoch());
         CoreTypeCodec.incarnation(out, m.leader());
@@ -277,7 +277,7 @@ final class RegionRequestCodec {
         out.varint(m.schemaVersion()).bytes(m.batch());
     }
 
-    private static RegionRequest.Write write(ByteReader in) {
+    static RegionRequest.Write write(ByteReader in) {
         return new RegionRequest.Write(
                 CoreTypeCodec.region(in),
                 CoreTypeCodec.epoch(in),
@@ -439,6 +439,8 @@ final class RegionRequestCodec {
                     out.u8(3).varint(column).bool(negated);
             case Predicate.HasTerm(int column, var terms) ->
                     out.u8(4).varint(column).list(terms, ByteWriter::string);
+            case Predicate.InShare(int column, var share) ->
+                    TableCodec.expr(out.u8(5).varint(column), share);
         }
     }
 
@@ -451,6 +453,7 @@ final class RegionRequestCodec {
             case 2 -> new Predicate.In(in.varint32(), in.list(TableCodec::literal));
             case 3 -> new Predicate.IsNull(in.varint32(), in.bool());
             case 4 -> new Predicate.HasTerm(in.varint32(), in.list(ByteReader::string));
+            case 5 -> new Predicate.InShare(in.varint32(), TableCodec.expr(in));
             default -> throw in.corrupt("unknown predicate " + tag);
         };
     }

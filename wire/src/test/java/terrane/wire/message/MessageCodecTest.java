@@ -36,7 +36,8 @@ class MessageCodecTest {
                     "messages-fetches.golden",
                     "messages-catalog-pages.golden",
                     "messages-pieces.golden",
-                    "messages-refused-rows.golden");
+                    "messages-refused-rows.golden",
+                    "messages-repartition.golden");
 
     /// The golden file's labels of messages whose classes have other names now. Names are not sent.
     private static final Map<Class<?>, String> LABELS =

@@ -4,11 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import terrane.core.Address;
 import terrane.core.Epoch;
+import terrane.core.ProcedureId;
 import terrane.core.TableId;
 import terrane.core.WalOffset;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
+import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionHash;
 import terrane.core.partition.PartitionRule;
+import terrane.core.repartition.Ancestry;
+import terrane.core.scan.Predicate;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
@@ -23,6 +28,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -33,6 +39,12 @@ import java.util.stream.Stream;
 /// later is covered without a word here.
 final class RandomMessages {
     private static final int DEPTH_MAX = 8;
+
+    private static final Set<Class<?>> LATER =
+            Set.of(
+                    RegionRequest.Compute.class,
+                    PartitionExpr.HashRange.class,
+                    Predicate.InShare.class);
 
     private long state;
 
@@ -90,6 +102,17 @@ final class RandomMessages {
                     (TableSchema) value(TableSchema.class, depth + 1),
                     (PartitionRule) value(PartitionRule.class, depth + 1));
         }
+        if (plain == PartitionRule.class) {
+            var columns = Stream.generate(this::text).limit(below(4)).toList();
+            return new PartitionRule(
+                    columns,
+                    Stream.generate(() -> (PartitionExpr) value(PartitionExpr.class, depth + 2))
+                            .limit(below(4))
+                            .toList());
+        }
+        if (plain == Ancestry.class) {
+            return ancestry();
+        }
         if (plain == CatalogObject.Document.class) {
             var kind = below(2) == 0 ? ObjectKey.Kind.PIPELINE : ObjectKey.Kind.RULES;
             var key = new ObjectKey(kind, (TableName) value(TableName.class, depth + 1));
@@ -105,6 +128,17 @@ final class RandomMessages {
         }
         boolean isOneOf = plain.isSealed() && plain != ByteBuffer.class;
         return isOneOf ? oneOf(plain, depth) : leaf(plain);
+    }
+
+    private Ancestry ancestry() {
+        var table = new TableId(below(100_000));
+        var before = PartitionRule.hashed(new PartitionHash(below(9), below(2) == 0), 3);
+        var rule = before.replace(List.of(1), List.of(), List.of(before.share(1)), 7);
+        return new Ancestry(
+                new ProcedureId(new UUID(next(), next())),
+                List.of(new Ancestry.Parent(table.region(1), before.share(1))),
+                List.of(table.region(7)),
+                rule);
     }
 
     private Object container(ParameterizedType type, int depth) {
@@ -142,7 +176,7 @@ final class RandomMessages {
         // A choice that is later than a golden file would change that file's samples of `Analyze`.
         var choices =
                 Arrays.stream(type.getPermittedSubclasses())
-                        .filter(choice -> choice != RegionRequest.Compute.class)
+                        .filter(choice -> !LATER.contains(choice))
                         .toArray(Class<?>[]::new);
         // The last one of every sealed type refers to no other of its kind.
         return value(

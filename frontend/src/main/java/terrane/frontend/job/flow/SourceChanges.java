@@ -8,6 +8,7 @@ import terrane.wire.message.RegionRequest.ChangedTimes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// At which times the rows of a flow's source have changed.
@@ -25,7 +26,8 @@ record SourceChanges(
             throws InterruptedException {
         var times = new ArrayList<TimeRange>();
         var offsets = new TreeMap<RegionId, WalOffset>();
-        boolean mayBeTruncated = false;
+        // A region that was replaced does not say what it has deleted since its offset.
+        boolean mayBeTruncated = !Set.copyOf(all).containsAll(since.keySet());
         for (var region : all) {
             var known = since.get(region);
             var reply = regions.changes(region, known == null ? WalOffset.ZERO : known);

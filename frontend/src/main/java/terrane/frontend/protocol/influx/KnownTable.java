@@ -395,7 +395,7 @@ final class KnownTable {
             return encode(out, rows.part(0, half), region, into)
                     && encode(out, rows.part(half, rows.count()), region, into);
         }
-        var id = table.id().region(region);
+        var id = table.regionAt(region);
         into.computeIfAbsent(id, _ -> new ArrayList<>())
                 .add(
                         new RegionBatch(

@@ -141,7 +141,9 @@ public final class LineWriter {
                             && schema.get().columns().stream().allMatch(LineWriter::isOptional);
         }
         return isPlain
-                ? Optional.of(writes.prepare(request.client(), all, deadline))
+                ? Optional.of(
+                        writes.prepare(
+                                request.client(), all, request.options().isRepeatable(), deadline))
                 : Optional.empty();
     }
 
@@ -188,7 +190,9 @@ public final class LineWriter {
             }
             try {
                 if (failures.isEmpty()) {
-                    return new Outcome.Accepted(writes.prepare(client, all, deadline), refused);
+                    return new Outcome.Accepted(
+                            writes.prepare(client, all, request.options().isRepeatable(), deadline),
+                            refused);
                 }
             } catch (TerraneException.Rejected e) {
                 // Another client has added a column with another type; the next round sees it.

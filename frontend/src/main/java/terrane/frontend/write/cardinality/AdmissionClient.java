@@ -146,6 +146,7 @@ final class AdmissionClient {
         counts.entrySet()
                 .removeIf(each ->
                         now - each.getValue().nanos() > ActiveSeries.ACTIVE_TIME.toNanos()
+                                || cache.leader(each.getKey()).isEmpty()
                                 || cache.table(each.getKey().table())
                                         .filter(table -> !table.name().isDropped())
                                         .isEmpty());

@@ -6,7 +6,10 @@ import terrane.core.TerraneException;
 import terrane.core.cardinality.SeriesLimit;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
+import terrane.core.rows.ColumnValues;
+import terrane.core.rows.RowBatch;
 import terrane.core.scan.Predicate;
+import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
@@ -23,6 +26,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -126,11 +130,40 @@ public final class SeriesAdmission {
                         new Predicate.In(
                                 MetricTables.DATA_ID_COLUMN,
                                 List.of(new Literal.Text(metric.dataId())));
-                var region = physical.id().region(pruner.mayHold(List.of(condition))[0]);
-                byRegion.computeIfAbsent(region, _ -> new ArrayList<>()).addAll(own);
+                int[] regions = pruner.mayHold(List.of(condition));
+                for (int place : own) {
+                    int region =
+                            regions.length == 1
+                                    ? regions[0]
+                                    : pruner.locate(
+                                                    row(
+                                                            metric.dataId(),
+                                                            series.labels().apply(place)))[0];
+                    byRegion.computeIfAbsent(physical.regionAt(region), _ -> new ArrayList<>())
+                            .add(place);
+                }
             }
         });
         return byRegion;
+    }
+
+    /// The tags of one series.
+    private static RowBatch row(String dataId, byte[] labels) {
+        return new RowBatch(
+                0,
+                1,
+                List.of(
+                        ColumnValues.constant(
+                                MetricTables.DATA_ID_COLUMN,
+                                ColumnType.STRING,
+                                new Literal.Text(dataId),
+                                1),
+                        new ColumnValues.Bytes(
+                                MetricTables.LABELS_COLUMN,
+                                ColumnType.STRING,
+                                Optional.empty(),
+                                new byte[][] {labels},
+                                new int[1])));
     }
 
     private static List<RegionRequest.MetricSeries> metrics(

@@ -40,7 +40,7 @@ final class LogDelivery {
     }
 
     /// Encodes the rows of a table.
-    void add(LogTables.Provided provided, Instant now) {
+    void add(LogTables.Provided provided, Instant now) throws InterruptedException {
         var table = provided.table();
         boolean isAppend = table.schema().mergeMode() == MergeMode.APPEND;
         var rows = new ArrayList<>(provided.batch().converted());
@@ -49,7 +49,13 @@ final class LogDelivery {
             rows.sort(Comparator.comparing(LogDelivery::isAnonymous));
         }
         try {
-            var encoder = new LogEncoder(table, provided.batch().columns(), inserter, now);
+            var encoder =
+                    new LogEncoder(
+                            table,
+                            provided.batch().columns(),
+                            inserter,
+                            now,
+                            keys.areOfSender() && inserter.staysUncut(table));
             var encoded = new ArrayList<LogEncoder.Encoded>();
             for (var ofRegion : encoder.byRegion(rows)) {
                 // Rows with ids have batches of their own, whose keys the others would spoil.

@@ -37,13 +37,16 @@ final class LogEncoder {
     private final Table table;
     private final Inserter inserter;
     private final Instant now;
+    private final boolean isUncut;
 
     /// The table's, in the order of [LogBatch#columns].
     private final List<Column> columns = new ArrayList<>();
 
     /// @param wanted from [LogBatch#columns]
     /// @param now for the defaults of columns
-    LogEncoder(Table table, List<Column> wanted, Inserter inserter, Instant now) {
+    /// @param isUncut see [Inserter#staysUncut]
+    LogEncoder(Table table, List<Column> wanted, Inserter inserter, Instant now, boolean isUncut) {
+        this.isUncut = isUncut;
         this.table = table;
         this.inserter = inserter;
         this.now = now;
@@ -63,7 +66,7 @@ final class LogEncoder {
 
     /// @return the rows of each region, in their order
     Collection<List<Converted>> byRegion(List<Converted> rows) {
-        if (!table.isLogical() && table.partitions().regionCount() == 1) {
+        if (isUncut || (!table.isLogical() && table.partitions().regionCount() == 1)) {
             return rows.isEmpty() ? List.of() : List.of(rows);
         }
         var keys = new BitSet();
@@ -106,24 +109,14 @@ final class LogEncoder {
         var bound = new TableRows(table, List.of(bind(rows.subList(0, count), places)));
         var encoded = new ArrayList<Encoded>();
         int from = 0;
-        for (var batch : inserter.split(List.of(bound)).getFirst()) {
+        for (var batch : inserter.split(bound, isUncut).getFirst()) {
             var its = rows.subList(from, from + batch.rowCount());
+            // Each batch has a key of its own, which must not depend on the batches before it.
             encoded.add(
-                    new Encoded(unnumbered(batch), its.stream().map(Converted::given).toList()));
+                    new Encoded(batch.numbered(0), its.stream().map(Converted::given).toList()));
             from += batch.rowCount();
         }
         return encoded;
-    }
-
-    /// Each batch has a key of its own, which must not depend on the batches before it.
-    private static RegionBatch unnumbered(RegionBatch batch) {
-        return new RegionBatch(
-                batch.region(),
-                batch.table(),
-                0,
-                batch.rowCount(),
-                batch.schemaVersion(),
-                batch.bytes());
     }
 
     /// A row has the default of each column for which it has no value.

@@ -60,6 +60,11 @@ final class LogKeys {
                                         .i64(fresh.sequence())));
     }
 
+    /// Whether the sender has a key of its own, under which it repeats the whole request.
+    boolean areOfSender() {
+        return senderKey.isPresent();
+    }
+
     private Fingerprint fingerprint(LogRow row) {
         return fingerprints.computeIfAbsent(row, _ -> Fingerprint.of(row, arrival));
     }

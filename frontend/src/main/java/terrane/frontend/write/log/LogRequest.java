@@ -122,7 +122,9 @@ public final class LogRequest {
                         writes.freshKeys());
         var names = provided.stream().map(each -> each.table().name()).toList();
         var delivery = new LogDelivery(writes.inserter(client, names), keys, failures);
-        provided.forEach(each -> delivery.add(each, sender.arrival()));
+        for (var each : provided) {
+            delivery.add(each, sender.arrival());
+        }
         checkStrict(isStrict);
         var report = delivery.send(deadline);
         var incomplete = incomplete(report, delivery.mayHaveWritten());

@@ -6,8 +6,8 @@ import terrane.query.promql.RawSeries;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,15 +20,34 @@ public final class Cardinality {
 
     /// @param newSeries have no row in the period before
     /// @param endedSeries have rows only in the period before
-    public record Metric(String name, long series, long newSeries, long endedSeries) {}
+    public record Metric(String name, long series, long newSeries, long endedSeries) {
+        private Metric plus(Metric other) {
+            return new Metric(
+                    name,
+                    series + other.series,
+                    newSeries + other.newSeries,
+                    endedSeries + other.endedSeries);
+        }
+    }
 
     /// @param series those of the metric that have the label
     /// @param newValues the metric had none of these in the period before
     public record LabelOfMetric(
-            String metric, String label, long series, long values, long newValues) {}
+            String metric, String label, long series, long values, long newValues) {
+        /// For a metric in several regions. These may have the same values, so their number is a
+        /// lower bound.
+        private LabelOfMetric plus(LabelOfMetric other) {
+            return new LabelOfMetric(
+                    metric,
+                    label,
+                    series + other.series,
+                    Math.max(values, other.values),
+                    Math.max(newValues, other.newValues));
+        }
+    }
 
-    private final List<Metric> metrics = new ArrayList<>();
-    private final List<LabelOfMetric> labels = new ArrayList<>();
+    private final Map<String, Metric> metrics = new LinkedHashMap<>();
+    private final Map<List<String>, LabelOfMetric> labels = new LinkedHashMap<>();
     private final Map<String, ValueSketch> values = new HashMap<>();
     private final Map<String, Long> bytes = new HashMap<>();
     private final Map<String, Long> pairs = new HashMap<>();
@@ -48,13 +67,15 @@ public final class Cardinality {
             case METRIC ->
                     add(new Metric(metric, (long) counts[0], (long) counts[1], (long) counts[2]));
             case LABEL_OF_METRIC ->
-                    labels.add(
+                    labels.merge(
+                            List.of(metric, label),
                             new LabelOfMetric(
                                     metric,
                                     label,
                                     (long) counts[0],
                                     (long) counts[1],
-                                    (long) counts[2]));
+                                    (long) counts[2]),
+                            LabelOfMetric::plus);
             case LABEL_BYTES -> bytes.merge(label, (long) counts[0], Long::sum);
             case VALUES -> values.merge(label, new ValueSketch(counts), ValueSketch::plus);
             case PAIR ->
@@ -66,29 +87,30 @@ public final class Cardinality {
     }
 
     private void add(Metric metric) {
-        metrics.add(metric);
+        metrics.merge(metric.name(), metric, Metric::plus);
         if (metric.series() > 0) {
             int length = (Labels.NAME + metric.name()).getBytes(StandardCharsets.UTF_8).length;
             bytes.merge(Labels.NAME, metric.series() * length, Long::sum);
-            pairs.put(Labels.NAME + "=" + metric.name(), metric.series());
+            pairs.merge(Labels.NAME + "=" + metric.name(), metric.series(), Long::sum);
         }
     }
 
     /// Those with a row in one of the two periods, in no order.
     public List<Metric> metrics() {
-        return metrics;
+        return List.copyOf(metrics.values());
     }
 
     /// Without `__name__`, in no order.
     public List<LabelOfMetric> labels() {
-        return labels;
+        return List.copyOf(labels.values());
     }
 
     /// How many distinct values each label has over all metrics; see [ValueSketch].
     public Map<String, Long> valueCounts() {
         var counts = new HashMap<String, Long>();
         values.forEach((label, sketch) -> counts.put(label, sketch.count()));
-        counts.put(Labels.NAME, metrics.stream().filter(each -> each.series() > 0).count());
+        counts.put(
+                Labels.NAME, metrics.values().stream().filter(each -> each.series() > 0).count());
         return counts;
     }
 

@@ -130,12 +130,10 @@ public final class SelectDistributor {
                 expressions.stream()
                         .flatMap(expression -> names.column(expression).stream())
                         .collect(Collectors.toSet());
-        return table.partitions().columns().stream()
-                .allMatch(name ->
-                        found.contains(TableReference.lower(name))
-                                // 0.0 and -0.0 are one group, but may lie in two regions
-                                && table.schema().column(name).orElseThrow().type().physical()
-                                        != ColumnType.Physical.DOUBLE);
+        return table.keepsTogether(column ->
+                found.contains(TableReference.lower(column.name()))
+                        // 0.0 and -0.0 are one group, but may lie in two regions
+                        && column.type().physical() != ColumnType.Physical.DOUBLE);
     }
 
     private boolean hasOnlyLocalWindows(JsonNode node) {

@@ -57,7 +57,7 @@ public record LogicalScan(Table table, ScanRequest wanted) {
                     case Predicate.In in -> in.values();
                     case Predicate.Compare(int _, var operator, var value) ->
                             operator == PartitionExpr.Operator.EQ ? List.of(value) : List.of();
-                    case Predicate.IsNull _, Predicate.HasTerm _ -> List.of();
+                    case Predicate.IsNull _, Predicate.HasTerm _, Predicate.InShare _ -> List.of();
                 };
         if (column.semantic() != Column.Semantic.TAG
                 || !values.stream().allMatch(Literal.Text.class::isInstance)) {

@@ -67,6 +67,14 @@ public final class Cursor {
         return this;
     }
 
+    /// A cursor for a part of the text, which reads names and times as this one does.
+    public Cursor of(String part) {
+        var other = new Cursor(part, schema());
+        other.keepsCase = keepsCase;
+        other.setZone(zone());
+        return other;
+    }
+
     /// Whether the options of this statement may be those of a [Dialect].
     public boolean acceptsDialect() {
         return acceptsDialect;

@@ -43,6 +43,10 @@ final class AlterTableParser {
             return new Statement.RenameTable(
                     table, new TableName(table.catalog(), table.schema(), name));
         }
+        var repartition = RepartitionParser.parse(cursor, table);
+        if (repartition.isPresent()) {
+            return repartition.get();
+        }
         var parser = new AlterTableParser(cursor);
         do {
             parser.alteration();

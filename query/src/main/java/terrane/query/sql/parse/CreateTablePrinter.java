@@ -58,6 +58,16 @@ public final class CreateTablePrinter {
     /// @param gap between two lines
     private static String partitions(Table table, String gap) {
         var rule = table.partitions();
+        if (rule.hash().isPresent()) {
+            var lead =
+                    table.schema()
+                            .column(rule.hash().get().leadId())
+                            .filter(_ -> !rule.hash().get().isLeadHex());
+            return "PARTITION BY HASH%s PARTITIONS %d"
+                    .formatted(
+                            lead.map(column -> " (" + quoted(column.name()) + ")").orElse(""),
+                            rule.regionCount());
+        }
         if (rule.regions().isEmpty()) {
             var columns = table.partitionColumns().stream().map(Quoting::name).toList();
             return columns.isEmpty()
@@ -219,6 +229,7 @@ public final class CreateTablePrinter {
                     print(or.lhs(), schema)
                             + " OR "
                             + nested(or.rhs(), schema, or.rhs() instanceof PartitionExpr.Or);
+            case PartitionExpr.HashRange range -> range.describe(schema);
             case PartitionExpr.Comparison comparison ->
                     "%s %s %s"
                             .formatted(

@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.partition.PartitionExpr;
 import terrane.core.partition.PartitionExpr.Operator;
+import terrane.core.partition.PartitionHash;
 import terrane.core.partition.PartitionRule;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -24,7 +25,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
-/// Parses `ON COLUMNS (c, …) (expression, …)`, with one expression for each region.
+/// Parses `ON COLUMNS (c, …) (expression, …)`, with one expression for each region, and `BY HASH
+/// (c) PARTITIONS n`.
 final class PartitionParser {
     /// CREATE TABLE returns only when every region is open, so their number is limited.
     static final int REGIONS_MAX = 1024;
@@ -49,6 +51,9 @@ final class PartitionParser {
     /// @return a rule with columns and no regions for `ON COLUMNS (c) ()`
     static PartitionRule parse(Cursor cursor, TableSchema schema) {
         var parser = new PartitionParser(cursor, schema);
+        if (cursor.accept("BY")) {
+            return parser.hashed();
+        }
         cursor.expect("ON");
         cursor.expect("COLUMNS");
         parser.columns.addAll(cursor.list(parser::column));
@@ -69,6 +74,33 @@ final class PartitionParser {
             throw cursor.rejected(where, "a partition column is named twice: " + parser.columns);
         }
         return new PartitionRule(parser.columns, regions);
+    }
+
+    /// Parses `(expression, …)` over any columns of the primary key.
+    static List<PartitionExpr> conditions(Cursor cursor, TableSchema schema) {
+        var parser = new PartitionParser(cursor, schema);
+        schema.tags().forEach(tag -> parser.columns.add(tag.name()));
+        return cursor.list(parser::region);
+    }
+
+    private PartitionRule hashed() {
+        cursor.expect("HASH");
+        var hash = PartitionHash.OF_ALL_TAGS;
+        if (cursor.acceptSymbol("(")) {
+            hash = new PartitionHash(schema.column(column()).orElseThrow().id(), false);
+            if (cursor.token().isSymbol(",")) {
+                throw cursor.rejected(
+                        cursor.token(), "name one column, or none to hash the whole primary key");
+            }
+            cursor.expectSymbol(")");
+        }
+        cursor.expect("PARTITIONS");
+        var count = cursor.advance();
+        if (!count.text().matches("[1-9][0-9]{0,3}")
+                || Integer.parseInt(count.text()) > REGIONS_MAX) {
+            throw cursor.rejected(count, "PARTITIONS takes a number from 1 to " + REGIONS_MAX);
+        }
+        return PartitionRule.hashed(hash, Integer.parseInt(count.text()));
     }
 
     private String column() {

@@ -4,7 +4,9 @@ import terrane.core.Secret;
 import terrane.core.access.UserChange;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
+import terrane.core.migration.MigrationPlan;
 import terrane.core.partition.PartitionRule;
+import terrane.core.repartition.RepartitionOrder;
 import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
 import terrane.core.table.Table;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Function;
 
 /// A parsed SQL statement. DuckDB executes [Select], Terrane all others.
 public sealed interface Statement {
@@ -84,7 +87,15 @@ public sealed interface Statement {
                     name,
                     ifNotExists,
                     new TableSchema(1, columns, table.schema().mergeMode()),
-                    table.partitions(),
+                    table.partitions()
+                            .forNewTable(id ->
+                                    1
+                                            + table.schema()
+                                                    .columns()
+                                                    .indexOf(
+                                                            table.schema()
+                                                                    .column(id)
+                                                                    .orElseThrow())),
                     table.options());
         }
     }
@@ -115,6 +126,17 @@ public sealed interface Statement {
     }
 
     record RenameTable(TableName table, TableName name) implements Statement {}
+
+    /// Splits or merges partitions.
+    ///
+    /// @param order reads the conditions, whose constants depend on the table's columns
+    /// @param waits whether the statement returns only when the procedure has ended
+    record Repartition(
+            TableName table,
+            Function<Table, RepartitionOrder> order,
+            MigrationPlan.Limits limits,
+            boolean waits)
+            implements Statement {}
 
     /// @param columns empty for all columns in the table's order
     /// @param rows each has as many values as `columns`; if that is empty, all have the same number

@@ -213,7 +213,12 @@ public final class InformationSchemaRows {
 
     private static Stream<VirtualRow> partitions(Table table) {
         var rule = table.partitions();
-        String columns = String.join(", ", table.partitionColumns());
+        String columns =
+                rule.hash()
+                        .map(hash ->
+                                table.schema().column(hash.leadId()).map(Column::name).orElse(""))
+                        .orElseGet(() -> String.join(", ", table.partitionColumns()));
+        String method = rule.hash().isPresent() ? "HASH" : columns.isEmpty() ? null : "RANGE";
         return IntStream.range(0, rule.regionCount())
                 .mapToObj(number ->
                         new VirtualRow.OfCatalog(
@@ -221,15 +226,15 @@ public final class InformationSchemaRows {
                                         table.name().catalog(),
                                         table.name().schema(),
                                         table.name().table(),
-                                        "p" + number,
+                                        "p" + rule.numbers().get(number),
                                         number + 1L,
-                                        columns.isEmpty() ? null : "RANGE",
+                                        method,
                                         columns.isEmpty() ? null : columns,
                                         rule.regions().isEmpty()
                                                 ? null
                                                 : CreateTablePrinter.print(
                                                         rule.regions().get(number), table.schema()),
-                                        table.id().region(number).value(),
+                                        table.regionAt(number).value(),
                                         created(table))));
     }
 }

@@ -40,6 +40,10 @@ public final class RandomTable {
     private String name;
     private int nextColumn;
     private int migrations;
+    private int repartitions;
+
+    /// The rule that the table has from the start, or may get later.
+    private String partitionClause = "";
 
     public RandomTable(TestCluster cluster, long seed) {
         this.seed = seed;
@@ -115,9 +119,10 @@ public final class RandomTable {
                     case LAST_ROW -> "merge_mode = 'last_row'";
                     case LAST_NON_NULL -> "merge_mode = 'last_non_null'";
                 });
+        partitionClause = partitions();
+        var rule = random.nextInt(3) == 0 ? partitionClause : "";
         return "CREATE TABLE %s (%s)%s WITH (%s)"
-                .formatted(
-                        name, String.join(", ", parts), partitions(), String.join(", ", options));
+                .formatted(name, String.join(", ", parts), rule, String.join(", ", options));
     }
 
     /// Splits the table by one of its tags.
@@ -177,7 +182,9 @@ public final class RandomTable {
             client.sql("ADMIN compact_table('" + name + "')");
         } else if (choice < 77) {
             move();
-        } else if (choice < 84) {
+        } else if (choice < 83) {
+            repartition();
+        } else if (choice < 88) {
             check(RandomQuery.all(name, reference));
         } else {
             check(RandomQuery.next(name, reference, random));
@@ -313,6 +320,29 @@ public final class RandomTable {
             var sql = "ADMIN migrate_region(%s, %d, %d)".formatted(region.region(), from, to);
             migrations += client.trySql(sql).isSuccess() ? 1 : 0;
         }
+    }
+
+    /// Splits or merges, and goes on without waiting. Many requests are refused: the table has no
+    /// tags, or another one is under way.
+    private void repartition() throws IOException, InterruptedException {
+        var regions = new Admin(cluster).route(name);
+        int place = random.nextInt(regions.size());
+        var region = regions.get(place).region();
+        boolean isMerge = random.nextInt(5) < 2;
+        var sql =
+                isMerge && place > 0
+                        ? "ADMIN merge_regions(%s, %s)"
+                                .formatted(regions.get(place - 1).region(), region)
+                        : "ADMIN split_region(%s)".formatted(region);
+        if (regions.size() == 1 && isMerge && !partitionClause.isEmpty()) {
+            sql = "ALTER TABLE %s%s WITH (wait = false)".formatted(name, partitionClause);
+        }
+        repartitions += client.trySql(sql).isSuccess() ? 1 : 0;
+    }
+
+    /// How many splits and merges have begun.
+    public int repartitions() {
+        return repartitions;
     }
 
     private void check(RandomQuery query) throws IOException, InterruptedException {

@@ -65,5 +65,8 @@ public enum FaultKind {
     STORAGE_CUT,
     /// Adds half a second, so that requests overlap and most of them succeed.
     STORAGE_SLUGGISH,
-    STORAGE_SLOW
+    STORAGE_SLOW,
+
+    /// Splits or merges regions, or changes the WAL partition of one.
+    REPARTITION
 }

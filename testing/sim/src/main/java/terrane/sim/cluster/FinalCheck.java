@@ -39,7 +39,18 @@ public final class FinalCheck {
         }
         var problems = checkHistory(work);
         problems.addAll(cluster.catalog(FinalCheck::differingCertificates).orElse(List.of()));
+        problems.addAll(cluster.catalog(FinalCheck::differingInheritances).orElse(List.of()));
         return problems;
+    }
+
+    private static List<String> differingInheritances(Catalog catalog) {
+        return catalog.procedures().stream()
+                .filter(each ->
+                        each instanceof Procedure.Repartitioning known
+                                && known.measured().agreed().equals(Optional.of(false)))
+                .map(each ->
+                        "parents and children differ after a repartition: procedure=" + each.id())
+                .toList();
     }
 
     private static List<String> differingCertificates(Catalog catalog) {

@@ -98,7 +98,11 @@ public final class FrontendHost extends SimHost {
         public <R extends Reply> R call(Address to, Request<R> request, Duration atMost)
                 throws InterruptedException {
             var answer = calls.call(to, request, atMost);
-            if (request instanceof RegionRequest.Write write
+            Request<?> plain =
+                    request instanceof RegionRequest.WriteRerouted rerouted
+                            ? rerouted.write()
+                            : request;
+            if (plain instanceof RegionRequest.Write write
                     && answer instanceof RegionRequest.Written written) {
                 invariantChecker.acknowledged(write, written);
             }

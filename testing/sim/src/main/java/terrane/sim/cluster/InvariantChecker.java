@@ -7,6 +7,7 @@ import terrane.core.Node;
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
+import terrane.core.repartition.Ancestry;
 import terrane.core.rows.NumberedBatch;
 import terrane.core.rows.RowBatch;
 import terrane.core.wal.IdempotencyKey;
@@ -20,11 +21,14 @@ import terrane.sim.world.SimProcess;
 import terrane.sim.world.World;
 import terrane.wire.message.RegionRequest;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,6 +41,10 @@ public final class InvariantChecker implements SimBroker.LogObserver {
     private final Map<RegionId, SeriesNumberChecker> numbers = new LinkedHashMap<>();
     private final List<FenceListener> fenceListeners = new ArrayList<>();
     private final Map<String, Long> rowsByHost = new LinkedHashMap<>();
+
+    /// The regions whose children have taken a write.
+    private final Set<RegionId> replaced = new HashSet<>();
+
     private @Nullable ManifestChecker manifests;
     private long acknowledged;
     private boolean isMarked;
@@ -162,7 +170,32 @@ public final class InvariantChecker implements SimBroker.LogObserver {
         }
     }
 
+    private List<RegionId> parents(RegionId region) {
+        return manifests == null
+                ? List.of()
+                : manifests.ancestry(region).map(Ancestry::parentIds).orElse(List.of());
+    }
+
+    private boolean isOfAncestor(RegionId region, IdempotencyKey key) {
+        var seen = new HashSet<RegionId>();
+        var waiting = new ArrayDeque<>(parents(region));
+        for (var next = waiting.poll(); next != null; next = waiting.poll()) {
+            var log = regions.get(next);
+            if (log != null && log.applied.containsKey(key)) {
+                return true;
+            }
+            parents(next).stream().filter(seen::add).forEach(waiting::add);
+        }
+        return false;
+    }
+
     private void applied(RegionId region, RegionLog log, WalRecord.Rows rows, WalOffset offset) {
+        if (replaced.contains(region)) {
+            world.fail(
+                    "a region has taken a write after its child: region=%s offset=%s"
+                            .formatted(region, offset));
+        }
+        replaced.addAll(parents(region));
         if (rows.key().isPresent()) {
             var before = log.applied.putIfAbsent(rows.key().get(), offset.value());
             if (before != null) {
@@ -185,6 +218,13 @@ public final class InvariantChecker implements SimBroker.LogObserver {
     void acknowledged(RegionRequest.Write write, RegionRequest.Written written) {
         acknowledged++;
         var log = regions.get(write.region());
+        if (write.key()
+                .filter(key ->
+                        (log == null || !log.applied.containsKey(key))
+                                && isOfAncestor(write.region(), key))
+                .isPresent()) {
+            return; // the history checks that no row of it is missing
+        }
         var landed = log == null ? null : log.records.get(written.offset().value());
         if (landed == null
                 || landed.verdict != ReplayRule.Verdict.APPLY

@@ -3,10 +3,12 @@ package terrane.sim.cluster;
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
+import terrane.core.repartition.Ancestry;
 import terrane.core.table.MergeMode;
 import terrane.engine.manifest.IdleRange;
 import terrane.engine.manifest.IdleRangeCodec;
 import terrane.engine.manifest.IdleRangeStore;
+import terrane.engine.manifest.InheritedFiles;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestCodec;
 import terrane.engine.manifest.RegionPaths;
@@ -99,6 +101,19 @@ final class ManifestChecker {
                 .reduce(manifest.flushed(), WalOffset::max);
     }
 
+    /// Returns the repartition that has made a region.
+    Optional<Ancestry> ancestry(RegionId region) {
+        return Optional.ofNullable(latest.get(region))
+                .flatMap(manifest -> manifest.lineage().ancestry());
+    }
+
+    /// Returns whether some region has taken over the files of others.
+    boolean hasInherited() {
+        return latest.values().stream()
+                .map(Manifest::lineage)
+                .anyMatch(lineage -> lineage.ancestry().isPresent() && !lineage.isPending());
+    }
+
     /// Returns the flushed offset of a region's latest manifest.
     WalOffset flushed(RegionId region) {
         var manifest = latest.get(region);
@@ -134,9 +149,13 @@ final class ManifestChecker {
             var content = storage.content(objects.object(file));
             if (content.isEmpty()) {
                 fail(manifest, "it names a missing file: " + file.name());
-            } else {
+            } else if (file.inheritance().isEmpty()) {
                 inFiles.addAll(PlainEngine.offsets(content.get()));
             }
+        }
+        if (manifest.lineage().ancestry().isPresent()) {
+            inFiles.headSet((long) InheritedFiles.VERSIONS)
+                    .clear(); // rows of its parents; the history checks them
         }
         var flushed = invariantChecker.flushedOffsets(region, manifest.flushed());
         boolean all = manifest.schema().mergeMode() == MergeMode.APPEND;
@@ -157,6 +176,15 @@ final class ManifestChecker {
             return;
         }
         var region = new RegionId(Long.parseUnsignedLong(object.group(1)));
+        latest.values().stream()
+                .filter(heir ->
+                        heir.inheritedFolders().contains(region)
+                                && objects(heir).contains(name)
+                                && catalog.exists(heir.region()))
+                .forEach(heir ->
+                        world.fail(
+                                "a needed object was deleted: object=%s heir=%s"
+                                        .formatted(name, heir.region())));
         var manifest = latest.get(region);
         if (manifest != null && needed(manifest).contains(name) && catalog.exists(region)) {
             world.fail(

@@ -1,13 +1,16 @@
 package terrane.sim.cluster;
 
+import terrane.core.ProcedureId;
 import terrane.core.TerraneException;
 import terrane.core.catalog.Leadership;
 import terrane.core.catalog.Procedure;
 import terrane.core.catalog.RegionRecord;
 import terrane.core.migration.MigrationPlan;
+import terrane.core.table.TableName;
 import terrane.core.wal.WalRecord;
 import terrane.core.wal.WalRecordCodec;
 import terrane.sim.log.SimBroker;
+import terrane.sim.repartition.RepartitionOrders;
 import terrane.sim.storage.SimStorage;
 import terrane.sim.world.SimRandom;
 import terrane.wire.message.FrontendRequest;
@@ -117,6 +120,7 @@ public final class Nemesis {
         return switch (kind) {
             case MIGRATE -> migrate();
             case COMPACT -> compact();
+            case REPARTITION -> repartition();
             case SNAPSHOT -> takeOrDropSnapshot();
             case CANCEL -> cancel();
             case RECREATE_TABLE -> work.remade();
@@ -389,6 +393,19 @@ public final class Nemesis {
     }
 
     /// Asks for a migration of a random region from its leader to another datanode.
+    private boolean repartition() {
+        var name = TableName.of(random().pick(List.of(TestTables.LOG, TestTables.GAUGE)));
+        var order =
+                cluster.catalog(catalog -> catalog.table(name))
+                        .flatMap(found -> found)
+                        .map(record -> new RepartitionOrders(random()).any(record.table()));
+        order.ifPresent(each ->
+                send(
+                        new FrontendRequest.Repartition(
+                                ProcedureId.random(random()), each, MigrationPlan.Limits.DEFAULT)));
+        return order.isPresent() && cluster.manifests().hasInherited();
+    }
+
     private boolean migrate() {
         var regions = cluster.catalog(catalog -> List.copyOf(catalog.regions())).orElse(List.of());
         if (regions.isEmpty()) {

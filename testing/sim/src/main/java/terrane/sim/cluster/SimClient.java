@@ -2,6 +2,7 @@ package terrane.sim.cluster;
 
 import terrane.core.Incarnation;
 import terrane.core.TerraneException;
+import terrane.core.partition.PartitionRule;
 import terrane.core.rows.RowBatch;
 import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.frontend.write.TableRows;
@@ -14,10 +15,12 @@ import terrane.sim.history.Scope;
 import terrane.sim.history.Span;
 import terrane.sim.history.Write;
 import terrane.sim.history.WriteOutcome;
+import terrane.wire.message.FrontendRequest;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// One client. It does one thing after the other and records all of it in the history.
 final class SimClient {
@@ -186,8 +189,19 @@ final class SimClient {
     }
 
     /// Creates the tables, and retries until they exist.
-    void createTables() throws InterruptedException {
-        for (var request : TestTables.ddl(cluster.followers())) {
+    ///
+    /// @param withoutRule a table that begins with one region
+    void createTables(Optional<String> withoutRule) throws InterruptedException {
+        for (var usual : TestTables.ddl(cluster.followers())) {
+            var request =
+                    withoutRule.equals(Optional.of(usual.name().table()))
+                            ? new FrontendRequest.CreateTable(
+                                    usual.name(),
+                                    usual.schema(),
+                                    PartitionRule.SINGLE,
+                                    usual.options(),
+                                    true)
+                            : usual;
             retryUntilDone(parts -> parts.changer().create(request));
         }
     }

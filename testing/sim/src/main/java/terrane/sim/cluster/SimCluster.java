@@ -152,6 +152,25 @@ public final class SimCluster implements AutoCloseable {
                     NumberedTables.ALL);
         }
 
+        /// The same cluster, which deletes what nothing needs within a run.
+        public Shape cleaningSoon() {
+            var soon =
+                    new Cleanup(
+                            Duration.ofSeconds(1), Duration.ofSeconds(6), Duration.ofSeconds(2));
+            return new Shape(
+                    metasrvs,
+                    datanodes,
+                    frontends,
+                    partitions,
+                    ack,
+                    followers,
+                    flushBytes,
+                    soon,
+                    rowCost,
+                    flush,
+                    numbered);
+        }
+
         boolean isNumbering() {
             return numbered == NumberedTables.ALL;
         }

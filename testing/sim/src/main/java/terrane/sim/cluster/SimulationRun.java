@@ -174,7 +174,10 @@ public final class SimulationRun {
         if (scenario.kinds().contains(FaultKind.UNREADABLE_RECORD)) {
             work.addOneRegionWriters();
         }
-        if (scenario.name().equals(COALESCING)) {
+        if (scenario.kinds().contains(FaultKind.REPARTITION)) {
+            work.prepareRepartitions(seed / 4 % 2 == 0);
+        }
+        if (scenario.name().startsWith(COALESCING)) {
             work.addSmallWriters();
         }
         if (scenario.shape().isAging()) {

@@ -5,6 +5,7 @@ import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.catalog.Catalog;
 import terrane.core.rows.ColumnValues;
+import terrane.core.rows.RegionLocator;
 import terrane.core.rows.RowBatch;
 import terrane.core.table.MergeMode;
 import terrane.core.table.Table;
@@ -21,6 +22,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -39,6 +42,7 @@ public final class Workload {
 
     private static final int FIRST_SHARING_WRITER = 30;
     private static final int SHARING_WRITERS = 2;
+    private static final int KEYLESS_WRITER = 18;
 
     /// For so long these write one series: about two rows each.
     private static final Duration SHARED_SERIES_INTERVAL = Duration.ofMillis(300);
@@ -76,6 +80,7 @@ public final class Workload {
     private boolean hasSmallWriters;
     private boolean restsTables;
     private boolean sharesSeries;
+    private Optional<String> withoutRule = Optional.empty();
     private long tablesRemade;
     private long remadeSeen;
 
@@ -134,6 +139,27 @@ public final class Workload {
         return restsTables && table.equals(turn % 2 == 0 ? TestTables.LOG : TestTables.GAUGE);
     }
 
+    /// Lets one table begin without a rule, so that it splits by hash. Adds a client without keys
+    /// that writes to several regions. Call this before [#start].
+    ///
+    /// @param isLog which of the tables
+    public void prepareRepartitions(boolean isLog) {
+        withoutRule = Optional.of(isLog ? TestTables.LOG : TestTables.GAUGE);
+    }
+
+    /// The name of the table that [#prepareRepartitions] has chosen.
+    public String tableWithoutRule() {
+        return withoutRule.orElseThrow();
+    }
+
+    private void writeWithoutKey(SimClient client, int number) throws InterruptedException {
+        var rows =
+                TestTables.hosts(KEYLESS_WRITER).stream()
+                        .map(host -> TestTables.row(TestTables.LOG, host, number))
+                        .toList();
+        client.writeWithoutKey(TestTables.LOG, rows);
+    }
+
     /// Checks only the reads at the very end.
     public void checkLastReadsOnly() {
         checksLastReadsOnly = true;
@@ -146,7 +172,7 @@ public final class Workload {
                         "ddl",
                         () -> {
                             try {
-                                client(0).createTables();
+                                client(0).createTables(withoutRule);
                                 hasTables = true;
                             } catch (InterruptedException e) {
                                 Thread.currentThread().interrupt();
@@ -175,6 +201,9 @@ public final class Workload {
         }
         for (int i = 0; sharesSeries && i < SHARING_WRITERS; i++) {
             repeat(FIRST_SHARING_WRITER + i, this::writeSharedSeries);
+        }
+        if (withoutRule.isPresent()) {
+            repeat(KEYLESS_WRITER, this::writeWithoutKey);
         }
         if (hasSmallWriters) {
             SMALL_WRITERS.forEach(
@@ -426,33 +455,69 @@ public final class Workload {
     }
 
     private SortedSet<String> rowsInLog(Table table) {
-        var name = table.name().table();
         var texts = new TreeSet<String>();
-        for (RegionId region : table.regions()) {
-            var latest = new TreeMap<String, Row>();
-            for (var batch : cluster.invariantChecker().appliedBatches(region)) {
-                if (batch.rowCount() == 0) {
-                    latest.clear(); // a TRUNCATE
-                    continue;
-                }
-                if (name.equals(TestTables.LOG) && TestTables.isExpired(batch)) {
-                    continue;
-                }
-                var hosts = (ColumnValues.Bytes) batch.column(1).orElseThrow();
-                if (batch.column(3).isEmpty()) {
-                    deletedKeys(name, batch).forEach(latest::remove);
-                    continue;
-                }
-                var serials = (ColumnValues.Longs) batch.column(3).orElseThrow();
-                for (int i = 0; i < batch.rowCount(); i++) {
-                    var row = TestTables.row(name, host(hosts, i), serials.values()[i]);
-                    var key = name.equals(TestTables.LOG) ? row.toString() : row.key();
-                    latest.put(key, row);
-                }
-            }
-            latest.values().forEach(row -> texts.add(row.toString()));
-        }
+        var known = new TreeMap<RegionId, NavigableMap<String, Row>>();
+        table.regions()
+                .forEach(region ->
+                        rowsInLog(table, region, known)
+                                .values()
+                                .forEach(row -> texts.add(row.toString())));
         return texts;
+    }
+
+    /// The rows that the parents of a region have left to it.
+    private NavigableMap<String, Row> inheritedRows(
+            Table table, RegionId region, Map<RegionId, NavigableMap<String, Row>> known) {
+        var rows = new TreeMap<String, Row>();
+        cluster.manifests()
+                .ancestry(region)
+                .ifPresent(ancestry -> {
+                    ancestry.parentIds()
+                            .forEach(parent -> rows.putAll(rowsInLog(table, parent, known)));
+                    var locator = new RegionLocator(ancestry.rule(), table.schema());
+                    rows.values()
+                            .removeIf(row ->
+                                    ancestry.rule()
+                                                    .numbers()
+                                                    .get(
+                                                            locator.locate(
+                                                                            TestTables.batch(
+                                                                                    List.of(row)))[
+                                                                    0])
+                                            != region.number());
+                });
+        return rows;
+    }
+
+    private NavigableMap<String, Row> rowsInLog(
+            Table table, RegionId region, Map<RegionId, NavigableMap<String, Row>> known) {
+        if (known.containsKey(region)) {
+            return known.get(region);
+        }
+        var name = table.name().table();
+        var latest = inheritedRows(table, region, known);
+        for (var batch : cluster.invariantChecker().appliedBatches(region)) {
+            if (batch.rowCount() == 0) {
+                latest.clear(); // a TRUNCATE
+                continue;
+            }
+            if (name.equals(TestTables.LOG) && TestTables.isExpired(batch)) {
+                continue;
+            }
+            var hosts = (ColumnValues.Bytes) batch.column(1).orElseThrow();
+            if (batch.column(3).isEmpty()) {
+                deletedKeys(name, batch).forEach(latest::remove);
+                continue;
+            }
+            var serials = (ColumnValues.Longs) batch.column(3).orElseThrow();
+            for (int i = 0; i < batch.rowCount(); i++) {
+                var row = TestTables.row(name, host(hosts, i), serials.values()[i]);
+                var key = name.equals(TestTables.LOG) ? row.toString() : row.key();
+                latest.put(key, row);
+            }
+        }
+        known.put(region, latest);
+        return latest;
     }
 
     private static String host(ColumnValues.Bytes hosts, int row) {

@@ -4,7 +4,9 @@ import terrane.core.Invariant;
 import terrane.core.WalOffset;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
+import terrane.core.repartition.CutChooser;
 import terrane.core.rows.ColumnValues;
+import terrane.core.rows.PackedBatch;
 import terrane.core.rows.RowWriter;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
@@ -17,6 +19,7 @@ import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.engine.compaction.ObsoleteRows;
 import terrane.engine.compaction.RowSieve;
+import terrane.engine.compaction.ShareSieve;
 import terrane.engine.compaction.TimeWindow;
 import terrane.engine.memtable.BatchColumns;
 import terrane.engine.memtable.MemtableSnapshot;
@@ -42,7 +45,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Replaces DuckDB: writes rows into plain files and reads them back. Both take simulated time.
 public final class PlainEngine implements RegionEngine {
@@ -87,7 +93,7 @@ public final class PlainEngine implements RegionEngine {
             List<SourceFile> files, List<TimeRange> older, TableSchema schema, Path target)
             throws InterruptedException {
         process.clock().sleep(process.world().random().between(Duration.ZERO, MERGE_MAX));
-        var rows = files.stream().flatMap(file -> read(file.path()).stream()).toList();
+        var rows = files.stream().flatMap(file -> read(file).stream()).toList();
         return new Merged(Optional.of(write(rows, schema, target)), 0);
     }
 
@@ -99,15 +105,16 @@ public final class PlainEngine implements RegionEngine {
             TableSchema schema,
             Path target)
             throws InterruptedException {
-        if (!(sieve instanceof ObsoleteRows.Sieve obsolete)) {
-            throw new UnsupportedOperationException("the simulation has no physical tables");
-        }
+        Predicate<PlainRow> keeps =
+                switch (sieve) {
+                    case ObsoleteRows.Sieve obsolete -> row -> obsolete.keeps(row.time());
+                    case ShareSieve(var share) -> row -> row.isIn(share, schema);
+                    default ->
+                            throw new UnsupportedOperationException(
+                                    "the simulation has no physical tables");
+                };
         process.clock().sleep(process.world().random().between(Duration.ZERO, MERGE_MAX));
-        var rows =
-                files.stream()
-                        .flatMap(file -> read(file.path()).stream())
-                        .filter(row -> obsolete.keeps(row.time()))
-                        .toList();
+        var rows = files.stream().flatMap(file -> read(file).stream()).filter(keeps).toList();
         return Optional.of(
                 new Merged(
                         rows.isEmpty()
@@ -204,6 +211,37 @@ public final class PlainEngine implements RegionEngine {
                 .list(row -> row.list(value -> value.optional(ByteReader::string)));
     }
 
+    /// The rows of an inherited file have the version that the manifest gives it.
+    private static List<PlainRow> read(SourceFile source) {
+        var file = source.file();
+        var rows = read(source.path());
+        return file.inheritance().isEmpty()
+                ? rows
+                : rows.stream().map(row -> row.at(file.lastOffset().value())).toList();
+    }
+
+    @Override
+    public CutChooser.Source series(SourceFile file, TableSchema schema) {
+        var tag = schema.tags().getFirst();
+        var counts =
+                read(file).stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        row -> row.text(tag), TreeMap::new, Collectors.counting()));
+        var values =
+                counts.keySet().stream()
+                        .map(text -> text.getBytes(StandardCharsets.UTF_8))
+                        .toArray(byte[][]::new);
+        return new CutChooser.Source(
+                List.of(
+                        new PackedBatch.Tag(
+                                tag.id(),
+                                tag.type(),
+                                values,
+                                IntStream.rangeClosed(1, values.length).toArray())),
+                counts.values().stream().mapToLong(Long::longValue).toArray());
+    }
+
     private static List<PlainRow> read(Path path) {
         try {
             return new ByteReader(Files.readAllBytes(path)).list(PlainRow::decode);
@@ -240,9 +278,21 @@ public final class PlainEngine implements RegionEngine {
             process.clock().sleep(process.world().random().between(Duration.ZERO, READ_MAX));
             var rows = new ArrayList<PlainRow>();
             for (var file : files) {
-                rows.addAll(read(file.path()));
+                rows.addAll(read(file));
             }
-            memtables.forEach(memtable -> rows.addAll(rows(memtable, schema)));
+            // As in the real engine, the order of the memtables counts: those of parents have
+            // offsets of other logs.
+            long version = Long.MAX_VALUE / 2;
+            for (var memtable : memtables) {
+                for (var row : rows(memtable, schema)) {
+                    rows.add(row.at(version++));
+                }
+            }
+            for (var condition : spec.predicates()) {
+                if (condition instanceof terrane.core.scan.Predicate.InShare(int _, var share)) {
+                    rows.removeIf(row -> !row.isIn(share, schema));
+                }
+            }
             var found =
                     PlainRow.merged(rows, schema).stream()
                             .filter(row -> row.state() != FileColumn.DELETED)

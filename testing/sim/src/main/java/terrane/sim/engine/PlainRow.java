@@ -2,10 +2,14 @@ package terrane.sim.engine;
 
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
+import terrane.core.partition.PartitionExpr;
+import terrane.core.rows.PackedBatch;
+import terrane.core.rows.ShareFilter;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.engine.parquet.FileColumn;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,6 +36,28 @@ record PlainRow(long offset, int number, int state, long time, Map<Integer, Stri
             key.append('|').append(values.get(tag.id()));
         }
         return key.toString();
+    }
+
+    /// The same row under another version.
+    PlainRow at(long newOffset) {
+        return new PlainRow(newOffset, number, state, time, values);
+    }
+
+    String text(Column tag) {
+        return values.getOrDefault(tag.id(), "");
+    }
+
+    boolean isIn(PartitionExpr share, TableSchema schema) {
+        var tags =
+                schema.tags().stream()
+                        .map(tag ->
+                                new PackedBatch.Tag(
+                                        tag.id(),
+                                        tag.type(),
+                                        new byte[][] {text(tag).getBytes(StandardCharsets.UTF_8)},
+                                        new int[] {1}))
+                        .toList();
+        return ShareFilter.of(share, schema, tags).test(0);
     }
 
     void encode(ByteWriter out) {

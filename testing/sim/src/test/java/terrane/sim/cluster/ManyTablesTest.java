@@ -114,7 +114,7 @@ class ManyTablesTest {
                     new AutoSchema(parts.cache(), parts.changer())
                             .bind(MeasurementRows.of("public", points), deadline);
             return parts.writer()
-                    .writeBatches(parts.writer().split(rows), keys.fresh(), deadline)
+                    .writeBatches(parts.writer().split(rows, false), keys.fresh(), deadline)
                     .rows();
         });
     }

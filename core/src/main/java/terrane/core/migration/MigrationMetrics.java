@@ -1,6 +1,4 @@
-package terrane.core.catalog;
-
-import terrane.core.migration.HandoverCertificate;
+package terrane.core.migration;
 
 import java.time.Duration;
 import java.util.Optional;

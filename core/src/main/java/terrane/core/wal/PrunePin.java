@@ -1,4 +1,4 @@
-package terrane.core.catalog;
+package terrane.core.wal;
 
 import terrane.core.RegionId;
 import terrane.core.WalOffset;

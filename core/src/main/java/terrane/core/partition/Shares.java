@@ -1,0 +1,83 @@
+package terrane.core.partition;
+
+import terrane.core.partition.PartitionExpr.HashRange;
+import terrane.core.table.TableSchema;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Compares sets of series that expressions stand for.
+public final class Shares {
+    private Shares() {}
+
+    /// Whether each series of `share` is in one of `others`. It says no if they are of different
+    /// kinds, unless one of the others has all series.
+    public static boolean cover(
+            List<PartitionExpr> others, PartitionExpr share, TableSchema schema) {
+        if (others.stream().anyMatch(each -> each instanceof HashRange range && range.isAll())) {
+            return true;
+        }
+        if (share instanceof HashRange range
+                && others.stream().anyMatch(HashRange.class::isInstance)) {
+            return rangesCover(others, range);
+        }
+        if (share instanceof HashRange range && !range.isAll()) {
+            return false;
+        }
+        var all =
+                Stream.concat(
+                                Stream.of(share),
+                                others.stream().filter(each -> !(each instanceof HashRange)))
+                        .toList();
+        var grid = new PartitionGrid(new PartitionRule(columns(all), all), schema);
+        return !grid.tooLarge() && grid.isFirstCovered();
+    }
+
+    private static boolean rangesCover(List<PartitionExpr> others, HashRange share) {
+        var ranges =
+                others.stream()
+                        .filter(HashRange.class::isInstance)
+                        .map(HashRange.class::cast)
+                        .filter(range -> range.hash().equals(share.hash()))
+                        .sorted((one, other) -> Long.compareUnsigned(one.first(), other.first()))
+                        .toList();
+        long next = share.first();
+        for (var range : ranges) {
+            if (range.contains(next)) {
+                if (range.contains(share.last())) {
+                    return true;
+                }
+                next = range.last() + 1;
+            }
+        }
+        return false;
+    }
+
+    /// False only if no series is in both.
+    public static boolean mayOverlap(PartitionExpr one, PartitionExpr other) {
+        return !(one instanceof HashRange first
+                        && other instanceof HashRange second
+                        && first.hash().equals(second.hash()))
+                || first.overlaps(second.first(), second.last());
+    }
+
+    /// Whether two expressions hold for the same series, however they are written.
+    public static boolean areSame(PartitionExpr one, PartitionExpr other, TableSchema schema) {
+        return one.equals(other)
+                || (cover(List.of(one), other, schema) && cover(List.of(other), one, schema));
+    }
+
+    /// The columns that the expressions compare, each once.
+    public static List<String> columns(List<PartitionExpr> shares) {
+        return shares.stream().flatMap(Shares::columns).distinct().toList();
+    }
+
+    private static Stream<String> columns(PartitionExpr share) {
+        return switch (share) {
+            case PartitionExpr.And(var lhs, var rhs) -> Stream.concat(columns(lhs), columns(rhs));
+            case PartitionExpr.Or(var lhs, var rhs) -> Stream.concat(columns(lhs), columns(rhs));
+            case PartitionExpr.Comparison comparison -> Stream.of(comparison.column());
+            case HashRange _ -> Stream.empty();
+        };
+    }
+}
