@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// `terrane storage`: reads shared storage without a running cluster, and changes nothing there.
@@ -88,6 +89,20 @@ public final class StorageCommand {
 
         List<RegionId> find(ObjectStore store) throws InterruptedException {
             return all ? RegionPaths.findAll(store) : List.of(RegionId.parse("REGION", region));
+        }
+
+        /// @return empty for one of all regions that was deleted meanwhile, as after a split
+        Optional<RegionVerifier.Report> verify(
+                RegionId id, RegionVerifier verifier, ObjectStore store)
+                throws InterruptedException {
+            try {
+                return Optional.of(RetiredFiles.excuse(verifier.verify(id), store));
+            } catch (TerraneException.Rejected e) {
+                if (all && e.code() == ErrorCode.REGION_NOT_FOUND) {
+                    return Optional.empty();
+                }
+                throw e;
+            }
         }
     }
 
@@ -157,11 +172,11 @@ public final class StorageCommand {
                                                     read,
                                                     size)));
             for (var id : ids) {
-                var report = verifier.verify(id);
-                reports.add(report);
+                var report = regions.verify(id, verifier, store);
+                report.ifPresent(reports::add);
                 screen.erase();
                 if (!options.json()) {
-                    System.out.print(StoragePrinter.text(report));
+                    report.map(StoragePrinter::text).ifPresent(System.out::print);
                 }
             }
         } finally {

@@ -6,6 +6,7 @@ import terrane.cli.output.TextTable;
 import terrane.cli.output.TextTable.Align;
 import terrane.core.RegionId;
 import terrane.core.table.Column;
+import terrane.engine.manifest.Lineage;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.RegionVerifier;
 import terrane.engine.manifest.StoredRegion;
@@ -49,6 +50,7 @@ final class StoragePrinter {
         for (var column : manifest.schema().columns()) {
             line(text, "", "%s %s %s", column.name(), column.type().label(), semantic(column));
         }
+        appendLineage(text, manifest.lineage());
         if (!manifest.skipped().isEmpty()) {
             line(text, "skipped", "records at the offsets %s", manifest.skipped());
         }
@@ -63,6 +65,46 @@ final class StoragePrinter {
             text.append("not from Terrane: ").append(object(object)).append('\n');
         }
         return text.toString();
+    }
+
+    private static void appendLineage(StringBuilder text, Lineage lineage) {
+        lineage.ancestry()
+                .ifPresent(ancestry ->
+                        line(
+                                text,
+                                "made by",
+                                "the %s of %s, procedure %s",
+                                ancestry.kind(),
+                                ancestry.parentIds(),
+                                ancestry.repartition()));
+        if (lineage.isPending()) {
+            line(text, "pending", "it does not list the files of its parents yet");
+        }
+        switch (lineage.ending()) {
+            case NONE -> {}
+            case ENDED ->
+                    line(
+                            text,
+                            "ended",
+                            "other regions replace it; its log may have rows that no file has");
+            case SEALED ->
+                    line(
+                            text,
+                            "sealed",
+                            "other regions replace it; it is deleted when none needs its files");
+        }
+    }
+
+    private static String origin(Manifest.DataFile file) {
+        return file.inheritance()
+                .map(from ->
+                        ", %s region %s"
+                                .formatted(
+                                        file.isPartial()
+                                                ? "a part inherited from"
+                                                : "inherited from",
+                                        from.folder()))
+                .orElse("");
     }
 
     private static void line(StringBuilder text, String name, String format, Object... values) {
@@ -101,8 +143,11 @@ final class StoragePrinter {
                             Long.toString(file.sizeBytes()),
                             SqlResultPrinter.time(type, file.minTime()),
                             SqlResultPrinter.time(type, file.maxTime()),
-                            file.firstOffset() + "-" + file.lastOffset(),
-                            status(stored, file)));
+                            // An inherited file has no offsets of this region's log.
+                            file.inheritance().isPresent()
+                                    ? ""
+                                    : file.firstOffset() + "-" + file.lastOffset(),
+                            status(stored, file) + origin(file)));
         }
         return table;
     }
@@ -110,7 +155,7 @@ final class StoragePrinter {
     private static String status(StoredRegion stored, Manifest.DataFile file) {
         var object = stored.files().get(file.name());
         if (object == null) {
-            return "missing";
+            return RetiredFiles.isReleased(stored, file) ? "released" : "missing";
         }
         return object.sizeBytes() == file.sizeBytes() ? "stored" : "damaged";
     }
@@ -145,6 +190,7 @@ final class StoragePrinter {
                         holds.addObject()
                                 .put("snapshot_id", hold.snapshot().toString())
                                 .put("manifest_version", hold.version()));
+        putLineage(json, manifest.lineage());
         var files = json.putArray("files");
         for (var file : manifest.files()) {
             files.addObject()
@@ -157,11 +203,24 @@ final class StoragePrinter {
                     .put("last_offset", file.lastOffset().value())
                     .put("schema_version", file.schemaVersion())
                     .put("has_deletes", file.hasState())
+                    .put(
+                            "inherited_from",
+                            file.inheritance().map(from -> from.folder().value()).orElse(null))
+                    .put("partial", file.isPartial())
                     .put("status", status(stored, file));
         }
         objects(json.putArray("orphaned"), stored.orphans());
         objects(json.putArray("unknown"), stored.unknown());
         return line(json);
+    }
+
+    private static void putLineage(ObjectNode json, Lineage lineage) {
+        var parents = json.putArray("parents");
+        lineage.ancestry()
+                .ifPresent(ancestry ->
+                        ancestry.parentIds().forEach(parent -> parents.add(parent.value())));
+        json.put("pending", lineage.isPending());
+        json.put("ending", lineage.ending().name().toLowerCase(Locale.ROOT));
     }
 
     private static void objects(ArrayNode array, List<ObjectInfo> objects) {

@@ -2,7 +2,10 @@ package terrane.cli.client;
 
 import terrane.core.Address;
 import terrane.core.ErrorCode;
+import terrane.core.ProcedureId;
+import terrane.core.Randomness;
 import terrane.core.TerraneException;
+import terrane.core.migration.MigrationPlan;
 import terrane.core.time.Clock;
 
 import tools.jackson.core.JacksonException;
@@ -14,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Calls the admin API. Any metasrv will do, because the others forward requests to the leader.
 public final class AdminClient implements AutoCloseable {
@@ -56,6 +60,19 @@ public final class AdminClient implements AutoCloseable {
         return id.isString() ? Optional.of(id.asString()) : Optional.empty();
     }
 
+    /// Starts a repartition and does not wait for its end.
+    ///
+    /// @return the id of its procedure
+    /// @throws TerraneException.Rejected if the metasrv refuses it; nothing has changed
+    public String repartition(RepartitionRequest request, MigrationPlan.Limits limits)
+            throws InterruptedException {
+        var parameters = new TreeMap<>(request.parameters(limits));
+        // The metasrv starts only one procedure for each id, so repeating is harmless.
+        parameters.put("procedure_id", ProcedureId.random(Randomness.system()).toString());
+        return new ProcedureView(call("POST", "/admin/region/" + request.action(), parameters))
+                .id();
+    }
+
     public ProcedureView procedure(String id) throws InterruptedException {
         return new ProcedureView(call("GET", "/admin/procedure", Map.of("procedure_id", id)));
     }
@@ -69,7 +86,8 @@ public final class AdminClient implements AutoCloseable {
         return procedures;
     }
 
-    /// Cancels a migration; the metasrv refuses that once the handover has begun.
+    /// Cancels a migration or a repartition; the metasrv refuses that once the handover or the
+    /// switch has begun.
     public ProcedureView cancel(String id) throws InterruptedException {
         return new ProcedureView(
                 call("POST", "/admin/procedure/cancel", Map.of("procedure_id", id)));

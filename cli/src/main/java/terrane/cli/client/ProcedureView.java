@@ -1,5 +1,7 @@
 package terrane.cli.client;
 
+import terrane.core.RegionId;
+
 import tools.jackson.databind.JsonNode;
 
 import java.time.Duration;
@@ -7,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A procedure as the admin API describes it.
 ///
@@ -53,6 +56,53 @@ public record ProcedureView(JsonNode json) {
         return text("region_id");
     }
 
+    /// Whether it is a split, a merge or another replacement of regions.
+    public boolean isRepartition() {
+        return json.path("parents").isArray();
+    }
+
+    /// The regions that a repartition replaces.
+    public List<RegionId> parents() {
+        return regions("parents");
+    }
+
+    /// The regions that a repartition makes, unless it is rolled back.
+    public List<RegionId> children() {
+        return regions("children");
+    }
+
+    private List<RegionId> regions(String field) {
+        return json.path(field)
+                .valueStream()
+                .map(id -> RegionId.parse(field, id.asString()))
+                .toList();
+    }
+
+    /// Whether it moves, replaces or makes this region.
+    public boolean involves(String region) {
+        return region().filter(region::equals).isPresent()
+                || Stream.concat(parents().stream(), children().stream())
+                        .anyMatch(id -> id.toString().equals(region));
+    }
+
+    /// The migrations that a repartition has made: they gather its parents and spread its children.
+    ///
+    /// @param all procedures, the newest first
+    /// @return the oldest first
+    public List<ProcedureView> movesAmong(List<ProcedureView> all) {
+        var began = stages().getFirst().began();
+        var ended = isRunning() ? Instant.MAX : stages().getLast().began();
+        return all.reversed().stream()
+                .filter(each ->
+                        each.kind().equals("region_balancing")
+                                && each.region().filter(this::involves).isPresent())
+                .filter(move -> {
+                    var at = move.stages().getFirst().began();
+                    return !at.isBefore(began) && !at.isAfter(ended);
+                })
+                .toList();
+    }
+
     public Optional<String> source() {
         return text("from_peer_id");
     }
@@ -74,10 +124,10 @@ public record ProcedureView(JsonNode json) {
         return number("write_gap_ms");
     }
 
-    /// Whether source and target agree on what was handed over; empty if one of them did not
-    /// report.
+    /// Whether source and target, or parents and children, agree on what was handed over; empty if
+    /// one of them did not report.
     public Optional<Boolean> agreed() {
-        var agreed = json.path("certificate").path("agreed");
+        var agreed = (isRepartition() ? json : json.path("certificate")).path("agreed");
         return agreed.isBoolean() ? Optional.of(agreed.asBoolean()) : Optional.empty();
     }
 

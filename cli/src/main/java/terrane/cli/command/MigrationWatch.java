@@ -42,6 +42,12 @@ public final class MigrationWatch {
         var ended = new MigrationWatch(admin, screen, clock).follow(id, true);
         if (json) {
             output.line(ended.json().toString());
+        } else if (ended.isRepartition()) {
+            for (var move : ended.movesAmong(admin.procedures())) {
+                output.line("moved " + ProcedurePrinter.migrationResult(move));
+            }
+            output.line(RepartitionPrinter.result(ended));
+            RepartitionPrinter.agreement(ended).ifPresent(output::line);
         } else {
             output.line(ProcedurePrinter.migrationResult(ended));
             ProcedurePrinter.certificate(ended)
@@ -64,7 +70,10 @@ public final class MigrationWatch {
         for (var id : ids) {
             var screen = json ? Screen.hidden() : output;
             var move = new MigrationWatch(admin, screen, clock).follow(id.asString());
-            screen.line(ProcedurePrinter.migrationResult(move));
+            screen.line(
+                    move.isRepartition()
+                            ? RepartitionPrinter.result(move)
+                            : ProcedurePrinter.migrationResult(move));
             ended.add(move.json());
             isDone &= move.isDone();
         }

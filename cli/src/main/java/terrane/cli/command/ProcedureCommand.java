@@ -14,7 +14,9 @@ import tools.jackson.databind.node.JsonNodeFactory;
         name = "procedure",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        description = "Lists migrations, failovers and schema changes, and cancels migrations.",
+        description =
+                "Lists and cancels migrations, splits and merges; lists failovers and schema"
+                    + " changes too.",
         footer = {"", ExitCode.HELP})
 public final class ProcedureCommand {
     @Command(
@@ -59,8 +61,8 @@ public final class ProcedureCommand {
             name = "cancel",
             mixinStandardHelpOptions = true,
             description = {
-                "Cancels a migration that has not begun its handover. The source remains the"
-                        + " leader.",
+                "Cancels a migration that has not begun its handover, or a split or a merge that"
+                    + " has not begun its switch. The regions go on as they were.",
                 "%nThe exit code is 1 if it is too late."
             },
             footer = {"", ExitCode.HELP})

@@ -36,8 +36,8 @@ public final class ProcedurePrinter {
                             procedure.id(),
                             procedure.kind(),
                             procedure.region().orElse(""),
-                            procedure.source().orElse(""),
-                            procedure.target().orElse(""),
+                            from(procedure),
+                            to(procedure),
                             procedure.status(),
                             procedure.stage(),
                             procedure.writeGapMillis().map(ProcedurePrinter::gap).orElse("")));
@@ -45,12 +45,28 @@ public final class ProcedurePrinter {
         return table.draw();
     }
 
+    private static String from(ProcedureView procedure) {
+        return procedure.isRepartition()
+                ? RepartitionPrinter.numbers(procedure.parents())
+                : procedure.source().orElse("");
+    }
+
+    private static String to(ProcedureView procedure) {
+        return procedure.isRepartition() && RepartitionPrinter.hasChildren(procedure)
+                ? RepartitionPrinter.numbers(procedure.children())
+                : procedure.target().orElse("");
+    }
+
     /// All that is known of one procedure.
     static String details(ProcedureView procedure) {
         var text = new StringBuilder();
         appendLine(text, "procedure", procedure.id());
         appendLine(text, "kind", procedure.kind());
-        procedure.region().ifPresent(region -> appendLine(text, "region", region));
+        if (procedure.isRepartition()) {
+            appendRepartition(text, procedure);
+        } else {
+            procedure.region().ifPresent(region -> appendLine(text, "region", region));
+        }
         procedure.source().ifPresent(source -> appendLine(text, "from", "datanode " + source));
         procedure.target().ifPresent(target -> appendLine(text, "to", "datanode " + target));
         appendLine(text, "status", procedure.status());
@@ -66,7 +82,25 @@ public final class ProcedurePrinter {
                 .writeGapMillis()
                 .ifPresent(gap -> appendLine(text, "measured", "write gap " + gap(gap)));
         certificate(procedure).ifPresent(words -> appendLine(text, "certificate", words));
+        if (procedure.isRepartition()) {
+            RepartitionPrinter.agreement(procedure)
+                    .ifPresent(words -> appendLine(text, "check", words));
+        }
         return text.toString();
+    }
+
+    private static void appendRepartition(StringBuilder text, ProcedureView repartition) {
+        appendLine(text, "parents", RepartitionPrinter.join(repartition.parents().stream(), ", "));
+        if (RepartitionPrinter.hasChildren(repartition)) {
+            appendLine(
+                    text,
+                    "children",
+                    RepartitionPrinter.join(repartition.children().stream(), ", "));
+        }
+        var reason = repartition.json().path("reason");
+        if (reason.isString()) {
+            appendLine(text, "reason", reason.asString());
+        }
     }
 
     private static void appendLine(StringBuilder text, String name, String value) {
@@ -79,10 +113,18 @@ public final class ProcedurePrinter {
         return "  %-12s %s".formatted(stage.name(), duration.orElse("")).stripTrailing();
     }
 
-    /// A progress bar for a migration that is running.
+    /// A progress bar for a migration or a repartition that is running.
     static String progress(ProcedureView migration) {
         var text = new StringBuilder("  ");
-        text.append(bar(progressOf(migration.stage()))).append(' ').append(migration.stage());
+        text.append(
+                        bar(
+                                progressOf(
+                                        migration.stage(),
+                                        migration.isRepartition()
+                                                ? RepartitionPrinter.STAGES
+                                                : STAGES)))
+                .append(' ')
+                .append(migration.stage());
         migration
                 .lagRecords()
                 .ifPresent(lag -> text.append("  lag ").append(lag).append(" records"));
@@ -93,9 +135,9 @@ public final class ProcedurePrinter {
     }
 
     /// From 0 to 1. `Reclaiming` takes the place of `HandingOver` in a rollback or a failover.
-    private static double progressOf(String stage) {
-        int index = STAGES.indexOf(stage.equals("Reclaiming") ? "HandingOver" : stage);
-        return index < 0 ? 1 : (double) index / (STAGES.size() - 1);
+    private static double progressOf(String stage, List<String> stages) {
+        int index = stages.indexOf(stage.equals("Reclaiming") ? "HandingOver" : stage);
+        return index < 0 ? 1 : (double) index / (stages.size() - 1);
     }
 
     /// @param progress below 0 counts as 0, above 1 as 1

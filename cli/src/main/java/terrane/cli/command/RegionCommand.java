@@ -10,11 +10,14 @@ import terrane.cli.process.ExitCode;
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         description =
-                "Lists regions, moves them between datanodes, says why they are there, and skips"
-                        + " unreadable records.",
+                "Lists, moves, splits and merges regions, says why they are where they are, and"
+                    + " skips unreadable records.",
         subcommands = {
             RegionList.class,
             RegionMigrate.class,
+            RegionRepartition.Split.class,
+            RegionRepartition.Merge.class,
+            RegionRepartition.ChangeWal.class,
             RegionWatch.class,
             RegionExplain.class,
             RegionSkip.class

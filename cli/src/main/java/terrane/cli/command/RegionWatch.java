@@ -16,8 +16,8 @@ import java.util.concurrent.Callable;
         name = "watch",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows the progress of a migration until it has ended.",
-            "%nThe exit code is 0 if the region is on the target, and 1 if not."
+            "Shows the progress of a migration, a split or a merge until it has ended.",
+            "%nThe exit code is 0 if it has succeeded, and 1 if not."
         },
         footer = {"", ExitCode.HELP})
 final class RegionWatch implements Callable<Integer> {
@@ -36,7 +36,7 @@ final class RegionWatch implements Callable<Integer> {
             if (id.chars().allMatch(Character::isDigit)) {
                 procedure =
                         admin.procedures().stream()
-                                .filter(each -> each.region().filter(id::equals).isPresent())
+                                .filter(each -> each.involves(id))
                                 .findFirst()
                                 .orElseThrow(() -> noProcedure(id))
                                 .id();

@@ -23,6 +23,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.core.wal.IdempotencyWindow;
+import terrane.engine.manifest.Lineage;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestCodec;
 import terrane.engine.manifest.RegionPaths;
@@ -40,6 +41,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /// Runs the commands on a region in a folder, with one data file of two rows.
@@ -187,5 +189,68 @@ class StorageCommandTest {
             assertThat(json.path("problems").path(0).path("defect").asString())
                     .isEqualTo("missing");
         }
+    }
+
+    /// Stores a region that lists a file of a folder that is gone.
+    private RegionId heirOfDeletedRegion(Lineage.Ending ending) throws InterruptedException {
+        var heir = REGION.table().region(5);
+        try (var store = open()) {
+            var own = StoredRegion.read(store, REGION).manifest();
+            var gone = new Manifest.Inheritance(REGION.table().region(3), 2);
+            var file = own.files().getFirst();
+            var inherited =
+                    new Manifest.DataFile(
+                            FILE,
+                            file.sizeBytes(),
+                            2,
+                            1000,
+                            2000,
+                            WalOffset.ZERO,
+                            WalOffset.ZERO,
+                            1,
+                            false,
+                            file.thinning(),
+                            Optional.of(gone));
+            var manifest =
+                    new Manifest(
+                            own.cluster(),
+                            heir,
+                            1,
+                            own.writer(),
+                            own.wal(),
+                            own.walTopicId(),
+                            SCHEMA,
+                            own.flushed(),
+                            own.fenceEpoch(),
+                            List.of(inherited),
+                            own.keys(),
+                            List.of(),
+                            List.of(),
+                            Lineage.NONE.with(ending));
+            assertThat(
+                            store.create(
+                                    new RegionPaths(heir).object("manifest/%020d".formatted(1)),
+                                    ManifestCodec.encode(manifest)))
+                    .isEqualTo(ObjectStore.CreateResult.CREATED);
+        }
+        return heir;
+    }
+
+    @Test
+    void sealedRegionIsWholeWithoutTheFilesThatItHadInherited() throws Exception {
+        var heir = heirOfDeletedRegion(Lineage.Ending.SEALED);
+
+        assertThat(execute("verify --all")).isZero();
+        try (var store = open()) {
+            assertThat(StoragePrinter.text(StoredRegion.read(store, heir)))
+                    .contains(
+                            "sealed",
+                            "released, a part inherited from region " + REGION.table().region(3));
+        }
+    }
+
+    @Test
+    void liveRegionIsDamagedWithoutAnInheritedFile() throws Exception {
+        assertThat(execute("verify " + heirOfDeletedRegion(Lineage.Ending.NONE))).isEqualTo(1);
     }
 }

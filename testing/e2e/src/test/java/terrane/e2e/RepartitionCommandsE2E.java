@@ -1,0 +1,76 @@
+package terrane.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import terrane.cli.InProcessCli;
+import terrane.e2e.cluster.Admin;
+import terrane.e2e.cluster.Cli;
+import terrane.e2e.cluster.SharedCluster;
+import terrane.e2e.cluster.TestCluster;
+
+import tools.jackson.databind.ObjectMapper;
+
+import java.util.List;
+
+/// The commands that split and merge regions, and those that measure it.
+@ExtendWith(SharedCluster.class)
+class RepartitionCommandsE2E {
+    private static Cli.Outcome attempt(String line) {
+        return InProcessCli.run(List.of(line.split(" ", -1)));
+    }
+
+    private static String run(String line) {
+        var outcome = attempt(line);
+        assertThat(outcome.exitCode()).as("%s: %s", line, outcome.output()).isZero();
+        return outcome.output();
+    }
+
+    private static String metasrvs(TestCluster cluster) {
+        return " --metasrv " + String.join(",", cluster.metasrvHttp());
+    }
+
+    @Test
+    void regionIsSplitMergedAndGetsAnotherLog(TestCluster cluster) throws Exception {
+        cluster.sql(
+                """
+                CREATE TABLE cut (host STRING PRIMARY KEY, ts TIMESTAMP(3) TIME INDEX);
+                INSERT INTO cut VALUES ('a', 1), ('b', 2), ('c', 3), ('d', 4)
+                """);
+        var at = metasrvs(cluster);
+
+        assertThat(run("region split cut/0 --dry-run" + at))
+                .contains("dry run, nothing has changed");
+        var refused = attempt("region split cut/0 --max-pause 1ms" + at);
+        assertThat(refused.exitCode()).isEqualTo(1);
+        assertThat(refused.output()).contains("exceeds max_pause");
+        assertThat(run("region split cut/0" + at))
+                .contains("Switching", "moved region", "parents and children agree");
+
+        var children =
+                new Admin(cluster).route("cut").stream().map(Admin.RegionAt::region).toList();
+        assertThat(children).hasSize(2);
+        assertThat(run("region list --shares --table cut --frontend " + cluster.frontendHttp()))
+                .containsSubsequence(children.getFirst(), "hash(host)", children.getLast());
+        assertThat(attempt("region split cut/0" + at).exitCode()).isEqualTo(1);
+        assertThat(run("region merge " + String.join(" ", children) + at))
+                .contains(
+                        "merge of regions " + String.join(" and ", children),
+                        "parents and children agree");
+
+        var merged = new Admin(cluster).route("cut").getFirst().region();
+        var changed =
+                new ObjectMapper()
+                        .readTree(run("region change-wal " + merged + " --output json" + at));
+        assertThat(run("procedure show " + changed.path("procedure_id").asString() + at))
+                .containsPattern("parents +" + merged)
+                .containsPattern(
+                        "children +" + new Admin(cluster).route("cut").getFirst().region());
+        assertThat(run("procedure list" + at))
+                .containsPattern("region_merge .*regions \\d+, \\d+ .*region \\d+");
+        assertThat(cluster.sql("SELECT count(*) FROM cut")).contains("[[4]]");
+        cluster.sql("DROP TABLE cut");
+    }
+}
