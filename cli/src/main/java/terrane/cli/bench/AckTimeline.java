@@ -1,6 +1,7 @@
 package terrane.cli.bench;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
 /// The times, epochs and latencies of all acknowledgements that one writer received, in their
 /// order. Other threads may read it when the writer's thread has ended.
@@ -10,6 +11,7 @@ final class AckTimeline {
     private long[] nanos = new long[INITIAL_SIZE];
     private long[] epochs = new long[INITIAL_SIZE];
     private long[] latencies = new long[INITIAL_SIZE];
+    private final BitSet leaderChanges = new BitSet();
     private int size;
 
     void add(long atNanos, long epoch, long latencyNanos) {
@@ -22,6 +24,24 @@ final class AckTimeline {
         epochs[size] = epoch;
         latencies[size] = latencyNanos;
         size++;
+    }
+
+    /// Notes that the last acknowledgement names other regions or epochs than the one before.
+    void markLeaderChange() {
+        leaderChanges.set(size - 1);
+    }
+
+    /// Returns the longest time before an acknowledgement in this span that came from other leaders
+    /// than the one before it; 0 if there is none.
+    long longestGapAtLeaderChange(long from, long to) {
+        int end = firstAfter(to);
+        long longest = 0;
+        for (int i = leaderChanges.nextSetBit(Math.max(1, firstAfter(from)));
+                i >= 0 && i < end;
+                i = leaderChanges.nextSetBit(i + 1)) {
+            longest = Math.max(longest, nanos[i] - nanos[i - 1]);
+        }
+        return longest;
     }
 
     int size() {

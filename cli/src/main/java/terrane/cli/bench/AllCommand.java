@@ -4,9 +4,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 import terrane.cli.bench.BenchClusterOptions.BenchCluster;
+import terrane.cli.bench.split.SplitBench;
 import terrane.cli.client.AdminClient;
 import terrane.cli.client.SqlClient;
 import terrane.cli.process.ExitCode;
+import terrane.core.FormatLevel;
 
 import java.time.Duration;
 import java.util.List;
@@ -19,8 +21,8 @@ import java.util.function.Consumer;
         name = "all",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs migration, ingest and query for some seconds on one cluster, to see whether it"
-                    + " works. Figures to compare come from each benchmark by itself.",
+            "Runs migration, split, ingest and query for some seconds on one cluster, to see"
+                    + " whether it works. Figures to compare come from each benchmark by itself.",
             "%nThe exit code is 1 if one of them failed."
         },
         footer = {"", ExitCode.HELP})
@@ -47,6 +49,9 @@ final class AllCommand implements Callable<Integer> {
     private static final int MIGRATIONS = 8;
     private static final MigrationBench.Load MIGRATION_LOAD = new MigrationBench.Load(4, 100, 100);
 
+    private static final SplitBench.Plan SPLITS =
+            new SplitBench.Plan(2, 2, 4, 100, 50, Duration.ofSeconds(1));
+
     @Mixin private BenchClusterOptions options = new BenchClusterOptions();
 
     @Override
@@ -56,7 +61,8 @@ final class AllCommand implements Callable<Integer> {
                     ingest(cluster)
                             && query(cluster, ROWS)
                             && query(cluster, SEVERAL_REGIONS)
-                            && migrate(cluster);
+                            && migrate(cluster)
+                            && split(cluster);
             return isClean ? ExitCode.OK : ExitCode.FAILED;
         }
     }
@@ -90,5 +96,21 @@ final class AllCommand implements Callable<Integer> {
             System.out.println(report.text());
             return report.isClean();
         }
+    }
+
+    /// Leaves it out on a cluster that cannot split yet, or has no second datanode.
+    private static boolean split(BenchCluster cluster) throws InterruptedException {
+        try (var admin = new AdminClient(cluster.metasrvs(), cluster.clock());
+                var sql = new SqlClient(cluster.frontend())) {
+            if (!admin.canRepartition() || RegionMover.datanodes(sql).size() < 2) {
+                System.err.println(
+                        "no splits: they need format level %s and two datanodes"
+                                .formatted(FormatLevel.REPARTITION));
+                return true;
+            }
+        }
+        var report = SplitBench.run(cluster, SPLITS, System.err::println);
+        System.out.println(report.text());
+        return report.isClean();
     }
 }

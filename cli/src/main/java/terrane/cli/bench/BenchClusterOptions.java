@@ -16,8 +16,10 @@ import terrane.core.time.SystemClock;
 import terrane.engine.storage.ObjectStore;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -71,12 +73,17 @@ public final class BenchClusterOptions {
             return frontend;
         }
 
-        List<Address> metasrvs() {
+        public List<Address> metasrvs() {
             return metasrvs;
         }
 
-        Clock clock() {
+        public Clock clock() {
             return clock;
+        }
+
+        /// See [LocalCluster#cpuTimes]; empty unless the benchmark has started it.
+        public Map<String, Duration> cpuTimes() {
+            return started.map(LocalCluster::cpuTimes).orElse(Map.of());
         }
 
         /// Empties the caches of the datanodes, if this comes from [#openCold].

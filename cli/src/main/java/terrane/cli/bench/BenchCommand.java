@@ -3,6 +3,8 @@ package terrane.cli.bench;
 import picocli.CommandLine.Command;
 
 import terrane.cli.bench.metrics.MetricsCommand;
+import terrane.cli.bench.split.PartitionsCommand;
+import terrane.cli.bench.split.SplitCommand;
 import terrane.cli.importing.bench.ImportBenchCommand;
 import terrane.cli.process.ExitCode;
 
@@ -13,6 +15,8 @@ import terrane.cli.process.ExitCode;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             MigrationCommand.class,
+            SplitCommand.class,
+            PartitionsCommand.class,
             DrainCommand.class,
             IngestCommand.class,
             MetricsCommand.class,

@@ -17,7 +17,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
 /// Several [closed-loop writers][ClosedLoopWriter] of one table.
-final class BenchWriters implements AutoCloseable {
+public final class BenchWriters implements AutoCloseable {
     private final LineProtocolClient client;
     private final WriteCounter counter = new WriteCounter();
     private final List<ClosedLoopWriter> writers = new ArrayList<>();
@@ -26,7 +26,7 @@ final class BenchWriters implements AutoCloseable {
 
     /// @param count how many writers
     /// @param rows in each request
-    BenchWriters(Address frontend, String table, int count, int rows, Clock clock) {
+    public BenchWriters(Address frontend, String table, int count, int rows, Clock clock) {
         this(
                 frontend,
                 IntStream.range(0, count)
@@ -41,7 +41,7 @@ final class BenchWriters implements AutoCloseable {
         hosts.forEach(own -> writers.add(new ClosedLoopWriter(client, own, counter, clock)));
     }
 
-    void start() {
+    public void start() {
         for (var writer : writers) {
             running.add(
                     threads.submit(() -> {
@@ -52,14 +52,14 @@ final class BenchWriters implements AutoCloseable {
     }
 
     /// Has all writers together send at most so many rows in a second from now on.
-    void limit(double rowsPerSecond, int rowsPerRequest) {
+    public void limit(double rowsPerSecond, int rowsPerRequest) {
         double seconds = writers.size() * rowsPerRequest / rowsPerSecond;
         var interval = Duration.ofNanos(Math.round(seconds * 1e9));
         writers.forEach(writer -> writer.pace(interval));
     }
 
     /// Waits, and returns how many rows were written in a second meanwhile.
-    double measure(Duration time, Clock clock) throws InterruptedException {
+    public double measure(Duration time, Clock clock) throws InterruptedException {
         long rows = rows();
         long began = clock.nanos();
         clock.sleep(time);
@@ -67,12 +67,12 @@ final class BenchWriters implements AutoCloseable {
     }
 
     /// How many rows were acknowledged so far.
-    long rows() {
+    public long rows() {
         return counter.rows();
     }
 
     /// Blocks until each writer has the reply to its last request.
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         writers.forEach(ClosedLoopWriter::stop);
         for (var writer : running) {
             try {
@@ -88,13 +88,31 @@ final class BenchWriters implements AutoCloseable {
         return writers.stream().map(ClosedLoopWriter::timeline).toList();
     }
 
+    /// The longest time between two acknowledgements of a writer that lies in this span, at least
+    /// partly. Call it after [#stop].
+    public long longestGap(long fromNanos, long toNanos) {
+        return timelines().stream()
+                .mapToLong(each -> each.longestGap(fromNanos, toNanos))
+                .max()
+                .orElse(0);
+    }
+
+    /// As [#longestGap], but only of those that end in the span, and between whose acknowledgements
+    /// the regions or their leaders have changed.
+    public long longestGapAtLeaderChange(long fromNanos, long toNanos) {
+        return timelines().stream()
+                .mapToLong(each -> each.longestGapAtLeaderChange(fromNanos, toNanos))
+                .max()
+                .orElse(0);
+    }
+
     Histogram latencyNanos() {
         var all = new Histogram(3);
         writers.forEach(writer -> all.add(writer.latencyNanos()));
         return all;
     }
 
-    long failedRequests() {
+    public long failedRequests() {
         return counter.failures();
     }
 
@@ -102,11 +120,20 @@ final class BenchWriters implements AutoCloseable {
     ///
     /// @param lost acknowledged rows that the table lacks; rows of failed requests may hide some
     /// @param doubled rows that the table has more than once
-    record RowCount(
-            long acknowledged, long failedRequests, long lost, long doubled, String firstError) {}
+    public record RowCount(
+            long acknowledged, long failedRequests, long lost, long doubled, String firstError) {
+        public RowCount plus(RowCount other) {
+            return new RowCount(
+                    acknowledged + other.acknowledged,
+                    failedRequests + other.failedRequests,
+                    lost + other.lost,
+                    doubled + other.doubled,
+                    firstError.isEmpty() ? other.firstError : firstError);
+        }
+    }
 
     /// @param table in append mode, because otherwise it hides rows that were written twice
-    RowCount count(SqlClient sql, String table) throws InterruptedException {
+    public RowCount count(SqlClient sql, String table) throws InterruptedException {
         var row =
                 sql.query(
                                 "SELECT count(*), count(DISTINCT (hostname, greptime_timestamp))"

@@ -8,6 +8,7 @@ import terrane.core.time.Clock;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /// Writes one batch after the other, and waits for each reply before it sends the next. Other
 /// threads may read its timeline and latencies when [#run] has returned.
@@ -33,6 +34,7 @@ final class ClosedLoopWriter {
     }
 
     void run() throws InterruptedException {
+        Set<String> leaders = Set.of();
         for (long request = 0; !stopping; request++) {
             var pace = ticker;
             if (pace != null) {
@@ -44,6 +46,10 @@ final class ClosedLoopWriter {
             long ended = clock.nanos();
             if (reply.isAcknowledged()) {
                 timeline.add(ended, reply.epoch(), ended - began);
+                if (!reply.leaders().equals(leaders)) {
+                    leaders = reply.leaders();
+                    timeline.markLeaderChange();
+                }
                 latencyNanos.recordValue(ended - began);
                 counter.addRows(data.rowCount());
             } else {

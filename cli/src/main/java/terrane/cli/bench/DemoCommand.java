@@ -23,12 +23,12 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         description = {
             "Starts a cluster on this machine, writes to it without pause, moves a region back and"
-                    + " forth, and shows how long the writers waited.",
-            "%nThe demo writes two tables. 'machine' has this machine's metrics."
-                    + " 'cpu' has a generated load in the shape of TSBS'"
-                    + " cpu-only workload.",
+                    + " forth, splits it, and shows how long the writers waited.",
+            "%nThe demo writes three tables. 'machine' has this machine's metrics. 'cpu' has a"
+                + " generated load in the shape of TSBS' cpu-only workload. 'rehearsal' is moved"
+                + " and split first, so that the JVM has loaded that code.",
             "%nThe exit code is 0 only if no write failed, every acknowledged row is in its table,"
-                    + " and the source and the target of every move agree on what was handed over."
+                + " and both sides of every move and of the split agree on what was handed over."
         },
         footer = {"", ExitCode.HELP})
 public final class DemoCommand implements Callable<Integer> {

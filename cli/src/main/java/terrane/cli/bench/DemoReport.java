@@ -2,6 +2,7 @@ package terrane.cli.bench;
 
 import terrane.cli.client.ProcedureView;
 import terrane.cli.command.ProcedurePrinter;
+import terrane.cli.command.RepartitionPrinter;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +12,13 @@ import java.util.stream.Collectors;
 /// The result of a demo.
 ///
 /// @param migrations as they ended
+/// @param splits as they ended
 /// @param seconds how long the writers wrote
-record DemoReport(List<ProcedureView> migrations, List<TableCount> tables, double seconds) {
+record DemoReport(
+        List<ProcedureView> migrations,
+        List<ProcedureView> splits,
+        List<TableCount> tables,
+        double seconds) {
     /// Compares the acknowledged rows of a table with the stored ones.
     ///
     /// @param stored as SQL counted them after the last write
@@ -26,7 +32,7 @@ record DemoReport(List<ProcedureView> migrations, List<TableCount> tables, doubl
         String line() {
             return String.format(
                     Locale.ROOT,
-                    "table %-8s %,10d rows acknowledged, %,10d rows in the table: %s",
+                    "table %-9s %,10d rows acknowledged, %,10d rows in the table: %s",
                     table,
                     acknowledged,
                     stored,
@@ -36,11 +42,13 @@ record DemoReport(List<ProcedureView> migrations, List<TableCount> tables, doubl
 
     DemoReport {
         migrations = List.copyOf(migrations);
+        splits = List.copyOf(splits);
         tables = List.copyOf(tables);
     }
 
     boolean isSuccessful() {
         return migrations.stream().allMatch(DemoReport::isSuccessful)
+                && splits.stream().allMatch(DemoReport::isSuccessful)
                 && tables.stream().allMatch(TableCount::isComplete);
     }
 
@@ -67,6 +75,17 @@ record DemoReport(List<ProcedureView> migrations, List<TableCount> tables, doubl
                                                 .map(ProcedurePrinter::gap)
                                                 .orElse("not measured"))
                                 .collect(Collectors.joining(", ")));
+        for (var split : splits) {
+            lines.add(
+                    "split      %s; write gap %s, with the move of one half; %s"
+                            .formatted(
+                                    split.isDone() ? "succeeded" : "FAILED",
+                                    split.writeGapMillis()
+                                            .map(ProcedurePrinter::gap)
+                                            .orElse("not measured"),
+                                    RepartitionPrinter.agreement(split)
+                                            .orElse("nothing was compared")));
+        }
         tables.forEach(table -> lines.add(table.line()));
         long rows = tables.stream().mapToLong(TableCount::acknowledged).sum();
         lines.add(String.format(Locale.ROOT, "load       %,.0f rows/s", rows / seconds));

@@ -17,6 +17,10 @@ final class DemoWriters implements AutoCloseable {
     static final String CPU_TABLE = "cpu";
     static final String MACHINE_TABLE = "machine";
 
+    /// Written only while the demo rehearses on it.
+    static final String REHEARSAL_TABLE = "rehearsal";
+
+    private static final int REHEARSAL_HOSTS = 10;
     private static final int CPU_WRITERS = 2;
     private static final int HOSTS_PER_WRITER = 50;
     private static final Duration CPU_INTERVAL = Duration.ofMillis(20);
@@ -26,8 +30,10 @@ final class DemoWriters implements AutoCloseable {
     private final LineProtocolClient client;
     private final WriteCounter cpuCounter = new WriteCounter();
     private final WriteCounter machineCounter = new WriteCounter();
+    private final WriteCounter rehearsalCounter = new WriteCounter();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopping;
+    private volatile boolean isRehearsing = true;
 
     private DemoWriters(Address frontend, Clock clock) {
         this.clock = clock;
@@ -41,6 +47,7 @@ final class DemoWriters implements AutoCloseable {
             writers.startThread(
                     "demo-cpu-" + i, writers.cpuCounter, () -> writers.writeCpu(firstHost));
         }
+        writers.startThread("demo-rehearsal", writers.rehearsalCounter, writers::writeRehearsal);
         writers.startThread("demo-machine", writers.machineCounter, writers::writeMachine);
         return writers;
     }
@@ -79,6 +86,32 @@ final class DemoWriters implements AutoCloseable {
                 cpuCounter.addFailure(reply.error());
             }
         }
+    }
+
+    private void writeRehearsal() throws InterruptedException {
+        var ticker = new FixedRateTicker(clock, CPU_INTERVAL);
+        var data = new TsbsCpuData(REHEARSAL_TABLE, 0, REHEARSAL_HOSTS, 0);
+        for (long millis = clock.now().toEpochMilli(); !stopping; millis++) {
+            ticker.await();
+            if (!isRehearsing) {
+                continue;
+            }
+            var reply = client.write(data.at(millis));
+            if (reply.isAcknowledged()) {
+                rehearsalCounter.addRows(data.rowCount());
+            } else {
+                rehearsalCounter.addFailure(reply.error());
+            }
+        }
+    }
+
+    /// Begins or ends the writes to the table of the rehearsal.
+    void rehearse(boolean isOn) {
+        isRehearsing = isOn;
+    }
+
+    WriteCounter rehearsalCounter() {
+        return rehearsalCounter;
     }
 
     private void writeMachine() throws InterruptedException {

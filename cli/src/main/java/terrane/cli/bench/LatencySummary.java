@@ -5,7 +5,7 @@ import org.HdrHistogram.Histogram;
 import java.util.Collection;
 
 /// Percentiles of latencies, in milliseconds. All are 0 if there were none.
-record LatencySummary(long count, double p50, double p90, double p99, double max) {
+public record LatencySummary(long count, double p50, double p90, double p99, double max) {
     /// Significant digits of each value.
     private static final int PRECISION = 3;
 
@@ -15,7 +15,7 @@ record LatencySummary(long count, double p50, double p90, double p99, double max
         return nanos / NANOS_PER_MILLI;
     }
 
-    static LatencySummary of(Collection<Long> nanos) {
+    public static LatencySummary of(Collection<Long> nanos) {
         var histogram = new Histogram(PRECISION);
         nanos.forEach(histogram::recordValue);
         return of(histogram);

@@ -23,7 +23,7 @@ import java.util.Set;
 /// Writers that send less than the cluster can take show what else a move costs: [WriteWindows]
 /// compares times with a move and without. So do two equal queries, one just before and one just
 /// after each move.
-final class MigrationBench {
+public final class MigrationBench {
     private static final String TABLE = "bench_migration";
 
     /// The time between two moves. The moment without a move is in its middle.
@@ -79,7 +79,7 @@ final class MigrationBench {
     /// The table is in append mode, because otherwise it hides rows that were written twice.
     ///
     /// @param partitions the clause, or nothing
-    static String createTable(String table, String partitions) {
+    public static String createTable(String table, String partitions) {
         return ("CREATE TABLE %s (%s STRING, greptime_timestamp TIMESTAMP(3) TIME INDEX,"
                         + " PRIMARY KEY (%s)) %s WITH (append_mode = 'true')")
                 .formatted(

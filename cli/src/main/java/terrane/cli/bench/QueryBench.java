@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Writes the rows of [TsbsCpuStream] into a table and asks [TsbsQueries] or [OrdinaryQueries].
-final class QueryBench implements AutoCloseable {
+public final class QueryBench implements AutoCloseable {
     private static final int ROWS_PER_REQUEST = 5_000;
 
     /// One writer would lose time whenever a request takes longer than usual.
@@ -68,7 +68,7 @@ final class QueryBench implements AutoCloseable {
     ///
     /// @param ticks how many rows each host has
     /// @param regions each has about as many hosts
-    record Rows(String table, int hosts, int ticks, int regions) {
+    public record Rows(String table, int hosts, int ticks, int regions) {
         long count() {
             return (long) hosts * ticks;
         }
@@ -81,7 +81,7 @@ final class QueryBench implements AutoCloseable {
                     .toList();
         }
 
-        String createTable() {
+        public String createTable() {
             var columns = new StringBuilder();
             TsbsCpuData.TAGS.forEach(tag -> columns.append(tag).append(" STRING, "));
             List.of(TsbsCpuData.FIELDS).forEach(name -> columns.append(name).append(" BIGINT, "));

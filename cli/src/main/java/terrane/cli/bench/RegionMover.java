@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /// Moves a region from datanode to datanode.
-final class RegionMover {
+public final class RegionMover {
     private static final Duration REPLAY_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration MOVE_TIMEOUT = Duration.ofMinutes(2);
 
@@ -28,7 +28,7 @@ final class RegionMover {
     private final RegionId region;
 
     /// @param table whose only region moves
-    RegionMover(AdminClient admin, SqlClient sql, String table) throws InterruptedException {
+    public RegionMover(AdminClient admin, SqlClient sql, String table) throws InterruptedException {
         this(admin, sql, regions(sql, table).getFirst());
     }
 
@@ -49,7 +49,7 @@ final class RegionMover {
                 .toList();
     }
 
-    static NavigableSet<Long> datanodes(SqlClient sql) throws InterruptedException {
+    public static NavigableSet<Long> datanodes(SqlClient sql) throws InterruptedException {
         var peers = new TreeSet<Long>();
         var query =
                 "SELECT peer_id FROM information_schema.cluster_info WHERE peer_type = 'DATANODE'";
@@ -60,16 +60,16 @@ final class RegionMover {
     }
 
     /// The datanode with the next higher id. The first follows the last.
-    static PeerId next(NavigableSet<Long> datanodes, PeerId datanode) {
+    public static PeerId next(NavigableSet<Long> datanodes, PeerId datanode) {
         var higher = datanodes.higher(datanode.value());
         return new PeerId(higher == null ? datanodes.first() : higher);
     }
 
-    RegionId region() {
+    public RegionId region() {
         return region;
     }
 
-    PeerId leader() throws InterruptedException {
+    public PeerId leader() throws InterruptedException {
         var query =
                 ("SELECT peer_id FROM information_schema.region_peers WHERE region_id = %s"
                                 + " AND is_leader = 'Yes'")
@@ -81,7 +81,7 @@ final class RegionMover {
     /// Starts a migration.
     ///
     /// @return the id of its procedure; empty if the region is on the target already
-    Optional<String> move(PeerId source, PeerId target) throws InterruptedException {
+    public Optional<String> move(PeerId source, PeerId target) throws InterruptedException {
         return admin.migrate(
                 new MigrationRequest(
                         region.toString(),
@@ -93,11 +93,15 @@ final class RegionMover {
                         Randomness.system().nextUuid().toString()));
     }
 
-    /// Blocks until a migration has ended.
+    /// Blocks until a procedure has ended.
     ///
     /// @return its last state; it is running if that takes too long
-    ProcedureView await(String id, Clock clock) throws InterruptedException {
-        long deadline = clock.nanosAfter(MOVE_TIMEOUT);
+    public ProcedureView await(String id, Clock clock) throws InterruptedException {
+        return await(id, clock, clock.nanosAfter(MOVE_TIMEOUT));
+    }
+
+    /// As [#await(String, Clock)], but at most until a deadline.
+    ProcedureView await(String id, Clock clock, long deadline) throws InterruptedException {
         var procedure = admin.procedure(id);
         while (procedure.isRunning() && !clock.passed(deadline)) {
             clock.sleep(CHECK_INTERVAL);

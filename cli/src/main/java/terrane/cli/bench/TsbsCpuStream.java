@@ -7,11 +7,11 @@ import java.nio.charset.StandardCharsets;
 ///
 /// Unlike the text of [TsbsCpuData], this one costs the client processor time for every row. In
 /// return the values compress as those of real hosts do.
-final class TsbsCpuStream {
+public final class TsbsCpuStream {
     /// 2016-01-01, as in TSBS.
     static final long FIRST_MILLIS = 1_451_606_400_000L;
 
-    static final int INTERVAL_MILLIS = 10_000;
+    public static final int INTERVAL_MILLIS = 10_000;
 
     /// How many rows a host has in a month.
     private static final int MONTH_ROWS = 30 * 24 * 3_600 / (INTERVAL_MILLIS / 1_000);
@@ -37,7 +37,7 @@ final class TsbsCpuStream {
     private long random;
 
     /// In which order the rows come.
-    enum Order {
+    public enum Order {
         /// By time, and the hosts always in the same order.
         STEADY,
         /// By time, and the hosts in another order each time.
@@ -48,7 +48,7 @@ final class TsbsCpuStream {
 
     /// @param hostCount how many, from `firstHost` on
     /// @param rows in each request
-    TsbsCpuStream(String table, int firstHost, int hostCount, Order order, int rows) {
+    public TsbsCpuStream(String table, int firstHost, int hostCount, Order order, int rows) {
         this.tags = new byte[hostCount][];
         this.hosts = new int[hostCount];
         for (int i = 0; i < hostCount; i++) {
@@ -81,18 +81,18 @@ final class TsbsCpuStream {
     }
 
     /// The text of the last request is at the beginning.
-    byte[] lines() {
+    public byte[] lines() {
         return lines;
     }
 
-    int rowCount() {
+    public int rowCount() {
         return rows;
     }
 
     /// Makes the next request.
     ///
     /// @return its size in bytes
-    int advance() {
+    public int advance() {
         size = 0;
         for (int row = 0; row < rows; row++) {
             if (next == hosts.length) {

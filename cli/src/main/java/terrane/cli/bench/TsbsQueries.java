@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /// The queries of TSBS' cpu-only workload, and `count(*)`. Each call makes a new one, with other
 /// hosts and times. Safe for many threads.
-final class TsbsQueries {
+public final class TsbsQueries {
     private static final int HOUR_SECONDS = 3_600;
 
     private static final DateTimeFormatter TIME =
@@ -29,7 +29,7 @@ final class TsbsQueries {
     private final Map<String, Supplier<String>> queries = new LinkedHashMap<>();
 
     /// @param ticks how many rows each host has, from [TsbsCpuStream#FIRST_MILLIS] on
-    TsbsQueries(String table, int hosts, int ticks, Randomness randomness) {
+    public TsbsQueries(String table, int hosts, int ticks, Randomness randomness) {
         this.table = table;
         this.hosts = hosts;
         this.firstSecond = TsbsCpuStream.FIRST_MILLIS / 1_000;
@@ -141,7 +141,7 @@ final class TsbsQueries {
     }
 
     /// Returns a new query of this name.
-    String sql(String name) {
+    public String sql(String name) {
         return Objects.requireNonNull(queries.get(name)).get();
     }
 }

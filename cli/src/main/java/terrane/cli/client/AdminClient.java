@@ -2,6 +2,7 @@ package terrane.cli.client;
 
 import terrane.core.Address;
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.ProcedureId;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
@@ -184,6 +185,13 @@ public final class AdminClient implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    /// Whether the cluster's format level allows splits and merges.
+    public boolean canRepartition() throws InterruptedException {
+        return format().filter(
+                        format -> format.path("level").asInt(0) >= FormatLevel.REPARTITION.number())
+                .isPresent();
     }
 
     /// Raises the format level, and returns what [#format] does.

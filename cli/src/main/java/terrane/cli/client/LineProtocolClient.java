@@ -17,7 +17,9 @@ import terrane.core.Address;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Writes line protocol to a frontend, and never repeats a request.
 ///
@@ -63,9 +65,11 @@ public final class LineProtocolClient implements AutoCloseable {
     ///
     /// @param epoch under which the leader acknowledged the rows; 0 if the request failed or wrote
     ///   to several regions
+    /// @param leaders `region=epoch` for each region that acknowledged rows
     /// @param error empty if all rows were acknowledged
     /// @param retryDelay given if the frontend cannot take the request now, and wrote nothing
-    public record WriteReply(long epoch, String error, Optional<Duration> retryDelay) {
+    public record WriteReply(
+            long epoch, Set<String> leaders, String error, Optional<Duration> retryDelay) {
         public boolean isAcknowledged() {
             return error.isEmpty();
         }
@@ -87,17 +91,24 @@ public final class LineProtocolClient implements AutoCloseable {
         try {
             return client.execute(request, LineProtocolClient::read);
         } catch (IOException e) {
-            return new WriteReply(0, e.toString(), Optional.empty());
+            return new WriteReply(0, Set.of(), e.toString(), Optional.empty());
         }
     }
 
     private static WriteReply read(ClassicHttpResponse response) throws HttpException, IOException {
         if (response.getCode() == 204) {
-            return new WriteReply(epoch(response), "", Optional.empty());
+            var header = response.getHeader("Terrane-Epochs");
+            var epochs = header == null ? "" : header.getValue();
+            return new WriteReply(
+                    epoch(epochs),
+                    Set.copyOf(List.of(epochs.split(",", -1))),
+                    "",
+                    Optional.empty());
         }
         var entity = response.getEntity();
         var body = entity == null ? "" : EntityUtils.toString(entity);
-        return new WriteReply(0, "HTTP " + response.getCode() + " " + body, retryDelay(response));
+        return new WriteReply(
+                0, Set.of(), "HTTP " + response.getCode() + " " + body, retryDelay(response));
     }
 
     private static Optional<Duration> retryDelay(ClassicHttpResponse response)
@@ -108,9 +119,7 @@ public final class LineProtocolClient implements AutoCloseable {
     }
 
     /// Reads `region=epoch`; several regions are separated by commas.
-    private static long epoch(ClassicHttpResponse response) throws HttpException {
-        var header = response.getHeader("Terrane-Epochs");
-        var epochs = header == null ? "" : header.getValue();
+    private static long epoch(String epochs) {
         return epochs.isEmpty() || epochs.contains(",")
                 ? 0
                 : Long.parseLong(epochs.substring(epochs.indexOf('=') + 1));

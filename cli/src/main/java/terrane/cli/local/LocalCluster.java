@@ -21,7 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -287,6 +289,28 @@ public final class LocalCluster implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /// The processor time so far by role, summed over its nodes. Nodes that run in this process
+    /// cannot be told apart from each other and from their client, and count as `process`.
+    public Map<String, Duration> cpuTimes() {
+        var times = new TreeMap<String, Duration>();
+        synchronized (nodes) {
+            for (var running : nodes) {
+                if (running.node() instanceof ChildProcessNode child) {
+                    child.cpuTime()
+                            .ifPresent(time -> times.merge(running.role(), time, Duration::plus));
+                } else {
+                    ProcessHandle.current()
+                            .info()
+                            .totalCpuDuration()
+                            .ifPresent(time -> times.put("process", time));
+                }
+            }
+        }
+        broker.flatMap(running -> running.handle().info().totalCpuDuration())
+                .ifPresent(time -> times.put("broker", time));
+        return times;
     }
 
     public ClusterShape shape() {

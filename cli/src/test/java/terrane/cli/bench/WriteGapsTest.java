@@ -64,4 +64,19 @@ class WriteGapsTest {
         }
         return writer;
     }
+
+    @Test
+    void gapAtLeaderChangeLeavesOutOtherGapsAndOtherSpans() {
+        var writer = new AckTimeline();
+        for (long at : new long[] {0, 50, 57, 60, 69, 70, 100}) {
+            writer.add(at, 0, 1);
+            if (at == 0 || at == 57 || at == 69 || at == 100) {
+                writer.markLeaderChange();
+            }
+        }
+
+        assertThat(writer.longestGapAtLeaderChange(-1, 80)).isEqualTo(9);
+        assertThat(writer.longestGapAtLeaderChange(10, 60)).isEqualTo(7);
+        assertThat(writer.longestGapAtLeaderChange(69, 99)).isZero();
+    }
 }

@@ -11,6 +11,7 @@ import terrane.e2e.cluster.Cli;
 import terrane.e2e.cluster.SharedCluster;
 import terrane.e2e.cluster.TestCluster;
 
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 import java.util.List;
@@ -72,5 +73,40 @@ class RepartitionCommandsE2E {
                 .containsPattern("region_merge .*regions \\d+, \\d+ .*region \\d+");
         assertThat(cluster.sql("SELECT count(*) FROM cut")).contains("[[4]]");
         cluster.sql("DROP TABLE cut");
+    }
+
+    /// Returns the report of a benchmark.
+    private static JsonNode bench(TestCluster cluster, String line) {
+        return new ObjectMapper()
+                .readTree(
+                        run(
+                                "bench "
+                                        + line
+                                        + " --json --frontend "
+                                        + cluster.frontendHttp()
+                                        + metasrvs(cluster)));
+    }
+
+    @Test
+    void benchmarkOfSplitsCountsEveryRow(TestCluster cluster) {
+        var report = bench(cluster, "split --rounds 1 --writers 2 --rows 20 --warm-up 2s");
+
+        assertThat(report.path("rounds").asInt()).isEqualTo(1);
+        assertThat(report.at("/rows/acknowledged").asLong()).isPositive();
+        for (var kind : List.of("migration", "split", "merge")) {
+            assertThat(report.at("/longest/" + kind + "/p50").asDouble()).as(kind).isPositive();
+        }
+    }
+
+    @Test
+    void benchmarkOfPartitionsAsksBothTables(TestCluster cluster) {
+        var report =
+                bench(
+                        cluster,
+                        "partitions --regions 3 --hosts 10 --hours 1 --rows 1200 --passes 1 --runs"
+                            + " 1");
+
+        assertThat(report.at("/stored/many").asLong()).isEqualTo(3_600);
+        assertThat(report.at("/queryMillis/dashboard/ratio").asDouble()).isPositive();
     }
 }

@@ -71,7 +71,7 @@ class TutorialE2E {
         int offset = UpProcess.offset(TestCluster.emptyFolder("demo"));
 
         assertThat(terrane(line, "--port-offset", Integer.toString(offset)))
-                .contains("moving region");
+                .contains("moving region", "parents and children agree");
     }
 
     private static String terrane(String line, String... more) throws Exception {
