@@ -77,6 +77,9 @@ enum AdminEndpoint {
     boolean isChange() {
         return switch (this) {
             case REGION_MIGRATION,
+                    SPLIT,
+                    MERGE,
+                    CHANGE_WAL,
                     CANCEL,
                     SKIP,
                     DRAIN,
