@@ -4,6 +4,7 @@ import {useHistory} from "./live.js";
 import {Plot} from "./plot.js";
 import {total} from "./spark.js";
 import {useStored} from "./stored.js";
+import {tableOf} from "./model.js";
 
 // The metasrv leader has the last hour in memory. Longer times come from the stored metrics.
 const HOUR = 3_600;
@@ -23,7 +24,12 @@ const STORED = {
 };
 
 const sum = (times, series) => times.map((_, at) => series.reduce((all, points) => points?.[at] == null ? all : (all ?? 0) + points[at], null));
-const tables = cluster => cluster.tables.map(table => ({name: table, regions: cluster.regions.filter(region => region.title === table)}));
+// `ids` are of all regions that have figures, so that a table keeps those from before a split or a merge.
+function tables(cluster, ids) {
+  const byTable = Map.groupBy(ids.filter(id => /^\d+$/.test(id)), tableOf), tableIds = new Map(cluster.regions.map(region => [region.title, tableOf(region.id)]));
+  return cluster.tables.map(table => ({name: table, regions: (byTable.get(tableIds.get(table)) ?? []).map(id => ({id}))}));
+}
+
 const rowsOf = (groups, times, pointsOf) => groups.map(({name, regions}, index) => ({name, index, points: sum(times, regions.map(pointsOf))}));
 
 // Both sources give times in seconds, and lines. Those of datanodes have the colours of the header's list.
@@ -31,7 +37,7 @@ function fromMemory(cluster, history) {
   const nodes = cluster.datanodes.map(node => ({name: `datanode ${node.id}`, regions: node.regions}));
   return {
     times: history.times.map(time => time / 1e3),
-    rows: group => rowsOf(group === "table" ? tables(cluster) : nodes, history.times, region => history.series[`region ${region.id}`]),
+    rows: group => rowsOf(group === "table" ? tables(cluster, Object.keys(history.series).map(name => name.replace(/^region /, ""))) : nodes, history.times, region => history.series[`region ${region.id}`]),
     latency: name => total(history, "frontend ", ` ${name}`, Math.max),
     byDatanode: metric => nodes.map(({name}, index) => ({name, index, points: history.series[`${name} ${metric}`]})).filter(line => line.points),
   };
@@ -46,7 +52,7 @@ function fromStore(cluster, {times = [], series = {}}) {
   }).sort((a, b) => a.index - b.index);
   return {
     times, byDatanode,
-    rows: group => group === "table" ? rowsOf(tables(cluster), times, region => regions.get(String(region.id))) : byDatanode("written"),
+    rows: group => group === "table" ? rowsOf(tables(cluster, [...regions.keys()]), times, region => regions.get(String(region.id))) : byDatanode("written"),
     latency: name => series[name]?.[0]?.points ?? [],
   };
 }

@@ -2,11 +2,12 @@ import {html, useEffect, useRef, useState} from "./libraries/preact.js";
 import {bytes, clock, count, date, duration, hue, number, short} from "./format.js";
 import {order, useHistory} from "./live.js";
 import {user} from "./login.js";
-import {cause, nameOf} from "./model.js";
+import {cause, nameOf, regionOrHeir} from "./model.js";
 import {Balance, Stays} from "./balance.js";
 import {quoteName} from "./data/api.js";
 import {Heat} from "./heat.js";
 import {MoveTable, Stages} from "./moves.js";
+import {RepartitionButtons, RepartitionNote, Repartitions, kindOf, runningRepartition} from "./repartitions.js";
 import {Spark, total} from "./spark.js";
 
 // Above this, a node has clearly more to do than the others.
@@ -20,11 +21,12 @@ const TILES_MAX = 80;
 const TABLES_MAX = 14;
 
 export function Cluster({cluster}) {
-  const [chosen, choose] = useState(null), [measure, setMeasure] = useState("writes"), [ordered, setOrdered] = useState(null);
+  const [clicked, choose] = useState(null), [measure, setMeasure] = useState("writes"), [ordered, setOrdered] = useState(null);
   const history = useHistory();
-  const region = cluster.regions.find(one => one.id === chosen);
+  const region = regionOrHeir(cluster, clicked), chosen = region?.id ?? null;
   const move = (what, to) => {
-    if (what.peer === to) return;
+    // A split or a merge may have replaced it while it was dragged.
+    if (!what || what.peer === to) return;
     choose(what.id);
     start(what, to).then(setOrdered);
   };
@@ -40,10 +42,11 @@ export function Cluster({cluster}) {
           <h2>Latest moves <a href="#moves">all</a></h2>
           ${cluster.moves.length ? html`<${MoveTable} moves=${cluster.moves.slice(0, 6)}/>` : html`<p class="empty">No region has moved yet. Drag a tile to another datanode.</p>`}
         </section>
+        <${Repartitions} cluster=${cluster}/>
       </div>
       <aside class=${region ? "open" : ""}>
         ${region ? html`<${Region} cluster=${cluster} region=${region} move=${move} ordered=${ordered} close=${() => choose(null)}/>`
-          : html`<section class="hint"><h2>Regions</h2><p>Click a tile to see what it holds. Drag it to another datanode to move it: clients go on writing.</p>
+          : html`<section class="hint"><h2>Regions</h2><p>Click a tile to see what it holds, and to split or merge it. Drag it to another datanode to move it: clients go on writing.</p>
             <p>By keyboard: arrows walk over the tiles, <kbd>Space</kbd> picks one up, <kbd>↑</kbd> <kbd>↓</kbd> choose a datanode, <kbd>Enter</kbd> drops it.</p></section>`}
       </aside>
     </div>`;
@@ -97,7 +100,8 @@ function useWidth() {
 }
 
 function Lanes({cluster, measure, setMeasure, chosen, choose, move}) {
-  const [bar, width] = useWidth(), [carried, setCarried] = useState(null), {idle, weigh} = weights(cluster, measure);
+  const [bar, width] = useWidth(), [picked, setCarried] = useState(null), {idle, weigh} = weights(cluster, measure);
+  const carried = cluster.regions.some(region => region.id === picked?.id) ? picked : null;
   const sum = node => node.regions.reduce((all, region) => all + weigh(region), 0);
   const mean = cluster.datanodes.reduce((all, node) => all + sum(node), 0) / cluster.datanodes.length;
   const widest = Math.max(...cluster.datanodes.map(sum), mean * 1.15);
@@ -213,22 +217,26 @@ function Region({cluster, region, move, ordered, close}) {
   const node = cluster.datanodes.find(one => one.id === region.peer), last = cluster.moves.find(one => one.region_id === region.id && one.status === "Done" && one.to_peer_id != null);
   const targets = cluster.datanodes.filter(one => one.alive && !one.isDraining && one.id !== region.peer), mean = cluster.load / cluster.datanodes.length;
   const running = cluster.moves.find(one => one.region_id === region.id && one.status === "Running");
+  const [repartitioned, setRepartitioned] = useState(null), origin = cluster.repartitions.find(one => one.children.includes(region.id) && one.stage !== "RolledBack");
+  const repartition = runningRepartition(cluster, region), isReplaced = [...repartition?.parents ?? [], ...repartition?.children ?? []].includes(region.id);
   const facts = [
     ["leader", region.peer ? `datanode ${region.peer}` : html`<span class="warn">none; datanode ${region.claimant} takes it over</span>`],
     ["follower", region.follower && `datanode ${region.follower}`],
     ["load", `${short(region.rate)} rows/s${node?.load ? `, ${number(100 * region.rate / node.load)} % of its node` : ""}`],
     ["holds", region.holds ? html`<code>${region.holds}</code>` : "the whole table"],
     ["in files", region.bytes == null ? "nothing yet" : `${number(region.rows)} rows, ${bytes(region.bytes)}`],
-    ["why here", last ? `moved ${cause(last)} at ${clock(last.ended)} UTC${date(last.ended) === date(cluster.now) ? "" : `, ${date(last.ended)}`}` : "placed when the table was made"],
+    ["why here", last ? `moved ${cause(last)} at ${clock(last.ended)} UTC${date(last.ended) === date(cluster.now) ? "" : `, ${date(last.ended)}`}` : origin ? `made here by a ${kindOf(origin)} at ${clock(origin.began)} UTC` : "placed when it was made"],
     ["why it stays", region.peer && !running && html`<${Stays} cluster=${cluster} region=${region}/>`],
     ["id", html`<code>${region.id}</code>`],
   ];
   return html`<section class="region" style=${`--hue:${region.hue}`}><h2><span class="key">${nameOf(region)}</span><button class="close" onClick=${close} aria-label="Close">×</button></h2>
     <${Result} cluster=${cluster} region=${region} ordered=${ordered}/>
+    <${RepartitionNote} cluster=${cluster} region=${region} ordered=${repartitioned}/>
     <dl>${facts.filter(fact => fact[1]).map(([name, value]) => html`<dt key=${name}>${name}</dt><dd>${value}</dd>`)}</dl>
-    ${region.peer && !running ? html`<div class="targets"><h3>Move to</h3>${targets.map(target => html`<button key=${target.id} onClick=${() => move(region, target.id)}>datanode ${target.id}
+    ${region.peer && !running && !isReplaced ? html`<div class="targets"><h3>Move to</h3>${targets.map(target => html`<button key=${target.id} onClick=${() => move(region, target.id)}>datanode ${target.id}
       <small>${mean > 0 ? `${number(target.load / mean, 2)} × mean` : count(target.regions.length, "region")}</small></button>`)}</div>` : null}
-    <p class="more"><a href=${`#query?db=${encodeURIComponent(region.database)}&sql=${encodeURIComponent(`SELECT * FROM ${quoteName(region.table)}${region.holds ? `\nWHERE ${region.holds}` : ""}\nLIMIT 100`)}`}>Look at its rows</a></p>
+    ${region.peer && !running && !repartition ? html`<${RepartitionButtons} key=${region.id} cluster=${cluster} region=${region} setOrdered=${setRepartitioned}/>` : null}
+    <p class="more"><a href=${`#query?db=${encodeURIComponent(region.database)}&sql=${encodeURIComponent(`SELECT * FROM ${quoteName(region.table)}${region.holds && !region.hashed ? `\nWHERE ${region.holds}` : ""}\nLIMIT 100`)}`}>${region.hashed ? "Look at the rows of its table" : "Look at its rows"}</a></p>
   </section>`;
 }
 

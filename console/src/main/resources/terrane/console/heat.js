@@ -36,7 +36,7 @@ function linesOf(regions, history, chosen) {
 // After TiDB's Key Visualizer: a hot region, or load that wanders from one to the next, is seen before it hurts.
 export function Heat({cluster, history, chosen, choose}) {
   const canvas = useRef(), [at, setAt] = useState(null), points = history.times.length;
-  const lines = useMemo(() => linesOf(cluster.regions, history, chosen), [history.version, cluster.regions.length, chosen]);
+  const lines = useMemo(() => linesOf(cluster.regions, history, chosen), [history.version, cluster.regions.map(region => region.id).join(), chosen]);
   useEffect(() => {
     if (!canvas.current) return undefined;
     const draw = () => {

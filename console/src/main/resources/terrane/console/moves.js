@@ -6,10 +6,10 @@ import {MOVE_KINDS, cause, certificate, model} from "./model.js";
 const STAGES = {Opening: "opens the region", CatchingUp: "catches up with the log", HandingOver: "hands over", Reclaiming: "waits for the old lease", Completed: "done", RolledBack: "rolled back"};
 const BEFORE_HANDOVER = ["Opening", "CatchingUp"];
 
-export function Stages({move, now}) {
-  const stages = move.stages.map(stage => ({name: STAGES[stage.name] ?? stage.name, ms: Math.max(0, (stage.ended ? Date.parse(stage.ended) : move.ended ?? now ?? Date.parse(stage.began)) - Date.parse(stage.began))})).filter(stage => stage.ms > 0);
+export function Stages({move, now, names = STAGES}) {
+  const stages = move.stages.map(stage => ({name: names[stage.name] ?? stage.name, ms: Math.max(0, (stage.ended ? Date.parse(stage.ended) : move.ended ?? now ?? Date.parse(stage.began)) - Date.parse(stage.began))})).filter(stage => stage.ms > 0);
   const all = stages.reduce((sum, stage) => sum + stage.ms, 0) || 1, text = stages.map(stage => `${stage.name}: ${duration(stage.ms)}`).join("\n");
-  return html`<span class=${`stages ${move.status === "Running" ? "running" : ""}`} title=${text} role="img" aria-label=${text}>${stages.map((stage, i) => html`<i key=${i} style=${`width:${100 * stage.ms / all}%;--n:${i}`}></i>`)}</span>`;
+  return html`<span class=${`stages ${move.status === "Running" ? "running" : ""}`} title=${text} role="img" aria-label=${text}>${stages.map((stage, i) => html`<i key=${i} style=${`width:${100 * stage.ms / all}%;--n:${i * Math.min(1, 3 / (stages.length - 1))}`}></i>`)}</span>`;
 }
 
 function outcome(move) {

@@ -16,7 +16,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
         synopsisSubcommandLabel = "COMMAND",
         description =
                 "Lists and cancels migrations, splits and merges; lists failovers and schema"
-                    + " changes too.",
+                        + " changes too.",
         footer = {"", ExitCode.HELP})
 public final class ProcedureCommand {
     @Command(
@@ -62,7 +62,7 @@ public final class ProcedureCommand {
             mixinStandardHelpOptions = true,
             description = {
                 "Cancels a migration that has not begun its handover, or a split or a merge that"
-                    + " has not begun its switch. The regions go on as they were.",
+                        + " has not begun its switch. The regions keep their leaders.",
                 "%nThe exit code is 1 if it is too late."
             },
             footer = {"", ExitCode.HELP})

@@ -40,6 +40,9 @@ final class LiveDocument implements LiveFeed.Cluster {
     /// About 60 KB. `/admin/procedures` has the older ones.
     private static final int MOVES_MAX = 100;
 
+    /// `/admin/procedures` has the older ones. Those that are running are always sent.
+    private static final int REPARTITIONS_MAX = 20;
+
     /// Of one drain, the most urgent first. `/admin/drains` has all.
     private static final int WAITING_MAX = 20;
 
@@ -75,10 +78,12 @@ final class LiveDocument implements LiveFeed.Cluster {
         }
         var regions = document.putObject("regions");
         var moves = document.putObject("moves");
+        var repartitions = document.putObject("repartitions");
         store.read(catalog -> {
             catalog.tables().forEach(table -> addRegions(catalog, table.table(), regions));
             newestMoves(catalog)
                     .forEach(move -> moves.set(move.id().toString(), withoutNulls(move)));
+            addRepartitions(catalog, repartitions);
             return catalog.version();
         });
         for (var entry : regions.properties()) {
@@ -119,6 +124,7 @@ final class LiveDocument implements LiveFeed.Cluster {
     }
 
     private static void addRegions(Catalog catalog, Table table, ObjectNode regions) {
+        int place = 0;
         for (var region : catalog.regions(table.id())) {
             var node =
                     regions.putObject(region.id().toString())
@@ -129,6 +135,7 @@ final class LiveDocument implements LiveFeed.Cluster {
                 node.put(
                         "holds",
                         text(table.share(region.id()).orElseThrow(), table.schema(), false));
+                node.put("place", place++).put("hashed", table.partitions().hash().isPresent());
             }
             addLeader(node, region);
         }
@@ -194,6 +201,22 @@ final class LiveDocument implements LiveFeed.Cluster {
             }
         }
         return newest;
+    }
+
+    private static void addRepartitions(Catalog catalog, ObjectNode repartitions) {
+        for (var procedure : List.copyOf(catalog.procedures()).reversed()) {
+            if (procedure instanceof Procedure.Repartitioning repartition
+                    && (repartitions.size() < REPARTITIONS_MAX || !repartition.finished())) {
+                var node = RepartitionApi.describe(repartition);
+                node.remove("region_id");
+                var parents = node.putArray("parents");
+                repartition.ancestry().parentIds().forEach(id -> parents.add(id.toString()));
+                var children = node.putArray("children");
+                repartition.ancestry().children().forEach(id -> children.add(id.toString()));
+                removeNulls(node);
+                repartitions.set(repartition.id().toString(), node);
+            }
+        }
     }
 
     private static ObjectNode withoutNulls(ProcedureReport report) {

@@ -108,6 +108,40 @@ class ConsoleE2E {
         browser.finish(page, "cluster");
     }
 
+    @Test
+    void regionIsSplitAndMergedWithItsNeighbour(TestCluster cluster) throws Exception {
+        cluster.sql(
+                """
+                CREATE TABLE halved (host STRING PRIMARY KEY, ts TIMESTAMP(3) TIME INDEX);
+                INSERT INTO halved VALUES ('a', 1), ('b', 2), ('c', 3), ('d', 4)
+                """);
+        var admin = new Admin(cluster);
+        var page = browser.open(cluster.frontendHttp(), "cluster");
+        var parent =
+                page.locator(
+                        "[data-region='%s']".formatted(admin.route("halved").getFirst().region()));
+        var panel = page.locator("aside");
+
+        parent.click();
+        ConsoleBrowser.labelled(page, "Split halved 0").click();
+        awaitText(panel, "The split of halved 0 → 1, 2 took");
+        assertThat(parent).hasCount(0);
+        for (var child : admin.route("halved")) {
+            assertThat(page.locator("[data-region='%s']".formatted(child.region()))).isVisible();
+        }
+
+        ConsoleBrowser.labelled(page, "Merge with halved 2").click();
+        awaitText(panel, "The merge of halved 1, 2 → 3 took");
+        assertThat(page.locator("[data-repartition]").first()).containsText("both sides agree");
+        assertThat(
+                        page.locator(
+                                "[data-region='%s']"
+                                        .formatted(admin.route("halved").getFirst().region())))
+                .containsText("halved");
+        browser.finish(page, "split");
+        cluster.sql("DROP TABLE halved");
+    }
+
     /// A pin makes regions move in a cluster that has nothing to do. On a busy machine the move may
     /// be rolled back, because writers would wait for too long.
     @Test
