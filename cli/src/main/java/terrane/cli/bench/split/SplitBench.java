@@ -150,14 +150,12 @@ public final class SplitBench {
         try (var writers = newTable()) {
             start(writers);
             clock.sleep(plan.warmUp().dividedBy(2));
-            double rate = writers.measure(plan.warmUp().dividedBy(2), clock);
+            double rate;
+            do {
+                rate = writers.measure(plan.warmUp().dividedBy(2), clock);
+            } while (rate == 0 && writers.failedRequests() == 0);
             writers.stop();
             count = count.plus(writers.count(sql, TABLE));
-            if (rate == 0 && isClean()) {
-                throw TerraneException.rejected(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "no write ended in the second half of the warm-up; raise --warm-up");
-            }
             return rate;
         }
     }

@@ -67,6 +67,7 @@ public record SplitReport(
         append(text, "clients, at a change of leader", atChange);
         append(text, "clients, longest in the procedure", longest);
         text.append(line("  in a pause", quiet)).append('\n');
+        text.append("  (below full load, clients' gaps include their own wait between requests)\n");
         append(text, "as the procedures report it", reported);
         text.append(
                 String.format(
