@@ -17,7 +17,6 @@ import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.duckdb.DuckDatabase;
 import terrane.frontend.catalog.CatalogCache;
-import terrane.frontend.catalog.ClusterLevel;
 import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.catalog.MetasrvClient;
 import terrane.frontend.catalog.PooledRpcClient;
@@ -47,6 +46,7 @@ import terrane.frontend.protocol.tcp.PortLogin;
 import terrane.frontend.read.ClusterInformationSchema;
 import terrane.frontend.read.QueryService;
 import terrane.frontend.read.QueryWarmUp;
+import terrane.frontend.read.follower.FollowerRouter;
 import terrane.frontend.session.AuditLog;
 import terrane.frontend.session.ProcessManager;
 import terrane.frontend.statement.DeleteExecutor;
@@ -148,7 +148,7 @@ public final class FrontendServer implements AutoCloseable {
         var shared = new RefusedRowsExchange(refused, metasrv, () -> address(), clock);
 
         var virtual = new ClusterInformationSchema(cache, metasrv, processes, audit, shared::all);
-        var queries = queryService(rpcClient, virtual, metasrv.level());
+        var queries = queryService(rpcClient, virtual, metasrv);
         var keys = new IdempotencyKeyFactory(self);
         var writes = new WriteService(cache, ddl, inserter, keys, audit, refused, clock);
         var catalog = new StatementExecutor.Catalog(cache, ddl, metasrv);
@@ -181,13 +181,14 @@ public final class FrontendServer implements AutoCloseable {
     }
 
     private QueryService queryService(
-            RpcClient rpcClient, ClusterInformationSchema virtual, ClusterLevel level) {
+            RpcClient rpcClient, ClusterInformationSchema virtual, MetasrvClient metasrv) {
         return new QueryService(
                 database,
                 cache,
                 rpcClient,
+                new FollowerRouter(rpcClient, cache, metasrv, clock),
                 virtual,
-                level,
+                metasrv.level(),
                 config.hasDirectScan(),
                 processes,
                 clock);

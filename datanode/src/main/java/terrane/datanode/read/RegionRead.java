@@ -1,6 +1,5 @@
 package terrane.datanode.read;
 
-import terrane.core.Epoch;
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowRequest;
@@ -19,18 +18,18 @@ import java.util.Optional;
 /// have expired or belong to other regions. What follows needs to know nothing of [Retention] and
 /// of inherited files.
 public record RegionRead<R>(RegionReplica replica, RegionData.View view, R request) {
-    /// @throws terrane.core.TerraneException.NotLeader unless the replica leads under this epoch
-    public static RegionRead<ScanRequest> ofLeader(
-            RegionReplica replica, Epoch epoch, ScanRequest rows) throws InterruptedException {
-        var view = replica.read(epoch);
+    /// A view that clients may see: of a leader under its lease, or of a follower at a position.
+    public record Source(RegionReplica replica, RegionData.View view) {}
+
+    public static RegionRead<ScanRequest> of(Source source, ScanRequest rows) {
+        var replica = source.replica();
+        var view = source.view();
         return new RegionRead<>(replica, view, narrow(rows, view, oldestTime(replica, view)));
     }
 
-    /// @throws terrane.core.TerraneException.NotLeader unless the replica leads under the query's
-    ///   epoch
-    public static RegionRead<RegionRequest.DirectQuery> ofLeader(
-            RegionReplica replica, RegionRequest.DirectQuery query) throws InterruptedException {
-        return begin(replica, replica.read(query.epoch()), query);
+    public static RegionRead<RegionRequest.DirectQuery> of(
+            Source source, RegionRequest.DirectQuery query) {
+        return begin(source.replica(), source.view(), query);
     }
 
     /// For warming the caches; empty if the replica has nothing to read yet.

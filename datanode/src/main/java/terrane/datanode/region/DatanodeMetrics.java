@@ -37,6 +37,7 @@ final class DatanodeMetrics
     private final Counter writes;
     private final Counter writtenBytes;
     private final Counter scannedRows;
+    private final Counter followerReads;
     private final Counter orphans;
     private final Counter flushedFiles;
     private final Counter flushedBytes;
@@ -61,6 +62,7 @@ final class DatanodeMetrics
         writes = Counter.builder("terrane_datanode_writes").register(registry);
         writtenBytes = Counter.builder("terrane_datanode_written_bytes").register(registry);
         scannedRows = Counter.builder("terrane_datanode_scanned_rows").register(registry);
+        followerReads = Counter.builder("terrane_datanode_follower_reads").register(registry);
         orphans = Counter.builder("terrane_datanode_orphan_files_deleted").register(registry);
         flushedFiles = Counter.builder("terrane_datanode_flushed_files").register(registry);
         flushedBytes = Counter.builder("terrane_datanode_flushed_bytes").register(registry);
@@ -147,6 +149,11 @@ final class DatanodeMetrics
     @Override
     public void countScannedRows(long rows) {
         scannedRows.increment((double) rows);
+    }
+
+    @Override
+    public void countFollowerRead() {
+        followerReads.increment();
     }
 
     @Override

@@ -1,9 +1,11 @@
 package terrane.datanode.region;
 
+import terrane.core.Epoch;
 import terrane.core.ErrorCode;
 import terrane.core.Incarnation;
 import terrane.core.MemoryLimiter;
 import terrane.core.Node;
+import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.ScanRequest;
@@ -11,6 +13,7 @@ import terrane.core.time.Clock;
 import terrane.core.wal.InheritedKeys;
 import terrane.datanode.cardinality.SeriesLimiter;
 import terrane.datanode.read.AnalyzedReplies;
+import terrane.datanode.read.FollowerViews;
 import terrane.datanode.read.LimitSearch;
 import terrane.datanode.read.ReadFiles;
 import terrane.datanode.read.RegionRead;
@@ -70,6 +73,7 @@ public final class RegionRequestHandler implements RequestHandler {
     private final FileFetcher fetcher;
     private final LimitSearch limits;
     private final SeriesLimiter series;
+    private final FollowerViews followers;
     private final Load load;
     private final MemoryLimiter promqlMemory = QueryMemory.newLimiter();
     private final Clock clock;
@@ -79,6 +83,14 @@ public final class RegionRequestHandler implements RequestHandler {
         void countWrite(int bytes);
 
         void countScannedRows(long rows);
+
+        void countFollowerRead();
+    }
+
+    /// Gives a request its view of a region.
+    private interface Views {
+        RegionRead.Source of(RegionId region, Epoch epoch, Incarnation leader)
+                throws InterruptedException;
     }
 
     public RegionRequestHandler(
@@ -87,6 +99,7 @@ public final class RegionRequestHandler implements RequestHandler {
             WriteBufferManager writeBuffers,
             RegionEngine engine,
             FileCache cache,
+            FollowerViews.ManifestLoader manifests,
             Load load,
             Clock clock) {
         this.node = node;
@@ -97,6 +110,7 @@ public final class RegionRequestHandler implements RequestHandler {
         this.fetcher = new FileFetcher(cache);
         this.limits = new LimitSearch(engine, cache, fetcher);
         this.series = new SeriesLimiter(engine, fetcher, clock);
+        this.followers = new FollowerViews(regionMap, manifests, clock);
         this.load = load;
         this.clock = clock;
     }
@@ -109,6 +123,12 @@ public final class RegionRequestHandler implements RequestHandler {
             case RegionRequest.ListChanges(var region, var epoch, var since) -> {
                 var view = regionMap.get(region).read(epoch);
                 yield new RegionRequest.ChangedTimes(view.timesSince(since), view.applied());
+            }
+            case RegionRequest.GetReadPosition(var region, var epoch) ->
+                    regionMap.get(region).readPosition(epoch);
+            case RegionRequest.AwaitPositions(var positions) -> {
+                followers.await(positions);
+                yield new Reply.Ack();
             }
             case RegionRequest.AdmitSeries admit ->
                     series.admit(regionMap.get(admit.region()), admit);
@@ -156,19 +176,45 @@ public final class RegionRequestHandler implements RequestHandler {
 
     public void read(Request<?> request, ReplySink parts) throws InterruptedException {
         switch (request) {
-            case RegionRequest.Scan scan -> scan(scan, parts);
-            case RegionRequest.DirectQuery query -> answer(query, parts);
-            case RegionRequest.Query query -> query(query, parts);
+            case RegionRequest.FollowerRead(var positions, var read) ->
+                    read((Request<?>) read, ofFollowers(positions), parts);
+            case RegionRequest.FollowerTextRead(var positions, var read) ->
+                    read(read, ofFollowers(positions), parts);
+            default -> read(request, this::ofLeader, parts);
+        }
+    }
+
+    private RegionRead.Source ofLeader(RegionId region, Epoch epoch, Incarnation leader)
+            throws InterruptedException {
+        var replica = regionMap.get(region);
+        checkIncarnation(replica, leader);
+        return new RegionRead.Source(replica, replica.read(epoch));
+    }
+
+    private Views ofFollowers(RegionRequest.ReadPositions positions) {
+        return (region, _, _) -> {
+            var source = followers.view(region, positions);
+            load.countFollowerRead();
+            return source;
+        };
+    }
+
+    private void read(Request<?> request, Views views, ReplySink parts)
+            throws InterruptedException {
+        switch (request) {
+            case RegionRequest.Scan scan -> scan(scan, views, parts);
+            case RegionRequest.DirectQuery query -> answer(query, views, parts);
+            case RegionRequest.Query query -> query(query, views, parts);
             case RegionRequest.AnalyzeFetches(var analyzed) -> {
                 var replies = new AnalyzedReplies(parts, clock);
-                read(analyzed, replies);
+                read(analyzed, views, replies);
                 var fetched = replies.traffic();
                 parts.send(new RegionRequest.FetchStatistics(fetched.requests(), fetched.bytes()));
                 parts.send(replies.statistics());
             }
             case RegionRequest.Analyze(var analyzed) -> {
                 var replies = new AnalyzedReplies(parts, clock);
-                read(analyzed, replies);
+                read(analyzed, views, replies);
                 parts.send(replies.statistics());
             }
             default -> throw RequestHandler.unsupported(request);
@@ -176,11 +222,11 @@ public final class RegionRequestHandler implements RequestHandler {
     }
 
     /// @throws TerraneException.Rejected as [#query]
-    private void answer(RegionRequest.DirectQuery query, ReplySink parts)
+    private void answer(RegionRequest.DirectQuery query, Views views, ReplySink parts)
             throws InterruptedException {
-        var replica = regionMap.get(query.region());
-        checkIncarnation(replica, query.leader());
-        var read = limits.narrow(RegionRead.ofLeader(replica, query), stepBytesMax(), parts);
+        var source = views.of(query.region(), query.epoch(), query.leader());
+        var replica = source.replica();
+        var read = limits.narrow(RegionRead.of(source, query), stepBytesMax(), parts);
         try (var open = new ReadFiles(fetcher, parts)) {
             var region = sources(read, open, false);
             switch (read.request()) {
@@ -342,7 +388,8 @@ public final class RegionRequestHandler implements RequestHandler {
     /// @throws TerraneException.Rejected with code UNSUPPORTED if the statement does more than read
     ///   the relations of the request; with code TOO_LARGE if the local cache has no room for all
     ///   that the query reads. The frontend scans the regions instead, which goes step by step
-    void query(RegionRequest.Query query, ReplySink parts) throws InterruptedException {
+    private void query(RegionRequest.Query query, Views views, ReplySink parts)
+            throws InterruptedException {
         check(query);
         try (var open = new ReadFiles(fetcher, parts)) {
             var relations = new ArrayList<RegionEngine.Relation>();
@@ -350,9 +397,9 @@ public final class RegionRequestHandler implements RequestHandler {
                 var regions = new ArrayList<RegionEngine.RegionSources>();
                 var specs = new ArrayList<ScanRequest>();
                 for (var led : relation.regions()) {
-                    var replica = regionMap.get(led.region());
-                    checkIncarnation(replica, query.leader());
-                    var read = RegionRead.ofLeader(replica, led.epoch(), relation.spec());
+                    var source = views.of(led.region(), led.epoch(), query.leader());
+                    var replica = source.replica();
+                    var read = RegionRead.of(source, relation.spec());
                     var view = read.view();
                     var spec = read.request();
                     specs.add(spec);
@@ -426,11 +473,15 @@ public final class RegionRequestHandler implements RequestHandler {
         }
     }
 
-    /// Scans step by step, so that a region may be larger than the cache.
     public void scan(RegionRequest.Scan scan, ReplySink parts) throws InterruptedException {
-        var replica = regionMap.get(scan.region());
-        checkIncarnation(replica, scan.leader());
-        var read = RegionRead.ofLeader(replica, scan.epoch(), scan.spec());
+        scan(scan, this::ofLeader, parts);
+    }
+
+    /// Scans step by step, so that a region may be larger than the cache.
+    private void scan(RegionRequest.Scan scan, Views views, ReplySink parts)
+            throws InterruptedException {
+        var read = RegionRead.of(views.of(scan.region(), scan.epoch(), scan.leader()), scan.spec());
+        var replica = read.replica();
         var view = read.view();
         var spec = read.request();
         var need = ReadFiles.ofDuckDb(spec, view.schema());

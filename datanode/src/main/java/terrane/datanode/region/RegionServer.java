@@ -372,6 +372,7 @@ public final class RegionServer
                 writeBuffers,
                 engine.engine(),
                 engine.cache(),
+                followerManager::loadManifest,
                 metrics,
                 dependencies.clock());
     }

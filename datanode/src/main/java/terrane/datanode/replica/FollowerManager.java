@@ -128,6 +128,19 @@ public final class FollowerManager implements AutoCloseable {
         return new Instruction.FollowReply(found);
     }
 
+    /// Loads the latest manifest into a follower that has a version below `version`. The metasrv
+    /// tells of flushes only, and a read must also know what compactions have replaced. Leaves the
+    /// replica of a procedure alone.
+    public void loadManifest(RegionReplica follower, long version) throws InterruptedException {
+        try (var _ = regionOpener.lock(follower.region())) {
+            if (isManaged(follower)
+                    && follower.role() instanceof RegionRole.Following
+                    && follower.data().manifest().version() < version) {
+                var _ = regionOpener.loadLatestManifest(follower);
+            }
+        }
+    }
+
     /// This datanode claims a region: followers wait.
     public void pauseForClaim() {
         claimingUntilNanos = clock.nanosAfter(limits.claimDelay());

@@ -321,6 +321,19 @@ public final class RegionReplica {
         }
     }
 
+    /// How far a [#read] would see now, for a read from a follower.
+    ///
+    /// @throws TerraneException.NotLeader as [#read]
+    public RegionRequest.ReadPosition readPosition(Epoch epoch) throws InterruptedException {
+        try (var _ = state.lock()) {
+            state.awaitLeader(epoch);
+            var now = data.position();
+            state.checkLease(epoch);
+            return new RegionRequest.ReadPosition(
+                    region(), now.applied(), now.manifestVersion(), now.schemaVersion());
+        }
+    }
+
     public void recordQuery(RegionRequest.DirectQuery query, TableSchema schema) {
         recentQueries.add(query, schema.version(), clock.nanos());
     }
@@ -446,7 +459,7 @@ public final class RegionReplica {
                     throw TerraneException.unavailable(
                             ErrorCode.NOT_READY,
                             "the log has not acknowledged earlier writes yet; check Kafka:"
-                                + " region=%s",
+                                    + " region=%s",
                             region());
                 }
                 state.await(deadline);

@@ -114,6 +114,7 @@ public final class FlushFixture implements AutoCloseable {
                         writeBuffers,
                         engine,
                         cache,
+                        (_, _) -> {},
                         new NoLoad(),
                         nodes.clock);
         flusher =
@@ -315,6 +316,9 @@ public final class FlushFixture implements AutoCloseable {
     }
 
     static final class NoLoad implements RegionRequestHandler.Load {
+        @Override
+        public void countFollowerRead() {}
+
         @Override
         public void countWrite(int bytes) {}
 

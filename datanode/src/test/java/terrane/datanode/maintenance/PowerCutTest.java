@@ -300,6 +300,7 @@ class PowerCutTest {
                             buffers,
                             engine,
                             cache,
+                            (_, _) -> {},
                             new FlushFixture.NoLoad(),
                             nodes.clock);
             var columns =

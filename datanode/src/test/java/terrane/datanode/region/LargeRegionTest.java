@@ -71,7 +71,7 @@ class LargeRegionTest {
                         List.of(new RegionRequest.Relation("t", List.of(region), spec)),
                         true,
                         Duration.ofSeconds(10));
-        assertThatThrownBy(() -> fixture.requests.query(query, _ -> {}))
+        assertThatThrownBy(() -> fixture.requests.read(query, _ -> {}))
                 .isInstanceOf(TerraneException.Rejected.class)
                 .extracting(e -> ((TerraneException) e).code())
                 .isEqualTo(ErrorCode.TOO_LARGE);

@@ -119,7 +119,7 @@ class QuerySandboxTest {
                         false,
                         Duration.ofSeconds(10));
         var rows = new AtomicLong();
-        fixture.requests.query(
+        fixture.requests.read(
                 query, part -> rows.addAndGet(((RegionRequest.ScanChunk) part).rowCount()));
         return rows.get();
     }

@@ -139,6 +139,15 @@ public final class MemtableSnapshot {
         return new MemtableSnapshot(schema, some, series, rows, ascends, firstTimes, identity);
     }
 
+    /// Only the records below an offset.
+    public MemtableSnapshot below(WalOffset end) {
+        int count = batches.size();
+        while (count > 0 && !batches.get(count - 1).offset().isBelow(end)) {
+            count--;
+        }
+        return count == batches.size() ? this : part(0, count);
+    }
+
     List<Memtable.Batch> batches() {
         return batches;
     }

@@ -20,6 +20,7 @@ import terrane.core.wal.ReplayRule;
 import terrane.core.wal.UnflushedSum;
 import terrane.core.wal.WalRecord;
 import terrane.engine.manifest.IdleRange;
+import terrane.engine.manifest.Lineage;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestCodec;
 import terrane.engine.memtable.Memtable;
@@ -117,6 +118,18 @@ public final class RegionData implements AutoCloseable {
                     .map(own -> new Predicate.InShare(schema.tags().getFirst().id(), own));
         }
 
+        /// Without the unflushed records from an offset on.
+        private View below(WalOffset end) {
+            var kept = new ArrayList<MemtableSnapshot>();
+            for (var memtable : memtables) {
+                var part = memtable.below(end);
+                if (kept.isEmpty() || part.batchCount() > 0) {
+                    kept.add(part);
+                }
+            }
+            return new View(schema, files, List.copyOf(kept), deleted, end, share, hasForeignRows);
+        }
+
         /// Covers the times of all rows that were written or deleted from an offset on. It misses
         /// deleted rows that a compaction has removed, unless [DeletedTimes] still has them.
         public List<TimeRange> timesSince(WalOffset since) {
@@ -128,6 +141,9 @@ public final class RegionData implements AutoCloseable {
             return TimeRange.union(times);
         }
     }
+
+    /// How far a replica is.
+    public record Position(WalOffset applied, long manifestVersion, int schemaVersion) {}
 
     /// Opens the region as of a manifest. The caller must apply the log from `manifest.flushed()`
     /// on.
@@ -478,6 +494,78 @@ public final class RegionData implements AutoCloseable {
         } finally {
             lock.unlock();
         }
+    }
+
+    public Position position() {
+        lock.lock();
+        try {
+            return new Position(applied, manifest.version(), schema.version());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// For a follower: what the leader had at a position, or more.
+    ///
+    /// @param isExact whether the view must have nothing that a leader may not have applied yet
+    /// @throws TerraneException.Unavailable if this replica cannot show that
+    public View viewAt(Position leader, boolean isExact) {
+        lock.lock();
+        try {
+            checkCanShow(leader, isExact);
+            return isExact ? view().below(appliedByLeader(leader)) : view();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Throws as [#viewAt].
+    public void checkCanShow(Position leader, boolean isExact) {
+        lock.lock();
+        try {
+            var obstacle = obstacle(leader, isExact);
+            if (obstacle.isPresent()) {
+                throw TerraneException.unavailable(
+                        ErrorCode.NOT_READY,
+                        "the follower %s: region=%s",
+                        obstacle.get(),
+                        manifest.region());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// A leader has applied what it has flushed, also after it gave the position.
+    private WalOffset appliedByLeader(Position leader) {
+        return WalOffset.max(leader.applied(), manifest.flushed());
+    }
+
+    /// The manifest counts too: the files of an older one may have been merged and deleted.
+    private boolean hasReached(Position leader) {
+        return !applied.isBelow(leader.applied()) && manifest.version() >= leader.manifestVersion();
+    }
+
+    private Optional<String> obstacle(Position leader, boolean isExact) {
+        if (closed) {
+            return Optional.of("is closed");
+        }
+        if (!hasReached(leader)) {
+            return Optional.of("lags behind the leader");
+        }
+        if (manifest.lineage().isPending() || manifest.lineage().ending() != Lineage.Ending.NONE) {
+            return Optional.of("is of a region that splits or merges");
+        }
+        if (manifest.skipped().stream().anyMatch(each -> !each.isBelow(manifest.flushed()))) {
+            return Optional.of("may have applied a record that an operator gave up");
+        }
+        boolean isTruncated =
+                !truncated.equals(WalOffset.ZERO) && !truncated.isBelow(appliedByLeader(leader));
+        boolean isAltered =
+                schema.version() > Math.max(leader.schemaVersion(), manifest.schema().version());
+        return isExact && (isTruncated || isAltered)
+                ? Optional.of("has applied a later TRUNCATE or ALTER TABLE")
+                : Optional.empty();
     }
 
     /// Those with rows that exist, the older first. The caller holds the lock.

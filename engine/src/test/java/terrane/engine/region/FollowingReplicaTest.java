@@ -1,6 +1,7 @@
 package terrane.engine.region;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.core.wal.IdempotencyWindow;
 import terrane.core.wal.WalRecord;
+import terrane.engine.manifest.Lineage;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.RegionPaths;
 
@@ -116,7 +118,11 @@ class FollowingReplicaTest {
     }
 
     private static List<Long> offsets(RegionData replica) {
-        return replica.view().memtables().stream()
+        return offsets(replica.view());
+    }
+
+    private static List<Long> offsets(RegionData.View view) {
+        return view.memtables().stream()
                 .flatMap(memtable -> memtable.batches(TimeRange.ALL, _ -> true))
                 .flatMap(record ->
                         Collections.nCopies(record.times().length, record.offset().value())
@@ -225,6 +231,78 @@ class FollowingReplicaTest {
             leader.lead();
             var next = flushed(leader, leader.beginFlush().orElseThrow());
             assertThat(leader.catchUpWith(next)).isFalse();
+        }
+    }
+
+    private static void apply(long offset, WalRecord record, RegionData... replicas) {
+        for (var replica : replicas) {
+            replica.apply(new WalOffset(offset), record, Optional.empty());
+        }
+    }
+
+    @Test
+    void exactViewLeavesOutWhatTheLeaderHadNotApplied() {
+        try (var leader = new RegionData(first());
+                var follower = new RegionData(first())) {
+            var empty = leader.position();
+            apply(0, rows(5, 1), leader, follower);
+            apply(1, rows(6, 1), follower);
+            apply(2, rows(2, 1), follower); // a late row, which begins another part
+
+            assertThat(offsets(follower.viewAt(empty, true))).isEmpty();
+            assertThat(offsets(follower.viewAt(leader.position(), true))).containsExactly(0L);
+            assertThat(offsets(follower.viewAt(leader.position(), false)))
+                    .containsExactly(0L, 1L, 2L);
+        }
+    }
+
+    @Test
+    void followerShowsNoPositionBeyondItsLogOrItsManifest() {
+        try (var leader = new RegionData(first());
+                var follower = new RegionData(first())) {
+            apply(0, rows(1, 1), leader);
+            assertThatThrownBy(() -> follower.viewAt(leader.position(), false))
+                    .hasMessageContaining("lags");
+
+            apply(0, rows(1, 1), follower);
+            leader.endFlush(flushed(leader, leader.beginFlush().orElseThrow()));
+            assertThatThrownBy(() -> follower.viewAt(leader.position(), false))
+                    .hasMessageContaining("lags");
+
+            assertThat(follower.catchUpWith(leader.manifest())).isTrue();
+            assertThat(follower.viewAt(leader.position(), true).files()).isEqualTo(leader.files());
+        }
+    }
+
+    @Test
+    void laterTruncateOrSchemaForbidsAnExactViewUntilTheLeaderHasFlushedIt() {
+        var altered =
+                new WalRecord.Schema(
+                        new WalRecord.Header(REGION, EPOCH, 2),
+                        new TableSchema(2, SCHEMA.columns(), MergeMode.APPEND));
+        for (var later : List.of(truncate(2), altered)) {
+            try (var leader = new RegionData(first());
+                    var follower = new RegionData(first())) {
+                apply(0, rows(1, 1), leader, follower);
+                var position = leader.position();
+                apply(1, later, leader, follower);
+
+                assertThatThrownBy(() -> follower.viewAt(position, true))
+                        .hasMessageContaining("later TRUNCATE or ALTER");
+                assertThat(offsets(follower.viewAt(position, false))).isEqualTo(offsets(leader));
+
+                leader.endFlush(flushed(leader, leader.beginFlush().orElseThrow()));
+                assertThat(follower.catchUpWith(leader.manifest())).isTrue();
+                assertThat(follower.viewAt(position, true).files()).isEqualTo(leader.files());
+            }
+        }
+    }
+
+    @Test
+    void followerOfAnEndedRegionShowsNothing() {
+        try (var follower = new RegionData(first().with(Lineage.NONE.with(Lineage.Ending.ENDED)))) {
+            assertThatThrownBy(() -> follower.viewAt(follower.position(), false))
+                    .hasMessageContaining("splits or merges");
         }
     }
 }

@@ -6,6 +6,7 @@ import terrane.core.Address;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.RpcClient;
+import terrane.frontend.read.follower.RoutedStream;
 import terrane.wire.Reply;
 import terrane.wire.Request;
 import terrane.wire.message.RegionRequest.Analyze;
@@ -40,6 +41,7 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
     /// @param fetches empty if the format level is too low to ask for them
     /// @param bytes of the replies
     /// @param elapsed until the last reply had arrived
+    /// @param note who has answered, if the session prefers followers
     record AnalyzedRequest(
             Address address,
             ReadRequest request,
@@ -47,7 +49,8 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
             Optional<FetchStatistics> fetches,
             long rows,
             long bytes,
-            Duration elapsed) {}
+            Duration elapsed,
+            Optional<String> note) {}
 
     AnalyzingRpcClient(RpcClient client, boolean countsFetches, Clock clock) {
         this.countsFetches = countsFetches;
@@ -111,20 +114,25 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
                         return Optional.of(chunk);
                     }
                     case FetchStatistics fetched -> fetches = Optional.of(fetched);
-                    case ReadStatistics statistics -> {
-                        var elapsed = Duration.ofNanos(clock.nanos() - beganNanos);
-                        result =
-                                new AnalyzedRequest(
-                                        address,
-                                        request,
-                                        statistics,
-                                        fetches,
-                                        rows,
-                                        bytes,
-                                        elapsed);
-                    }
+                    case ReadStatistics statistics -> result = analyzed(statistics);
                 }
             }
+        }
+
+        private AnalyzedRequest analyzed(ReadStatistics statistics) {
+            var routed =
+                    replies instanceof RoutedStream<AnalyzeReply> stream
+                            ? Optional.of(stream)
+                            : Optional.<RoutedStream<AnalyzeReply>>empty();
+            return new AnalyzedRequest(
+                    routed.map(RoutedStream::address).orElse(address),
+                    request,
+                    statistics,
+                    fetches,
+                    rows,
+                    bytes,
+                    Duration.ofNanos(clock.nanos() - beganNanos),
+                    routed.map(RoutedStream::note));
         }
 
         /// Stays open, because the report may still come.

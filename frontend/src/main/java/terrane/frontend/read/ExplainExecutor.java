@@ -132,7 +132,8 @@ public final class ExplainExecutor {
         };
     }
 
-    private void addPieces(CutSelect select, List<List<@Nullable Object>> rows) {
+    private void addPieces(CutSelect select, List<List<@Nullable Object>> rows)
+            throws InterruptedException {
         for (var piece : select.pieces()) {
             for (int i = 0; i < piece.givens().size(); i++) {
                 rows.add(
@@ -160,7 +161,8 @@ public final class ExplainExecutor {
             Table table,
             TimeRange times,
             List<Predicate> predicates,
-            List<List<@Nullable Object>> rows) {
+            List<List<@Nullable Object>> rows)
+            throws InterruptedException {
         if (!times.equals(TimeRange.ALL)) {
             var type = table.schema().timeIndex().type();
             var from = times.from() == Long.MIN_VALUE ? "" : " from " + time(times.from(), type);
@@ -178,7 +180,8 @@ public final class ExplainExecutor {
 
     /// Adds which regions of a table are read, and which are not.
     private void addRegions(
-            Table table, List<Predicate> predicates, List<List<@Nullable Object>> rows) {
+            Table table, List<Predicate> predicates, List<List<@Nullable Object>> rows)
+            throws InterruptedException {
         int[] read = new RegionPruner(table).mayHold(predicates);
         for (var region : table.regions()) {
             var name = "%s of %s".formatted(region, table.name().table());
@@ -195,7 +198,11 @@ public final class ExplainExecutor {
                                     "datanode %s at %s"
                                             .formatted(known.node().peer(), known.address()))
                             .orElse("no leader at the moment");
-            rows.add(List.of("region", name + ": " + leader));
+            var reader =
+                    selects.describeFollower(region)
+                            .map(follower -> follower + ", or else the leader: " + leader)
+                            .orElse(leader);
+            rows.add(List.of("region", name + ": " + reader));
         }
     }
 
@@ -273,7 +280,7 @@ public final class ExplainExecutor {
                             shared.map(_ -> millis(statistics.reading())).orElse(null),
                             shared.map(_ -> millis(statistics.sending())).orElse(null),
                             shared.map(each -> millis(each.elapsed())).orElse(null),
-                            null,
+                            request.note().orElse(null),
                             shared.flatMap(AnalyzedRequest::fetches)
                                     .map(each -> each.requests())
                                     .orElse(null),

@@ -2,10 +2,13 @@ package terrane.frontend.read;
 
 import terrane.core.FormatLevel;
 import terrane.core.LeaderHint;
+import terrane.core.Node;
+import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.RowRequest.Selection;
 import terrane.core.table.Table;
+import terrane.core.table.TableRoute;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.RegionPruner;
@@ -25,12 +28,12 @@ import terrane.wire.message.RegionRequest.LedRegion;
 import terrane.wire.message.RegionRequest.Relation;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// Decides which part of a SELECT runs where. The first way that is possible is the fastest:
 ///
@@ -57,11 +60,31 @@ public final class QueryPlanner {
     private final CatalogCache cache;
     private final Clock clock;
     private final boolean hasDirectScan;
+    private final Followers followers;
+
+    /// Finds the datanode that is asked instead of a region's leader.
+    interface Followers {
+        Optional<TableRoute.Leader> of(RegionId region) throws InterruptedException;
+    }
+
+    /// Who may answer for a region. One statement in DuckDB reads only regions that agree in both,
+    /// because it goes to the leader as it is if the follower fails.
+    private record Readers(Node leader, Optional<TableRoute.Leader> follower) {}
 
     /// @param hasDirectScan whether the first three methods are possible, unless a session says
     ///   something else
     public QueryPlanner(
             SelectPlanner planner, CatalogCache cache, Clock clock, boolean hasDirectScan) {
+        this(planner, cache, clock, hasDirectScan, _ -> Optional.empty());
+    }
+
+    private QueryPlanner(
+            SelectPlanner planner,
+            CatalogCache cache,
+            Clock clock,
+            boolean hasDirectScan,
+            Followers followers) {
+        this.followers = followers;
         this.clock = clock;
         this.hasDirectScan = hasDirectScan;
         this.planner = planner;
@@ -95,6 +118,27 @@ public final class QueryPlanner {
         var plan = planner.plan(analyzed);
         var remote = onDatanodes(plan, excluded);
         return remote.isPresent() ? remote.get() : new QueryPlan.OnFrontend(plan);
+    }
+
+    /// Plans for reads that go to followers.
+    QueryPlanner with(Followers asked) {
+        return new QueryPlanner(planner, cache, clock, hasDirectScan, asked);
+    }
+
+    Optional<TableRoute.Leader> follower(RegionId region) throws InterruptedException {
+        return followers.of(region);
+    }
+
+    private Collection<List<LeaderHint>> byReaders(List<LeaderHint> regions)
+            throws InterruptedException {
+        var groups = new LinkedHashMap<Readers, List<LeaderHint>>();
+        for (var each : regions) {
+            groups.computeIfAbsent(
+                            new Readers(each.leader(), follower(each.region())),
+                            _ -> new ArrayList<>())
+                    .add(each);
+        }
+        return groups.values();
     }
 
     SelectPlanner selectPlanner() {
@@ -284,10 +328,13 @@ public final class QueryPlanner {
             }
             leaders.add(known.get());
         }
-        var datanodes = leaders.stream().flatMap(List::stream).map(LeaderHint::leader).distinct();
-        if (datanodes.count() > 1) {
+        var all = leaders.stream().flatMap(List::stream).toList();
+        if (byReaders(all).size() > 1) {
+            boolean hasOneLeader = all.stream().map(LeaderHint::leader).distinct().count() == 1;
             excluded.putIfAbsent(
-                    Method.DATANODE, "several datanodes lead the regions that it reads");
+                    Method.DATANODE,
+                    "several datanodes %s the regions that it reads"
+                            .formatted(hasOneLeader ? "follow" : "lead"));
             return distributed(select, leaders, excluded);
         }
         return excluded.containsKey(Method.DATANODE)
@@ -327,18 +374,12 @@ public final class QueryPlanner {
             return Optional.empty();
         }
         var parsed = planner.distribute(select);
+        var groups = byReaders(leaders.getFirst());
         return found(parsed, Method.DISTRIBUTED, excluded)
                 .map(query -> {
                     var part = new SelectPlan(query.datanodeSql(), select.scans(), List.of(), true);
                     var parts =
-                            leaders.getFirst().stream()
-                                    .collect(
-                                            Collectors.groupingBy(
-                                                    LeaderHint::leader,
-                                                    LinkedHashMap::new,
-                                                    Collectors.toList()))
-                                    .values()
-                                    .stream()
+                            groups.stream()
                                     .map(regions -> onDatanode(part, List.of(regions)))
                                     .toList();
                     return new QueryPlan.Distributed(select, query, parts);

@@ -11,6 +11,7 @@ import terrane.duckdb.DuckDatabase;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.ClusterLevel;
 import terrane.frontend.catalog.RpcClient;
+import terrane.frontend.read.follower.FollowerRouter;
 import terrane.frontend.session.ClientTask;
 import terrane.frontend.session.ProcessManager;
 import terrane.frontend.session.ReadableTables;
@@ -56,7 +57,7 @@ public final class QueryService {
     private final CatalogCache cache;
     private final QueryPlanner planner;
     private final SelectRunner selects;
-    private final ExplainExecutor explains;
+    private final FollowerRouter followers;
     private final ProcessManager processes;
     private final Clock clock;
 
@@ -66,6 +67,7 @@ public final class QueryService {
             DuckDatabase database,
             CatalogCache cache,
             RpcClient rpcClient,
+            FollowerRouter followers,
             InformationSchemaSource virtual,
             ClusterLevel level,
             boolean hasDirectScan,
@@ -80,7 +82,7 @@ public final class QueryService {
                         new SelectExecutor(database),
                         new SelectRunner.Sources(cache, rpcClient, virtual, level),
                         clock);
-        this.explains = selects.explainExecutor();
+        this.followers = followers;
         this.processes = processes;
         this.clock = clock;
     }
@@ -101,7 +103,18 @@ public final class QueryService {
     /// Runs a query as a process.
     public void select(Statement.Select select, Session session, RowSink sink)
             throws InterruptedException {
-        asProcess(select.sql(), session, () -> selects.run(select, session, sink));
+        asProcess(select.sql(), session, () -> read(select, session, sink));
+    }
+
+    /// Reads from the replicas that the session prefers.
+    private SelectRunner preferred(Session session) {
+        return selects.with(followers, session.readPreference());
+    }
+
+    /// Runs a query whose rows go to the client, and that is no process of its own.
+    public void read(Statement.Select select, Session session, RowSink sink)
+            throws InterruptedException {
+        preferred(session).run(select, session, sink);
     }
 
     /// Runs one query, and keeps its whole result in memory.
@@ -115,7 +128,8 @@ public final class QueryService {
         return rows.result();
     }
 
-    /// Runs a query that is a part of a statement or a job, and no process of its own.
+    /// Runs a query that is a part of a statement or a job, and no process of its own. It reads
+    /// from leaders, whatever the session prefers, because a write may depend on its rows.
     public void run(Statement.Select select, Session session, RowSink sink)
             throws InterruptedException {
         selects.run(select, session, sink);
@@ -126,8 +140,19 @@ public final class QueryService {
     /// @param text for the list of processes
     public void queryMetrics(String text, Session session, MetricQuery query)
             throws InterruptedException {
-        try (var memory = selects.newPromqlMemory()) {
-            asProcess(text, session, () -> query.run(selects.metrics(session), memory));
+        queryMetrics(preferred(session), text, session, query);
+    }
+
+    /// As [#queryMetrics], for series on which a write depends.
+    public void queryMetricsOfLeaders(String text, Session session, MetricQuery query)
+            throws InterruptedException {
+        queryMetrics(selects, text, session, query);
+    }
+
+    private void queryMetrics(SelectRunner runner, String text, Session session, MetricQuery query)
+            throws InterruptedException {
+        try (var memory = runner.newPromqlMemory()) {
+            asProcess(text, session, () -> query.run(runner.metrics(session), memory));
         }
     }
 
@@ -136,7 +161,7 @@ public final class QueryService {
         asProcess(
                 "EXPLAIN " + explain.select().sql(),
                 session,
-                () -> pass(explains.run(explain, session), sink));
+                () -> pass(preferred(session).explainExecutor().run(explain, session), sink));
     }
 
     public void explain(Statement.ExplainTql explain, Session session, RowSink sink)
@@ -146,7 +171,8 @@ public final class QueryService {
                 session,
                 (_, memory) ->
                         pass(
-                                new TqlExecutor(selects, session, memory).explain(explain, clock),
+                                new TqlExecutor(preferred(session), session, memory)
+                                        .explain(explain, clock),
                                 sink));
     }
 

@@ -19,7 +19,9 @@ import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.ClusterLevel;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.read.QueryPlan.Method;
+import terrane.frontend.read.follower.FollowerRouter;
 import terrane.frontend.read.pushdown.RegionPieces;
+import terrane.frontend.session.ReadPreference;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.execute.SelectExecutor;
@@ -40,6 +42,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /// Runs queries. If a region's leader is lost in the middle, the query starts again: it has changed
@@ -71,9 +74,19 @@ final class SelectRunner {
     private final AggregateExecutor aggregates;
     private final RowExecutor rows;
     private final RemoteQueryExecutor remote;
-    private final MemoryLimiter promqlMemory = QueryMemory.newLimiter();
+    private final MemoryLimiter promqlMemory;
 
     SelectRunner(QueryPlanner planner, SelectExecutor executor, Sources sources, Clock clock) {
+        this(planner, executor, sources, clock, QueryMemory.newLimiter());
+    }
+
+    private SelectRunner(
+            QueryPlanner planner,
+            SelectExecutor executor,
+            Sources sources,
+            Clock clock,
+            MemoryLimiter promqlMemory) {
+        this.promqlMemory = promqlMemory;
         this.planner = planner;
         this.executor = executor;
         this.sources = sources;
@@ -85,8 +98,29 @@ final class SelectRunner {
 
     /// Runs queries as this does, but sends their requests through another client.
     SelectRunner with(RpcClient rpcClient) {
+        return with(planner, rpcClient);
+    }
+
+    /// Runs queries as this does, but on the replicas that a session prefers.
+    SelectRunner with(FollowerRouter router, ReadPreference preference) {
+        return preference.mode() == ReadPreference.Mode.LEADER
+                ? this
+                : with(
+                        planner.with(region -> router.follower(region, preference)),
+                        router.client(preference));
+    }
+
+    private SelectRunner with(QueryPlanner otherPlanner, RpcClient rpcClient) {
         var others = new Sources(sources.cache(), rpcClient, sources.virtual(), sources.level());
-        return new SelectRunner(planner, executor, others, clock);
+        return new SelectRunner(otherPlanner, executor, others, clock, promqlMemory);
+    }
+
+    /// For EXPLAIN: the follower that is asked instead of a region's leader.
+    Optional<String> describeFollower(RegionId region) throws InterruptedException {
+        return planner.follower(region)
+                .map(follower ->
+                        "follower on datanode %s at %s"
+                                .formatted(follower.node().peer(), follower.address()));
     }
 
     ExplainExecutor explainExecutor() {
@@ -291,7 +325,7 @@ final class SelectRunner {
                                 TerraneException.rejected(
                                         ErrorCode.REGION_NOT_FOUND,
                                         "the region was split or merged, or its table was dropped:"
-                                            + " region=%s",
+                                                + " region=%s",
                                         region));
         var lost = sources.cache().lostLog(region);
         if (known.leader().isEmpty() && lost.isPresent()) {

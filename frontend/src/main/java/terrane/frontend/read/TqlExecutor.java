@@ -172,10 +172,7 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
                                 all.addAll(series);
                                 lines.add(
                                         List.of(
-                                                "region %s of %s"
-                                                        .formatted(
-                                                                read.region(),
-                                                                read.table().table()),
+                                                describe(read),
                                                 task.describe()
                                                         + " of "
                                                         + matchers
@@ -193,6 +190,11 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
                                 + figures(
                                         statement, result.series().size(), clock.nanos() - began)));
         return QueryResult.ofStrings(List.of("plan_type", "plan"), lines);
+    }
+
+    private String describe(RegionMetricStore.RegionRead read) throws InterruptedException {
+        return "region %s of %s".formatted(read.region(), read.table().table())
+                + selects.describeFollower(read.region()).map(text -> ", " + text).orElse("");
     }
 
     private static String figures(Statement.ExplainTql statement, int series, long nanos) {

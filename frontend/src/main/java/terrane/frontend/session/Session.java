@@ -18,6 +18,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// What holds for the statements of one client: who it is, and what it has set. A protocol with
@@ -26,12 +27,16 @@ public final class Session {
     /// Longer than any query runs; a time limit of zero means this.
     private static final Duration UNLIMITED = Duration.ofDays(365);
 
+    private static final String PREFERENCE_HEADER = "x-greptime-read-preference";
+    private static final String STALENESS_HEADER = "x-greptime-max-staleness";
+
     private final Client client;
     private String schema;
     private ZoneId timeZone = ZoneOffset.UTC;
     private Duration timeout;
     private Optional<Boolean> directScan = Optional.empty();
     private boolean hasDatanodeQuery = true;
+    private ReadPreference readPreference = ReadPreference.LEADER;
     private final SessionVariables variables = new SessionVariables();
     private final PreparedStatements prepared = new PreparedStatements();
 
@@ -102,6 +107,29 @@ public final class Session {
         return hasDatanodeQuery;
     }
 
+    public ReadPreference readPreference() {
+        return readPreference;
+    }
+
+    public void setReadPreference(ReadPreference preference) {
+        readPreference = preference;
+        variables.set(SessionVariables.READ_PREFERENCE, Optional.of(preference.mode().label()));
+        variables.set(
+                SessionVariables.MAX_STALENESS,
+                Optional.of(Long.toString(preference.maxStaleness().toMillis())));
+    }
+
+    /// Takes the read preference from the headers of a request.
+    public void readPreferenceFrom(Function<String, Optional<String>> headers) {
+        headers.apply(PREFERENCE_HEADER)
+                .map(text -> readPreference.withMode(PREFERENCE_HEADER, text))
+                .ifPresent(this::setReadPreference);
+        headers.apply(STALENESS_HEADER)
+                .map(text -> parseTimeout(STALENESS_HEADER, text))
+                .map(staleness -> readPreference.withMaxStaleness(STALENESS_HEADER, staleness))
+                .ifPresent(this::setReadPreference);
+    }
+
     /// What queries and SHOW read of this session.
     public SessionVariables variables() {
         boolean canWrite = client.allows(Privilege.WRITE, new AccessScope.Everything());
@@ -167,6 +195,22 @@ public final class Session {
             }
             case "direct_scan" -> directScan = Optional.of(bool(statement));
             case "datanode_query" -> hasDatanodeQuery = bool(statement);
+            case SessionVariables.READ_PREFERENCE -> {
+                var text =
+                        switch (statement.value()) {
+                            case SqlValue.Default _ -> ReadPreference.Mode.LEADER.label();
+                            case SqlValue.Text(String name) -> name;
+                            case SqlValue other -> other.text();
+                        };
+                setReadPreference(readPreference.withMode(statement.name(), text));
+            }
+            case SessionVariables.MAX_STALENESS -> {
+                var staleness =
+                        statement.value() instanceof SqlValue.Default
+                                ? Duration.ZERO
+                                : duration(statement);
+                setReadPreference(readPreference.withMaxStaleness(statement.name(), staleness));
+            }
             default -> keep(statement);
         }
     }
@@ -178,7 +222,7 @@ public final class Session {
                     ErrorCode.UNSUPPORTED,
                     "there is no setting %s; there are: time_zone, query_timeout,"
                             + " max_execution_time, statement_timeout, direct_scan,"
-                            + " datanode_query",
+                            + " datanode_query, read_preference, max_staleness",
                     TerraneException.quoted(statement.name()));
         }
         variables.set(

@@ -114,7 +114,7 @@ final class CopyToExecutor {
                         session.timeout(),
                         clock)) {
             for (var export : exports) {
-                rowCount += exporter.write(sink -> queries.run(export.query(), session, sink));
+                rowCount += exporter.write(sink -> queries.read(export.query(), session, sink));
                 storage.upload(export.path(), exporter.file());
             }
             return rowCount;

@@ -5,6 +5,7 @@ import static terrane.sim.cluster.FaultKind.REPARTITION;
 
 import terrane.sim.cluster.FaultKind;
 import terrane.sim.cluster.SimCluster.Shape;
+import terrane.sim.cluster.SimulationRun;
 import terrane.sim.cluster.SimulationRun.Scenario;
 import terrane.sim.world.SimRandom;
 
@@ -206,7 +207,27 @@ public final class Scenarios {
                 usual.name() + REPARTITIONING, kinds, usual.faults(), usual.shape().cleaningSoon());
     }
 
+    /// Returns the scenario of a seed, in which clients also read from followers. Under every other
+    /// seed, regions split and merge.
+    public static Scenario readingFollowers(long seed) {
+        var reading = readingFollowers(of(seed));
+        return seed % 2 == 0 ? reading : repartitioning(reading);
+    }
+
+    /// Files are deleted soon, so that a follower with an old manifest would miss them.
+    private static Scenario readingFollowers(Scenario usual) {
+        return new Scenario(
+                usual.name() + SimulationRun.READING_FOLLOWERS,
+                usual.kinds(),
+                usual.faults(),
+                Shape.FOLLOWED.cleaningSoon());
+    }
+
     public static Scenario named(String name, long seed) {
+        if (name.endsWith(SimulationRun.READING_FOLLOWERS)) {
+            int usual = name.length() - SimulationRun.READING_FOLLOWERS.length();
+            return readingFollowers(named(name.substring(0, usual), seed));
+        }
         if (name.endsWith(REPARTITIONING)) {
             return repartitioning(
                     named(name.substring(0, name.length() - REPARTITIONING.length()), seed));

@@ -33,7 +33,8 @@ public final class MessageCodec {
                             CatalogPageCodec.all(),
                             RefusedRowsCodec.all(),
                             SeriesLimitCodec.all(),
-                            RepartitionMessageCodec.all())
+                            RepartitionMessageCodec.all(),
+                            FollowerReadCodec.all())
                     .<MessageType<?>>flatMap(types -> types)
                     .toList();
     private static final MessageType<?>[] BY_TAG = new MessageType<?>[256];

@@ -75,7 +75,10 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
     record AdmittedSeries(byte[] refusals, SeriesCount count) implements Reply {}
 
     /// Asks for rows, or for what is computed from them.
-    sealed interface ReadRequest extends RegionRequest<ScanChunk> {}
+    sealed interface ReadRequest extends RegionRequest<ScanChunk>, ChunkRequest {}
+
+    /// A read whose replies are [AnalyzeReply]s.
+    sealed interface ChunkRequest {}
 
     /// A query that a datanode answers with its own scan, without DuckDB.
     sealed interface DirectQuery {
@@ -148,7 +151,7 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
 
     /// Reads as the request says, and reports what that took. The leader replies with the
     /// [ScanChunk]s of the request, and then one [ReadStatistics].
-    record Analyze(ReadRequest request) implements RegionRequest<AnalyzeReply> {
+    record Analyze(ReadRequest request) implements RegionRequest<AnalyzeReply>, ChunkRequest {
         @Override
         public RegionId region() {
             return request.region();
@@ -156,7 +159,49 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
     }
 
     /// As [Analyze], with a [FetchStatistics] before the last reply. From format level 6 on.
-    record AnalyzeFetches(ReadRequest request) implements RegionRequest<AnalyzeReply> {
+    record AnalyzeFetches(ReadRequest request)
+            implements RegionRequest<AnalyzeReply>, ChunkRequest {
+        @Override
+        public RegionId region() {
+            return request.region();
+        }
+    }
+
+    /// Asks the leader what a read would see now. It replies if its lease is still valid
+    /// afterwards. From format level 7 on, like the requests to followers.
+    record GetReadPosition(RegionId region, Epoch epoch) implements RegionRequest<ReadPosition> {}
+
+    /// @param applied a read sees the region's records below this offset
+    record ReadPosition(RegionId region, WalOffset applied, long manifestVersion, int schemaVersion)
+            implements Reply {}
+
+    /// What a follower must have for a read.
+    ///
+    /// @param regions one for each region that is read
+    /// @param isExact whether the follower leaves out later records, so that the read is
+    ///   linearizable
+    record ReadPositions(List<ReadPosition> regions, boolean isExact) {}
+
+    /// Has a follower wait a moment until it can read at the positions. It refuses if it cannot.
+    record AwaitPositions(ReadPositions positions) implements RegionRequest<Reply.Ack> {
+        @Override
+        public RegionId region() {
+            return positions.regions().getFirst().region();
+        }
+    }
+
+    /// Has a follower answer a request that was made for the leader. It does not wait.
+    record FollowerRead(ReadPositions positions, ChunkRequest request)
+            implements RegionRequest<AnalyzeReply> {
+        @Override
+        public RegionId region() {
+            return positions.regions().getFirst().region();
+        }
+    }
+
+    /// As [FollowerRead], for text.
+    record FollowerTextRead(ReadPositions positions, SelectText request)
+            implements RegionRequest<TextChunk> {
         @Override
         public RegionId region() {
             return request.region();

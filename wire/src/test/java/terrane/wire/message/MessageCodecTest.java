@@ -37,7 +37,8 @@ class MessageCodecTest {
                     "messages-catalog-pages.golden",
                     "messages-pieces.golden",
                     "messages-refused-rows.golden",
-                    "messages-repartition.golden");
+                    "messages-repartition.golden",
+                    "messages-follower-reads.golden");
 
     /// The golden file's labels of messages whose classes have other names now. Names are not sent.
     private static final Map<Class<?>, String> LABELS =

@@ -84,6 +84,7 @@ record GrpcCall(Metadata headers, InetSocketAddress peer) {
                         context.executor().database(schema),
                         timeout.orElse(context.timeout()));
         header("x-greptime-timezone").ifPresent(session::setTimeZone);
+        session.readPreferenceFrom(this::header);
         return session;
     }
 

@@ -115,8 +115,13 @@ public final class ApiCall {
         var timeout =
                 header("x-greptime-timeout")
                         .map(text -> Session.parseTimeout("x-greptime-timeout", text));
-        return new Session(
-                client, database.replaceFirst("^greptime-", ""), timeout.orElse(limits.timeout()));
+        var session =
+                new Session(
+                        client,
+                        database.replaceFirst("^greptime-", ""),
+                        timeout.orElse(limits.timeout()));
+        session.readPreferenceFrom(this::header);
+        return session;
     }
 
     public Optional<String> header(String name) {

@@ -180,6 +180,7 @@ final class SqlRequest {
                                 .map(text -> Session.parseTimeout("x-greptime-timeout", text))
                                 .orElse(timeout));
         header("x-greptime-timezone").ifPresent(session::setTimeZone);
+        session.readPreferenceFrom(this::header);
         return session;
     }
 }

@@ -2,6 +2,7 @@ package terrane.frontend.protocol.postgres;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.frontend.session.ReadPreference;
 import terrane.frontend.session.Session;
 import terrane.query.sql.dialect.SessionVariables;
 import terrane.query.sql.parse.Statement.SetVariable;
@@ -77,6 +78,7 @@ final class SessionCommands {
     private Map<String, String> defaults;
     private String firstSchema;
     private Duration firstTimeout;
+    private ReadPreference firstPreference = ReadPreference.LEADER;
     private Transaction transaction = Transaction.NONE;
 
     SessionCommands(Session session, String version, String user) {
@@ -107,6 +109,7 @@ final class SessionCommands {
         defaults = variables.postgreSql();
         firstSchema = session.schema();
         firstTimeout = session.timeout();
+        firstPreference = session.readPreference();
         return warnings;
     }
 
@@ -126,7 +129,8 @@ final class SessionCommands {
             }
             return Optional.empty();
         } catch (TerraneException.Rejected e) {
-            if (SessionVariables.SWITCHES.contains(name.toLowerCase(Locale.ROOT))) {
+            if (SessionVariables.SWITCHES.contains(name.toLowerCase(Locale.ROOT))
+                    || isOfReads(name)) {
                 throw e;
             }
             return Optional.of(e.text());
@@ -134,6 +138,7 @@ final class SessionCommands {
     }
 
     private void resetAll() {
+        session.setReadPreference(firstPreference);
         defaults.forEach(this::set);
         session.use(firstSchema);
         resetTimeout();
@@ -265,6 +270,10 @@ final class SessionCommands {
     /// @return false if it is none of those that concern only a connection
     /// @throws TerraneException.Rejected if it cannot have this value
     boolean set(String name, String given) {
+        if (isOfReads(name)) {
+            setReads(name.toLowerCase(Locale.ROOT), given);
+            return true;
+        }
         if (!SessionVariables.isPostgreSql(name) || name.equalsIgnoreCase("statement_timeout")) {
             return false;
         }
@@ -285,6 +294,25 @@ final class SessionCommands {
         }
         variables.set(name, Optional.of(value));
         return true;
+    }
+
+    private static boolean isOfReads(String name) {
+        return name.equalsIgnoreCase(SessionVariables.READ_PREFERENCE)
+                || name.equalsIgnoreCase(SessionVariables.MAX_STALENESS);
+    }
+
+    private void setReads(String name, String given) {
+        var first =
+                name.equals(SessionVariables.READ_PREFERENCE)
+                        ? firstPreference.mode().label()
+                        : Long.toString(firstPreference.maxStaleness().toMillis());
+        var value = given.equalsIgnoreCase("DEFAULT") ? first : given;
+        session.set(
+                new SetVariable(
+                        name,
+                        value.matches("[0-9]{1,18}")
+                                ? new SqlValue.Whole(new BigInteger(value))
+                                : new SqlValue.Text(value)));
     }
 
     /// The name as PostgreSQL writes it.

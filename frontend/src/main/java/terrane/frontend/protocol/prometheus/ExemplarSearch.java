@@ -91,10 +91,9 @@ final class ExemplarSearch {
         var client = session.client();
         var unrestricted =
                 new Session.Client(client.login(), client.connection(), () -> Access.OPEN);
-        queries.run(
-                new Statement.Select(sql(names, matchers, millis), database),
-                new Session(unrestricted, database, session.timeout()),
-                rows);
+        var reading = new Session(unrestricted, database, session.timeout());
+        reading.setReadPreference(session.readPreference());
+        queries.read(new Statement.Select(sql(names, matchers, millis), database), reading, rows);
         rows.bySeries.forEach((series, exemplars) -> {
             exemplars.sort(Comparator.comparingLong(Found::nanos));
             found.put(series, exemplars);

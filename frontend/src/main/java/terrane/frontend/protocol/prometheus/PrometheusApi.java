@@ -149,13 +149,14 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
 
     static Session session(ApiCall call) {
         var session = call.session();
-        return call.parameter("timeout")
-                .map(text ->
-                        new Session(
-                                session.client(),
-                                session.schema(),
-                                Duration.ofMillis(PromValues.duration(text))))
-                .orElse(session);
+        var timeout = call.parameter("timeout").map(PromValues::duration);
+        if (timeout.isEmpty()) {
+            return session;
+        }
+        var limited =
+                new Session(session.client(), session.schema(), Duration.ofMillis(timeout.get()));
+        limited.setReadPreference(session.readPreference());
+        return limited;
     }
 
     private void query(ApiCall call, boolean isRange) throws InterruptedException {

@@ -80,7 +80,7 @@ public final class SeriesDeleter {
         selectors.forEach(selector -> metrics.put(selector, metrics(selector, session)));
         var changed = new LinkedHashSet<TableName>();
         try {
-            queries.queryMetrics(
+            queries.queryMetricsOfLeaders(
                     text,
                     session,
                     (store, memory) -> {

@@ -39,6 +39,16 @@ public final class SessionVariables {
     /// Terrane's own variables, which are `on` or `off`.
     public static final List<String> SWITCHES = List.of(NATIVE_NAMES, NATIVE_TYPES, ZONED_TIMES);
 
+    /// Which replicas answer queries.
+    public static final String READ_PREFERENCE = "read_preference";
+
+    /// For how many milliseconds a write may be missing from a follower's answer.
+    public static final String MAX_STALENESS = "max_staleness";
+
+    /// Variables of every protocol that the lists of MySQL's and PostgreSQL's leave out.
+    private static final SortedMap<String, String> UNLISTED =
+            read(READ_PREFERENCE + " leader\n" + MAX_STALENESS + " 0");
+
     /// A row of `pg_cursors`.
     public record OpenCursor(String name, String query, boolean isHeld, boolean isBinary) {}
 
@@ -151,7 +161,7 @@ public final class SessionVariables {
     }
 
     public static boolean isPostgreSql(String name) {
-        return POSTGRESQL.containsKey(name);
+        return POSTGRESQL.containsKey(name) || UNLISTED.containsKey(name);
     }
 
     /// @param value empty for the default
@@ -211,7 +221,9 @@ public final class SessionVariables {
     }
 
     private Optional<String> value(String name, @Nullable String initial) {
-        return Optional.ofNullable(initial).map(value -> given.getOrDefault(name, value));
+        return Optional.ofNullable(initial)
+                .or(() -> Optional.ofNullable(UNLISTED.get(name)))
+                .map(value -> given.getOrDefault(name, value));
     }
 
     /// All of MySQL's.

@@ -12,6 +12,8 @@ import terrane.frontend.catalog.MetasrvClient;
 import terrane.frontend.catalog.PooledRpcClient;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.read.DistributedTableSource;
+import terrane.frontend.read.follower.FollowerRouter;
+import terrane.frontend.session.ReadPreference;
 import terrane.frontend.write.Inserter;
 import terrane.frontend.write.WriteGapReporter;
 import terrane.frontend.write.WriteLimits;
@@ -26,6 +28,7 @@ import terrane.wire.rpc.ReplyStream;
 import terrane.wire.rpc.RequestHandler;
 
 import java.time.Duration;
+import java.util.function.Function;
 
 /// A machine with a frontend, without its HTTP server.
 public final class FrontendHost extends SimHost {
@@ -42,7 +45,7 @@ public final class FrontendHost extends SimHost {
             MetasrvClient metasrv,
             DdlClient changer,
             Inserter writer,
-            DistributedTableSource reader) {}
+            Function<ReadPreference, DistributedTableSource> readers) {}
 
     FrontendHost(SimEnvironment environment, String name, long number) {
         super(environment.world(), name, number);
@@ -66,6 +69,7 @@ public final class FrontendHost extends SimHost {
                 new ObservedCalls(new PooledRpcClient(connections), environment.invariantChecker());
         var metasrv = new MetasrvClient(environment.metasrvs(), calls, clock);
         var cache = new CatalogCache(metasrv, clock);
+        var followers = new FollowerRouter(calls, cache, metasrv, clock);
         var limits = WriteLimits.DEFAULT;
         var meters = new WriteMeters(new SimpleMeterRegistry());
         parts =
@@ -83,7 +87,9 @@ public final class FrontendHost extends SimHost {
                                         "requests to this frontend", limits.heldBytesMax()),
                                 meters,
                                 new WriteGapReporter(metasrv, meters)),
-                        new DistributedTableSource(cache, calls, clock, QUERY_TIMEOUT));
+                        preference ->
+                                new DistributedTableSource(
+                                        cache, followers.client(preference), clock, QUERY_TIMEOUT));
     }
 
     @Override
@@ -112,6 +118,9 @@ public final class FrontendHost extends SimHost {
         @Override
         public <R extends Reply> ReplyStream<R> stream(
                 Address to, Request<R> request, Duration atMost) throws InterruptedException {
+            if (request instanceof RegionRequest.FollowerRead) {
+                invariantChecker.countFollowerRead();
+            }
             return calls.stream(to, request, atMost);
         }
     }

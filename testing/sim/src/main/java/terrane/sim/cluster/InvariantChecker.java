@@ -47,6 +47,7 @@ public final class InvariantChecker implements SimBroker.LogObserver {
 
     private @Nullable ManifestChecker manifests;
     private long acknowledged;
+    private long followerReads;
     private boolean isMarked;
 
     public InvariantChecker(World world) {
@@ -370,5 +371,14 @@ public final class InvariantChecker implements SimBroker.LogObserver {
                 to.required.add(offset);
             }
         }
+    }
+
+    void countFollowerRead() {
+        followerReads++;
+    }
+
+    /// How many reads were sent to a follower that had said that it can answer.
+    long followerReads() {
+        return followerReads;
     }
 }

@@ -4,6 +4,7 @@ import terrane.core.Incarnation;
 import terrane.core.TerraneException;
 import terrane.core.partition.PartitionRule;
 import terrane.core.rows.RowBatch;
+import terrane.frontend.session.ReadPreference;
 import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.frontend.write.TableRows;
 import terrane.sim.cluster.FrontendClient.Reply;
@@ -30,6 +31,9 @@ final class SimClient {
     /// After this time without a definite reply, the outcome of a write is recorded as unknown.
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(60);
 
+    /// Above the ids of all clients.
+    private static final int STALE_SESSIONS = 1_000;
+
     private final int id;
     private final SimCluster cluster;
     private final FrontendClient frontends;
@@ -37,6 +41,7 @@ final class SimClient {
     private final IdempotencyKeyFactory keys;
     private long written;
     private long attempts;
+    private int staleReads;
 
     SimClient(int id, SimCluster cluster, FrontendClient frontends, History history) {
         this.id = id;
@@ -164,10 +169,20 @@ final class SimClient {
     ///
     /// @return whether the read succeeded
     boolean read(String table) throws InterruptedException {
-        long began = now();
-        var reply = frontends.call(frontend(), parts -> rows(parts, table), ATTEMPT_TIMEOUT);
+        return read(table, ReadPreference.LEADER);
+    }
+
+    /// A stale read counts as one that began so much earlier, and as a session of its own: it may
+    /// go back in time.
+    boolean read(String table, ReadPreference preference) throws InterruptedException {
+        long began = now() - preference.maxStaleness().toNanos();
+        var reply =
+                frontends.call(
+                        frontend(), parts -> rows(parts, table, preference), ATTEMPT_TIMEOUT);
         if (reply instanceof Reply.Succeeded<List<Row>>(var rows)) {
-            history.add(new Read(id, new Span(began, now()), Scope.everything(table), rows));
+            int session =
+                    preference.maxStaleness().isZero() ? id : id + STALE_SESSIONS * ++staleReads;
+            history.add(new Read(session, new Span(began, now()), Scope.everything(table), rows));
             return true;
         }
         attempts++;
@@ -175,11 +190,11 @@ final class SimClient {
         return false;
     }
 
-    private static List<Row> rows(FrontendHost.Parts parts, String table)
+    private static List<Row> rows(FrontendHost.Parts parts, String table, ReadPreference preference)
             throws InterruptedException {
         var existing = parts.changer().existing(TestTables.name(table));
         var rows = new ArrayList<Row>();
-        try (var chunks = parts.reader().scan(existing, TestTables.scanAll())) {
+        try (var chunks = parts.readers().apply(preference).scan(existing, TestTables.scanAll())) {
             for (var chunk = chunks.next(); chunk.isPresent(); chunk = chunks.next()) {
                 PlainEngine.decode(chunk.get().arrow())
                         .forEach(values -> rows.add(TestTables.parsed(table, values)));

@@ -25,6 +25,9 @@ public final class SimulationRun {
     /// The name of the scenario in which small writes share records.
     public static final String COALESCING = "coalescing";
 
+    /// In the names of the scenarios in which clients read from followers.
+    public static final String READING_FOLLOWERS = "-reading-followers";
+
     private static final int LATE_LEVEL_EVERY = 5;
     private static final Duration LATE_LEVEL_DELAY = Duration.ofSeconds(4);
 
@@ -150,6 +153,10 @@ public final class SimulationRun {
         if (scenario.name().equals(COALESCING) && !work.hasSharedRecord()) {
             problems.add("no writes shared a record");
         }
+        if (scenario.name().contains(READING_FOLLOWERS)
+                && cluster.invariantChecker().followerReads() == 0) {
+            problems.add("no read went to a follower");
+        }
         if (scenario.shape().isAging()) {
             ages.awaitLogReleased().ifPresent(problems::add);
         }
@@ -165,6 +172,9 @@ public final class SimulationRun {
 
     private Workload workload(SimCluster cluster) {
         var work = new Workload(cluster);
+        if (scenario.name().contains(READING_FOLLOWERS)) {
+            work.readFollowers();
+        }
         if (scenario.kinds().contains(FaultKind.RECREATE_TABLE)) {
             work.remake();
         }

@@ -11,6 +11,7 @@ import terrane.core.table.MergeMode;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.engine.storage.StorageMark;
+import terrane.frontend.session.ReadPreference;
 import terrane.sim.history.CheckResult;
 import terrane.sim.history.History;
 import terrane.sim.history.HistoryChecker;
@@ -43,6 +44,12 @@ public final class Workload {
     private static final int FIRST_SHARING_WRITER = 30;
     private static final int SHARING_WRITERS = 2;
     private static final int KEYLESS_WRITER = 18;
+    private static final int FOLLOWER_READER = 40;
+    private static final int STALE_READER = 41;
+    private static final ReadPreference LINEARIZABLE =
+            new ReadPreference(ReadPreference.Mode.FOLLOWER, Duration.ZERO);
+    private static final ReadPreference STALE =
+            new ReadPreference(ReadPreference.Mode.FOLLOWER, Duration.ofSeconds(1));
 
     /// For so long these write one series: about two rows each.
     private static final Duration SHARED_SERIES_INTERVAL = Duration.ofMillis(300);
@@ -80,6 +87,7 @@ public final class Workload {
     private boolean hasSmallWriters;
     private boolean restsTables;
     private boolean sharesSeries;
+    private boolean readsFollowers;
     private Optional<String> withoutRule = Optional.empty();
     private long tablesRemade;
     private long remadeSeen;
@@ -160,6 +168,18 @@ public final class Workload {
         client.writeWithoutKey(TestTables.LOG, rows);
     }
 
+    /// Adds clients that read from followers. Call this before [#start].
+    void readFollowers() {
+        readsFollowers = true;
+    }
+
+    /// The leader must not show less than the follower has just shown.
+    private void readFollowerThenLeader(SimClient client, int number) throws InterruptedException {
+        var table = number % 2 == 0 ? TestTables.LOG : TestTables.GAUGE;
+        client.read(table, LINEARIZABLE);
+        client.read(table);
+    }
+
     /// Checks only the reads at the very end.
     public void checkLastReadsOnly() {
         checksLastReadsOnly = true;
@@ -204,6 +224,14 @@ public final class Workload {
         }
         if (withoutRule.isPresent()) {
             repeat(KEYLESS_WRITER, this::writeWithoutKey);
+        }
+        if (readsFollowers) {
+            repeat(FOLLOWER_READER, this::readFollowerThenLeader);
+            repeat(
+                    STALE_READER,
+                    (client, number) ->
+                            client.read(
+                                    number % 2 == 0 ? TestTables.LOG : TestTables.GAUGE, STALE));
         }
         if (hasSmallWriters) {
             SMALL_WRITERS.forEach(

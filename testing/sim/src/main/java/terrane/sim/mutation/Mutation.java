@@ -137,7 +137,7 @@ record Mutation(String name, List<MethodPatch> cuts) {
                             cut(
                                     DATANODE + "replica.RegionReplica",
                                     "read",
-                                    "RegionStateMachine.checkLeader",
+                                    "RegionStateMachine.checkServing",
                                     "checkReadable")),
                     of(
                             "poison-stops",
@@ -175,7 +175,7 @@ record Mutation(String name, List<MethodPatch> cuts) {
                             "expired-rows-are-hidden",
                             cut(
                                     DATANODE + "read.RegionRead",
-                                    "begin",
+                                    "oldestTime",
                                     "Retention.oldestTime",
                                     "never")),
                     of(
@@ -236,7 +236,7 @@ record Mutation(String name, List<MethodPatch> cuts) {
                             cut(
                                     RECOVERY + "CatalogRecovery",
                                     "evidence",
-                                    "LogSurvey.schemas",
+                                    "LogSurvey.tails",
                                     "noSchemas")),
                     of(
                             "offsets-go-on",
@@ -315,6 +315,16 @@ record Mutation(String name, List<MethodPatch> cuts) {
                                     "isNumbered",
                                     "StoredLevel.has",
                                     new True())),
+                    of(
+                            "follower-stops-at-the-position",
+                            cut(
+                                    DATANODE + "read.FollowerViews",
+                                    "view",
+                                    "ReadPositions.isExact",
+                                    new False())),
+                    of(
+                            "follower-reaches-the-position",
+                            cut(replica(), "obstacle", "RegionData.hasReached", new True())),
                     of(
                             "time-of-the-last-flush",
                             cut(
