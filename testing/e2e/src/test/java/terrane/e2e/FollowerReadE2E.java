@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -30,6 +32,7 @@ class FollowerReadE2E {
     private static final String PREFERENCE = "x-greptime-read-preference";
     private static final String COUNT = "SELECT count(*) FROM followed";
     private static final int HOSTS = 40;
+    private static final int RACES = Boolean.getBoolean("terrane.soak") ? 300 : 24;
 
     /// Each counts the rows by another method.
     private static final List<String> COUNTS =
@@ -156,19 +159,86 @@ class FollowerReadE2E {
     private void readWhileTheLeaderIsPaused(TestCluster cluster) throws Exception {
         var stale = FOLLOWER + "SET max_staleness = '1m'; ";
         awaitFollowerInPlan(cluster, stale);
-        var leader = cluster.datanode((int) ofLeader(cluster, "peer_id"));
-        leader.pause();
-        try {
-            assertThat(number(cluster, stale + COUNT)).isEqualTo(rowCount());
-        } finally {
-            leader.resume();
-        }
+        untilFollowersAnswer(
+                cluster,
+                () -> {
+                    var leader = cluster.datanode((int) ofLeader(cluster, "peer_id"));
+                    leader.pause();
+                    try {
+                        assertThat(number(cluster, stale + COUNT)).isEqualTo(rowCount());
+                    } finally {
+                        leader.resume();
+                    }
+                });
         long before = followerReads(cluster);
         cluster.sql(
                 stale
                         + "INSERT INTO followed SELECT * FROM followed; DELETE FROM followed WHERE"
                         + " v < 0");
         assertThat(followerReads(cluster)).as("what is written rests on leaders").isEqualTo(before);
+    }
+
+    /// The follower often has records behind the position here, with series that it must not show.
+    @Test
+    void readsBesideAWriterNeverGoBackInTime(TestCluster cluster) throws Exception {
+        cluster.sql(
+                """
+                CREATE TABLE raced (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, v DOUBLE);
+                ALTER TABLE raced SET followers = 1
+                """);
+        var counts =
+                List.of(
+                        "SELECT count(*) FROM raced",
+                        "SELECT count(*) FROM (SELECT host, max(v) FROM raced GROUP BY host)",
+                        "SELECT count(*) FROM (SELECT DISTINCT ON (host) * FROM raced ORDER BY"
+                            + " host, ts DESC)",
+                        "SET direct_scan = FALSE; SELECT count(*) FROM raced");
+        untilFollowersAnswer(cluster, () -> cluster.sql(FOLLOWER + counts.getFirst()));
+        var isDone = new AtomicBoolean();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var writer =
+                    threads.submit(() -> {
+                        for (int i = 0; !isDone.get(); i++) {
+                            cluster.sql(
+                                    "INSERT INTO raced VALUES ('h%d', %d, 1)".formatted(i, i % 7));
+                        }
+                        return true;
+                    });
+            try {
+                for (int i = 0; i < RACES; i++) {
+                    var sql = counts.get(i % counts.size());
+                    long before =
+                            number(
+                                    cluster,
+                                    counts.getFirst()
+                                            + (i % 9 == 0 ? "; ADMIN flush_table('raced')" : ""));
+                    long seen = number(cluster, FOLLOWER + sql);
+                    assertThat(seen).as(sql).isBetween(before, number(cluster, counts.getFirst()));
+                }
+            } finally {
+                isDone.set(true);
+            }
+            assertThat(writer.get()).isTrue();
+        }
+        cluster.sql("DROP TABLE raced");
+    }
+
+    @Test
+    void metricsAreReadFromTheFollowersOfTheirPhysicalTable(TestCluster cluster) throws Exception {
+        cluster.sql(
+                """
+                CREATE TABLE followed_metrics (ts TIMESTAMP TIME INDEX, v DOUBLE)
+                  ENGINE = metric WITH (physical_metric_table = '');
+                ALTER TABLE followed_metrics SET followers = 1;
+                CREATE TABLE followed_up (ts TIMESTAMP TIME INDEX, v DOUBLE, job STRING PRIMARY KEY)
+                  ENGINE = metric WITH (on_physical_table = 'followed_metrics');
+                INSERT INTO followed_up (ts, v, job) VALUES (1000, 42, 'a')
+                """);
+        for (var sql : List.of("TQL EVAL (1, 1, '1s') followed_up", "SELECT v FROM followed_up")) {
+            untilFollowersAnswer(
+                    cluster, () -> assertThat(cluster.sql(FOLLOWER + sql)).contains("42.0"));
+        }
+        cluster.sql("DROP TABLE followed_up; DROP TABLE followed_metrics");
     }
 
     @Test

@@ -74,7 +74,7 @@ public final class FollowerRouter {
                 throw TerraneException.rejected(
                         ErrorCode.INVALID_ARGUMENT,
                         "the table has no followers; set its option followers to 1, or"
-                            + " read_preference to follower_preferred: table=%s",
+                                + " read_preference to follower_preferred: table=%s",
                         table.get().name().table());
             }
         }
@@ -148,7 +148,7 @@ public final class FollowerRouter {
                 var replies = rpcClient.stream(follower, forFollower(request, at), atMost);
                 return RoutedStream.ofFollower(follower, replies, leader, onLeader);
             } catch (TerraneException e) {
-                if (e instanceof TerraneException.Uncertain) {
+                if (e instanceof TerraneException.Uncertain || e.code() == ErrorCode.UNREACHABLE) {
                     directory.avoid(follower);
                 }
                 return RoutedStream.ofLeader(leader, onLeader, e.text());
