@@ -4,7 +4,7 @@ import {count, number} from "./format.js";
 import {useAnswer, useOrder} from "./live.js";
 import {nameOf} from "./model.js";
 
-const MODES = {off: "plans only when you ask", advise: "shows the plan here and moves nothing", on: "moves regions by itself"};
+const MODES = {off: "plans only when you ask", advise: "shows the plan here and moves nothing", on: "moves, splits and merges regions by itself"};
 
 // For these reasons no move is wanted, so there is nothing to advise.
 const CONTENT = ["CLUSTER_IDLE", "LEADER_NOT_BUSY", "NOT_MEASURED"];
@@ -16,7 +16,7 @@ export function Balance({cluster}) {
   const {value: plan, error: absent, read} = useAnswer("/admin/balance/plan", cluster.moves[0]?.id + running);
   const run = async () => {
     const answer = await send("/admin/balance/run", {plan_id: plan.plan_id});
-    setStarted(answer && answer.procedures.length);
+    setStarted(answer && {count: answer.procedures.length, kind: plan.moves.length ? "move" : plan.resizes[0]?.kind ?? "move"});
     read();
   };
   const choose = async mode => await send("/admin/balance/mode", {mode}) && read();
@@ -25,16 +25,19 @@ export function Balance({cluster}) {
     return region ? nameOf(region) : `region ${id}`;
   };
   const blocked = plan?.blocked.filter(move => !CONTENT.includes(move.verdict)) ?? [];
+  const resizes = plan?.resizes ?? [];
   const rows = moves => html`<div class="scroll"><table><tbody>${moves.map(move => html`<tr key=${move.region_id}><td><b>${name(move.region_id)}</b></td><td>${move.from_peer_id} → ${move.to_peer_id}</td><td class="reason">${move.reason}</td></tr>`)}</tbody></table></div>`;
   return html`<section class="balance"><h2>Balance <small>${plan ? `the metasrv ${MODES[plan.mode]}` : ""}</small>
       ${plan ? html`<span class="choice" role="group" aria-label="Balancing">${Object.keys(MODES).map(mode => html`<button key=${mode} aria-pressed=${plan.mode === mode} title=${MODES[mode]} disabled=${busy} onClick=${() => choose(mode)}>${mode}</button>`)}</span>` : null}</h2>
     ${error ?? absent ? html`<p class="note bad" role="alert">${error ?? absent}</p>` : null}
-    ${started != null && !error ? html`<p class="note good">${started ? `${count(started, "move")} started.` : "No move has started, because the cluster has changed. Look at the new plan."}</p>` : null}
+    ${started != null && !error ? html`<p class="note good">${started.count ? `${count(started.count, started.kind)} started.` : "No move has started, because the cluster has changed. Look at the new plan."}</p>` : null}
     ${!plan ? null : plan.moves.length ? html`${rows(plan.moves)}
         <p class="more run-plan"><button class="main" disabled=${busy} onClick=${run}>Move ${count(plan.moves.length, "region")}</button>
           <span>The busiest datanode has <b>${number(plan.busiest, 2)} ×</b> the mean load, and then <b>${number(plan.busiest_after, 2)} ×</b>.</span></p>`
       : blocked.length ? html`<p class="more soft">No region moves now, for these reasons:</p>${rows(blocked)}`
       : html`<p class="empty">${plan.blocked[0]?.verdict === "NOT_MEASURED" ? "The metasrv is still measuring the load." : "No region needs to move."}</p>`}
+    ${resizes.map(resize => html`<p key=${resize.region_ids.join()} class="more resize">
+      ${resize.begins ? html`<button class="main" disabled=${busy} onClick=${run}>${resize.kind === "split" ? "Split" : "Merge"}</button> ` : null}<b>${resize.region}</b> ${resize.reason}</p>`)}
   </section>`;
 }
 

@@ -22,6 +22,7 @@ import terrane.metasrv.migration.RegionMigrationManager;
 import terrane.metasrv.placement.BalanceDriver;
 import terrane.metasrv.placement.DrainManager;
 import terrane.metasrv.placement.MaintenanceManager;
+import terrane.metasrv.placement.ResizeDriver;
 import terrane.metasrv.procedure.ProcedureManager;
 import terrane.metasrv.procedure.RetryLoop;
 import terrane.metasrv.procedure.SnapshotManager;
@@ -47,8 +48,10 @@ public final class MetasrvLeader implements AutoCloseable {
     private final ProcedureManager procedures;
     private final RegionMigrationManager migrations;
     private final RepartitionManager repartitions;
+    private final WalSetup walSetup;
     private final DrainManager drains;
     private final MaintenanceManager maintenance;
+    private final ResizeDriver resizes;
     private final BalanceDriver balanceDriver;
     private final DatanodeService datanodeService;
     private final FrontendService frontendService;
@@ -90,7 +93,9 @@ public final class MetasrvLeader implements AutoCloseable {
         repartitions = new RepartitionManager(store, registry, clock, randomness);
         drains = new DrainManager(store, registry, migrations, regionStats.loads(), ledger, clock);
         maintenance = new MaintenanceManager(store, clock, randomness);
-        balanceDriver = new BalanceDriver(store, registry, regionStats.loads(), migrations, clock);
+        resizes = new ResizeDriver(store, registry, regionStats.loads(), repartitions, clock);
+        balanceDriver =
+                new BalanceDriver(store, registry, regionStats.loads(), migrations, resizes, clock);
         datanodeService =
                 new DatanodeService(
                         store,
@@ -117,11 +122,11 @@ public final class MetasrvLeader implements AutoCloseable {
                         randomness);
         procedures.start();
         retryLoop = new RetryLoop(clock);
+        walSetup = new WalSetup(store, dependencies.topics(), clock);
         threads =
                 start(
                         regionStats,
                         new SnapshotManager(store, registry, clock),
-                        new WalSetup(store, dependencies.topics(), clock),
                         new WalPruner(store, dependencies.topics(), clock));
         recoveryThreads = startRecovery(store, dependencies, clock);
     }
@@ -138,10 +143,7 @@ public final class MetasrvLeader implements AutoCloseable {
     }
 
     private List<Thread> start(
-            RegionStats regionStats,
-            SnapshotManager snapshots,
-            WalSetup walSetup,
-            WalPruner walPruner) {
+            RegionStats regionStats, SnapshotManager snapshots, WalPruner walPruner) {
         return List.of(
                 start("heartbeats", datanodeService::run),
                 start("flushed-offsets", regionStats::run),
@@ -153,6 +155,7 @@ public final class MetasrvLeader implements AutoCloseable {
                 start("drains", drains::run),
                 start("drain-progress", drains::watch),
                 start("balancing", balanceDriver::run),
+                start("region-sizes", resizes::run),
                 start("maintenance", maintenance::run),
                 start("retired-regions", procedures.retiredSweeper()::run));
     }
@@ -204,6 +207,10 @@ public final class MetasrvLeader implements AutoCloseable {
 
     public RegionMigrationManager migrations() {
         return migrations;
+    }
+
+    public WalSetup walSetup() {
+        return walSetup;
     }
 
     public RepartitionManager repartitions() {

@@ -24,6 +24,7 @@ import terrane.metasrv.raft.CatalogStore.Member;
 import terrane.metasrv.raft.RaftCatalogStore;
 import terrane.metasrv.recovery.RecoveryConfig;
 import terrane.metasrv.repartition.RepartitionManager;
+import terrane.metasrv.wal.WalSetup;
 import terrane.metasrv.wal.WalTopics;
 import terrane.wire.Reply;
 import terrane.wire.Request;
@@ -347,6 +348,11 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
     @Override
     public Optional<RegionMigrationManager> migrations() {
         return leading().map(MetasrvLeader::migrations);
+    }
+
+    @Override
+    public Optional<WalSetup> walSetup() {
+        return leading().map(MetasrvLeader::walSetup);
     }
 
     @Override

@@ -28,7 +28,8 @@ import java.util.Optional;
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         description = {
-            "Spreads regions, so that no datanode has much more to do than the others.",
+            "Moves, splits and merges regions, so that no datanode has much more to do than the"
+                + " others.",
             "%nIn the mode 'advise', which is the default, the metasrv only says what should move."
                     + " In the mode 'on' it moves the regions."
         },
@@ -40,7 +41,9 @@ public final class BalanceCommand {
     @Command(
             name = "plan",
             mixinStandardHelpOptions = true,
-            description = "Shows which regions should move now, and what prevents others.",
+            description =
+                    "Shows which regions should move, split or merge now, and what prevents"
+                        + " others.",
             footer = {"", ExitCode.HELP})
     int plan(
             @Mixin MetasrvOptions options,
@@ -144,7 +147,7 @@ public final class BalanceCommand {
                             paramLabel = "MODE",
                             description =
                                     "off: nothing; advise: write to the log what should move; on:"
-                                            + " move regions")
+                                            + " move, split and merge regions")
                     String mode)
             throws InterruptedException {
         return change(options, "mode", Map.of("mode", mode));

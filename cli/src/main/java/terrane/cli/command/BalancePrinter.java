@@ -37,6 +37,24 @@ final class BalancePrinter {
                                     each.path("from_peer_id").asString(),
                                     each.path("reason").asString()));
         }
+        text.append(resizes(plan));
+        if (plan.path("resizes").path(0).path("begins").asBoolean(false)) {
+            text.append(
+                    "carry it out with: terrane balance run %s%n"
+                            .formatted(plan.path("plan_id").asString()));
+        }
+        return text.toString();
+    }
+
+    private static String resizes(JsonNode answer) {
+        var text = new StringBuilder();
+        for (var each : answer.path("resizes")) {
+            text.append(
+                    "%s %s%n"
+                            .formatted(
+                                    each.path("region").asString(),
+                                    each.path("reason").asString()));
+        }
         return text.toString();
     }
 
@@ -103,11 +121,12 @@ final class BalancePrinter {
                             node.path("moves").asBoolean() ? "yes" : "no",
                             node.path("reason").asString()));
         }
-        return "%s (%s)%nwhy it is there: %s%n%s"
+        return "%s (%s)%nwhy it is there: %s%n%s%s"
                 .formatted(
                         explained.path("region").asString(),
                         explained.path("region_id").asString(),
                         explained.path("why_here").asString(),
+                        resizes(explained),
                         table.draw());
     }
 }

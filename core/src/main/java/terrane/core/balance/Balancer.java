@@ -40,7 +40,12 @@ public final class Balancer {
             work.apply(move);
         }
         return new BalancePlan(
-                moves, before, work.busiest(), blocked(work, moves), work.unfinished(moves));
+                moves,
+                before,
+                work.busiest(),
+                blocked(work, moves),
+                work.unfinished(moves),
+                List.of());
     }
 
     /// Explains each datanode that is still overloaded, or the busiest one if nothing moves.

@@ -28,7 +28,7 @@ import java.util.function.IntToDoubleFunction;
 /// them: the recent and the lasting averages, or the number of regions while the cluster is idle. A
 /// load is "above" a limit only if it is in every array.
 final class NodeLoads {
-    private static final double OVERLOADED_FROM = 1.2;
+    static final double OVERLOADED_FROM = 1.2;
     private static final double LEVEL_BELOW = 1.1;
     private static final double EMPTY_BELOW = 0.5;
     private static final double FILLED_FROM = 0.8;
@@ -40,7 +40,7 @@ final class NodeLoads {
     /// Below this part of its processors a datanode is idle. Its load is noise then.
     private static final double IDLE_BELOW = 0.1;
 
-    private static final Duration MEASURED_MIN = Duration.ofMinutes(2);
+    static final Duration MEASURED_MIN = Duration.ofMinutes(2);
 
     /// Gains that differ by less than this part of themselves are equal; the cache decides.
     private static final double EQUAL_PART = 0.1;

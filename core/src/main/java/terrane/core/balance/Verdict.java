@@ -249,8 +249,8 @@ public sealed interface Verdict {
 
         @Override
         public String text() {
-            return ("too big for any datanode: it causes %s of the mean load alone; give its table"
-                            + " more partitions")
+            return ("too big for any datanode: it causes %s of the mean load alone; only a split"
+                        + " helps")
                     .formatted(percent(load));
         }
     }

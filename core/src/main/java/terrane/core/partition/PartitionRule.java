@@ -19,8 +19,14 @@ import java.util.stream.IntStream;
 ///   cover everything and overlap nowhere. Ranges of a hash ascend
 /// @param version how often regions have been replaced
 /// @param numbers of the regions. A number stands for one share for ever
+/// @param loose the numbers of the regions that the balancer has cut from the region before them.
+///   It may merge these again, and no others
 public record PartitionRule(
-        List<String> columns, List<PartitionExpr> regions, int version, List<Integer> numbers) {
+        List<String> columns,
+        List<PartitionExpr> regions,
+        int version,
+        List<Integer> numbers,
+        List<Integer> loose) {
     /// One region that holds everything.
     public static final PartitionRule SINGLE = new PartitionRule(List.of(), List.of());
 
@@ -28,7 +34,14 @@ public record PartitionRule(
         columns = List.copyOf(columns);
         regions = List.copyOf(regions);
         numbers = List.copyOf(numbers);
+        loose = List.copyOf(loose);
         Invariant.check(numbers.size() == Math.max(1, regions.size()), "numbers=%s", numbers);
+    }
+
+    /// A rule without a cut of the balancer.
+    public PartitionRule(
+            List<String> columns, List<PartitionExpr> regions, int version, List<Integer> numbers) {
+        this(columns, regions, version, numbers, List.of());
     }
 
     /// The rule of a new table.
@@ -97,11 +110,15 @@ public record PartitionRule(
     ///
     /// @param replaced numbers of regions
     /// @param firstNumber that of the first new region; no region has had it or a higher one
+    /// @param areCutsLoose whether the balancer makes the cuts between the new regions
     public PartitionRule replace(
             List<Integer> replaced,
             List<String> newColumns,
             List<PartitionExpr> shares,
-            int firstNumber) {
+            int firstNumber,
+            boolean areCutsLoose) {
+        var nextLoose = new ArrayList<>(loose);
+        nextLoose.removeAll(replaced);
         var nextShares = new ArrayList<PartitionExpr>();
         var nextNumbers = new ArrayList<Integer>();
         boolean isAdded = false;
@@ -112,11 +129,20 @@ public record PartitionRule(
             } else if (!isAdded) {
                 isAdded = true;
                 nextShares.addAll(shares);
-                IntStream.range(0, shares.size()).forEach(i -> nextNumbers.add(firstNumber + i));
+                for (int i = 0; i < shares.size(); i++) {
+                    nextNumbers.add(firstNumber + i);
+                    if (i == 0 ? loose.contains(numbers.get(place)) : areCutsLoose) {
+                        nextLoose.add(firstNumber + i);
+                    }
+                }
             }
         }
         boolean hasNoRule = regions.isEmpty() && nextShares.equals(List.of(HashRange.ALL));
         return new PartitionRule(
-                newColumns, hasNoRule ? List.of() : nextShares, version + 1, nextNumbers);
+                newColumns,
+                hasNoRule ? List.of() : nextShares,
+                version + 1,
+                nextNumbers,
+                nextLoose);
     }
 }

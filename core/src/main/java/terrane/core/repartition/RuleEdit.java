@@ -63,6 +63,14 @@ public record RuleEdit(
         return Optional.empty();
     }
 
+    /// Whether [#split] can cut the table's regions.
+    public static boolean isHashed(Table table) {
+        var rule = table.partitions();
+        return rule.regions().isEmpty()
+                || rule.hash().isPresent()
+                || (table.isPhysical() && MetricTables.hashed(rule).isPresent());
+    }
+
     /// Cuts a region in two.
     ///
     /// @param hash for a table that has no rule yet
@@ -207,14 +215,16 @@ public record RuleEdit(
     }
 
     /// @param firstNumber the first that no region of the table has had
+    /// @param isAutomatic whether the balancer asks for the edit
     /// @throws TerraneException.Rejected if the new rule would not be sound
-    public Ancestry toAncestry(ProcedureId repartition, Table table, int firstNumber) {
+    public Ancestry toAncestry(
+            ProcedureId repartition, Table table, int firstNumber, boolean isAutomatic) {
         if (Math.max(parents.size(), shares.size()) > REGIONS_MAX) {
             throw rejected(
                     "one repartition replaces or makes at most %d regions; do it in steps",
                     REGIONS_MAX);
         }
-        var rule = before.replace(parents, columns, shares, firstNumber);
+        var rule = before.replace(parents, columns, shares, firstNumber, isAutomatic);
         PartitionChecker.validate(rule, table.schema());
         var id = table.id();
         return new Ancestry(

@@ -27,6 +27,8 @@ public final class TableCodec {
     /// In place of the tag of a rule's only expression: a version and numbers of regions follow.
     private static final int VERSIONED = 5;
 
+    private static final int WITH_LOOSE_CUTS = 6;
+
     private TableCodec() {}
 
     public static void table(ByteWriter out, Table table) {
@@ -66,8 +68,13 @@ public final class TableCodec {
     public static void rule(ByteWriter out, PartitionRule rule) {
         out.list(rule.columns(), ByteWriter::string);
         if (rule.version() > 0) {
-            out.varint(1).u8(VERSIONED).varint(rule.version());
+            out.varint(1)
+                    .u8(rule.loose().isEmpty() ? VERSIONED : WITH_LOOSE_CUTS)
+                    .varint(rule.version());
             out.list(rule.numbers(), (o, number) -> o.varint(number));
+            if (!rule.loose().isEmpty()) {
+                out.list(rule.loose(), (o, number) -> o.varint(number));
+            }
         }
         out.list(rule.regions(), TableCodec::expr);
     }
@@ -77,23 +84,24 @@ public final class TableCodec {
         var shares = new ArrayList<PartitionExpr>();
         for (int left = in.count(1); left > 0; left--) {
             int tag = in.u8();
-            if (tag == VERSIONED && left == 1 && shares.isEmpty()) {
-                return versioned(in, columns);
+            if ((tag == VERSIONED || tag == WITH_LOOSE_CUTS) && left == 1 && shares.isEmpty()) {
+                return versioned(in, columns, tag == WITH_LOOSE_CUTS);
             }
             shares.add(expr(in, tag, EXPR_DEPTH_MAX));
         }
         return new PartitionRule(columns, shares);
     }
 
-    private static PartitionRule versioned(ByteReader in, List<String> columns) {
+    private static PartitionRule versioned(ByteReader in, List<String> columns, boolean hasLoose) {
         int version = in.varint32();
         var numbers = in.list(ByteReader::varint32);
+        List<Integer> loose = hasLoose ? in.list(ByteReader::varint32) : List.of();
         List<PartitionExpr> shares = in.list(TableCodec::expr);
         if (version == 0 || numbers.size() != Math.max(1, shares.size())) {
             throw in.corrupt(
                     "partition map: version=%d regions=%d".formatted(version, numbers.size()));
         }
-        return new PartitionRule(columns, shares, version, numbers);
+        return new PartitionRule(columns, shares, version, numbers, loose);
     }
 
     public static PartitionExpr expr(ByteReader in) {

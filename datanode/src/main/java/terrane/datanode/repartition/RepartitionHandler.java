@@ -63,6 +63,15 @@ public final class RepartitionHandler {
                             cutProposer.propose(regionMap.get(region), epoch, range));
             case Instruction.ListInherited(var region, var epoch, boolean isUrgent) ->
                     listInherited(regionMap.get(region), epoch, isUrgent);
+            case Instruction.CountSeries(long min) ->
+                    new Instruction.SeriesCounts(
+                            regionMap.leading().stream()
+                                    .map(replica ->
+                                            new Instruction.SeriesCount(
+                                                    replica.region(),
+                                                    replica.data().seriesInMemory()))
+                                    .filter(count -> count.series() >= min)
+                                    .toList());
             case Instruction.Switch over -> switchOver(over);
             case Instruction.Seal(var region, var epoch) -> seal(regionMap.get(region), epoch);
             case Instruction.Inherit(var region, var epoch) ->

@@ -361,6 +361,15 @@ public final class Memtable {
         }
     }
 
+    public int seriesCount() {
+        lock.lock();
+        try {
+            return series.count();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// The part of [#sizeBytes] that the series of a physical table take; 0 for other tables.
     public long metricSeriesBytes() {
         lock.lock();

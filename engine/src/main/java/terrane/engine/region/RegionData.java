@@ -417,6 +417,16 @@ public final class RegionData implements AutoCloseable {
         }
     }
 
+    /// Of the memtable that has the most.
+    public int seriesInMemory() {
+        lock.lock();
+        try {
+            return memtables().stream().mapToInt(Memtable::seriesCount).max().orElse(0);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// As [#memoryBytes], by [Memtable#metricSeriesBytes].
     public long metricSeriesBytes() {
         lock.lock();

@@ -6,9 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.ErrorCode;
+import terrane.core.ProcedureId;
+import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionHash;
+import terrane.core.partition.PartitionRule;
+import terrane.core.repartition.Ancestry;
 import terrane.core.scan.TimeRange;
+import terrane.core.wal.IdempotencyWindow;
+import terrane.core.wal.InheritedKeys;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +24,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 
 class ManifestCodecTest {
     @Test
@@ -48,6 +57,44 @@ class ManifestCodecTest {
         assertThat(HexFormat.of().formatHex(ManifestCodec.encode(thinned)))
                 .isEqualTo(HexFormat.of().formatHex(golden(3)));
         assertThat(ManifestCodec.decode(golden(3))).isEqualTo(thinned);
+    }
+
+    @Test
+    void childrenOfASplitHaveAFormOfTheirOwn() throws IOException {
+        var plain = Manifests.withHold();
+        var parent = plain.region().table().region(plain.region().number() + 5);
+        var halves = PartitionRule.hashed(new PartitionHash(1, false), 2);
+        var children = List.of(plain.region(), parent.table().region(99));
+        var ancestry =
+                new Ancestry(
+                        new ProcedureId(new UUID(1, 2)),
+                        List.of(new Ancestry.Parent(parent, PartitionExpr.HashRange.ALL)),
+                        children,
+                        new PartitionRule(
+                                List.of(),
+                                halves.regions(),
+                                1,
+                                children.stream().map(RegionId::number).toList(),
+                                List.of(99)));
+        var keys =
+                InheritedKeys.of(
+                        List.of(
+                                new InheritedKeys.Window(
+                                        ancestry.parents().getFirst(),
+                                        IdempotencyWindow.of(plain.keys()))),
+                        List.of());
+        var child =
+                plain.withContent(
+                                plain.schema(),
+                                plain.flushed(),
+                                plain.fenceEpoch(),
+                                InheritedFiles.of(ancestry, List.of(plain.files())),
+                                plain.keys())
+                        .with(Lineage.pending(ancestry).with(keys).with(Lineage.Ending.ENDED));
+        assertThat(child.files()).allMatch(Manifest.DataFile::isPartial);
+        assertThat(HexFormat.of().formatHex(ManifestCodec.encode(child)))
+                .isEqualTo(HexFormat.of().formatHex(golden(4)));
+        assertThat(ManifestCodec.decode(golden(4))).isEqualTo(child);
     }
 
     @Test

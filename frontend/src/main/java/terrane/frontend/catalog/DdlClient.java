@@ -9,6 +9,8 @@ import terrane.core.bytes.ByteWriter;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.CatalogObjectCodec;
 import terrane.core.catalog.ObjectKey;
+import terrane.core.partition.PartitionOptions;
+import terrane.core.partition.PartitionRule;
 import terrane.core.table.AppendSwitch;
 import terrane.core.table.Column;
 import terrane.core.table.DroppedMetric;
@@ -88,6 +90,9 @@ public final class DdlClient {
             return;
         }
         thinning.checkCreate(request);
+        if (request.partitions().needsRepartitionLevel()) {
+            level().require(FormatLevel.REPARTITION, "PARTITION BY HASH");
+        }
         var physical = request.options().get(MetricTables.LOGICAL);
         if (physical == null) {
             boolean isPhysical = request.options().containsKey(MetricTables.PHYSICAL);
@@ -175,16 +180,24 @@ public final class DdlClient {
                 .map(known -> CatalogObject.Replacement.of(known, known.with(labels)));
     }
 
-    /// Adds the time of now, and the options that a table takes from its database.
-    private CreateTable completed(CreateTable request) {
+    /// Adds the time of now, and the options and partitions that a table takes from its database.
+    private CreateTable completed(CreateTable request) throws InterruptedException {
         var options = new TreeMap<>(request.options());
         options.remove(AppendSwitch.PREPARING); // of the table behind LIKE
         options.keySet().removeIf(DroppedMetric::isOption);
+        var rule = request.partitions();
         if (cache.object(ObjectKey.database(request.name().schema())).orElse(null)
                 instanceof CatalogObject.Database database) {
             database.options().entrySet().stream()
                     .filter(option -> KeptOption.isInherited(option.getKey()))
                     .forEach(option -> options.putIfAbsent(option.getKey(), option.getValue()));
+            if (rule.equals(PartitionRule.SINGLE) && level().has(FormatLevel.REPARTITION)) {
+                rule =
+                        PartitionOptions.defaultRule(
+                                database.options(),
+                                request.schema(),
+                                options.containsKey(MetricTables.PHYSICAL));
+            }
         }
         var schema = request.schema();
         String now = Long.toString(clock.now().getEpochSecond());
@@ -203,7 +216,7 @@ public final class DdlClient {
                         schema.mergeMode(),
                         schema.nextColumnId(),
                         schema.options()),
-                request.partitions(),
+                rule,
                 options,
                 request.ifNotExists());
     }

@@ -83,7 +83,8 @@ final class MetricDdl {
                     if (name.startsWith(KeptOption.SEMANTIC)) {
                         throw invalid("a logical table keeps no options; leave out " + name);
                     }
-                    if (name.matches("ttl|append_mode|merge_mode|followers")
+                    if (name.matches(
+                                    "ttl|append_mode|merge_mode|followers|max_regions|split_load|merge_after")
                             && !value.equals(physical.options().get(name))) {
                         throw invalid(
                                 "set '%s' on the physical table; it holds for all logical ones"

@@ -37,9 +37,9 @@ final class AdminApi {
                 + " /admin/format, /admin/live, /admin/history, /metrics; GET or POST"
                 + " /admin/region-migration; POST /admin/procedure/cancel, /admin/member/replace,"
                 + " /admin/region/split, /admin/region/merge, /admin/region/change-wal,"
-                + " /admin/region/skip, /admin/drain, /admin/undrain, /admin/node/remove,"
-                + " /admin/maintenance/begin, /admin/maintenance/end, /admin/format/raise; and"
-                + " /admin/balance/plan";
+                + " /admin/wal/topics, /admin/region/skip, /admin/drain, /admin/undrain,"
+                + " /admin/node/remove, /admin/maintenance/begin, /admin/maintenance/end,"
+                + " /admin/format/raise; and /admin/balance/plan";
 
     /// With `wait=true` a request waits this much longer than the replay timeout, for the handover
     /// or, if that fails, for reclaiming the region.
@@ -138,6 +138,7 @@ final class AdminApi {
             case SPLIT -> repartitions.split(request);
             case MERGE -> repartitions.merge(request);
             case CHANGE_WAL -> repartitions.changeWal(request);
+            case WAL_TOPICS -> repartitions.walTopics(request);
             // AdminServer sends the stream itself. This refuses other methods than GET.
             case LIVE -> get(request, noLeader());
             case LOGIN -> sessions.logIn(request, client);

@@ -18,6 +18,7 @@ enum AdminEndpoint {
     SPLIT("/admin/region/split", Audience.OPERATORS),
     MERGE("/admin/region/merge", Audience.OPERATORS),
     CHANGE_WAL("/admin/region/change-wal", Audience.OPERATORS),
+    WAL_TOPICS("/admin/wal/topics", Audience.OPERATORS),
     PROCEDURE("/admin/procedure", Audience.OPERATORS),
     PROCEDURES("/admin/procedures", Audience.OPERATORS),
     LIVE("/admin/live", Audience.OPERATORS),

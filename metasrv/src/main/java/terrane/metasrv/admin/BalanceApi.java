@@ -8,6 +8,7 @@ import terrane.core.TerraneException;
 import terrane.core.balance.BalancePolicy;
 import terrane.core.balance.BalancePolicy.Mode;
 import terrane.core.balance.BalancePolicy.TimeWindow;
+import terrane.core.balance.Resize;
 import terrane.core.balance.Verdict;
 import terrane.core.catalog.Catalog;
 import terrane.metasrv.placement.BalanceDriver;
@@ -80,7 +81,21 @@ final class BalanceApi {
         plan.blocked()
                 .forEach(move ->
                         move(blocked, move.region(), move.source(), move.target(), move.reason()));
+        resizes(node, plan.resizes());
         return node;
+    }
+
+    private void resizes(ObjectNode node, List<Resize> resizes) {
+        var all = node.putArray("resizes");
+        for (var resize : resizes) {
+            var each = all.addObject().put("kind", resize.isSplit() ? "split" : "merge");
+            var ids = each.putArray("region_ids");
+            resize.regions().forEach(region -> ids.add(AdminJson.unsigned(region.value())));
+            each.put("region", name(resize.regions().getFirst()))
+                    .put("begins", resize.begins())
+                    .put("verdict", resize.label())
+                    .put("reason", resize.text());
+        }
     }
 
     private static double rounded(double load) {
@@ -117,6 +132,11 @@ final class BalanceApi {
         var all = node.putArray("datanodes");
         verdicts.forEach((peer, verdict) ->
                 verdict(all.addObject().put("peer_id", AdminJson.unsigned(peer.value())), verdict));
+        resizes(
+                node,
+                driver.plan().resizes().stream()
+                        .filter(resize -> resize.regions().contains(region))
+                        .toList());
         return node;
     }
 

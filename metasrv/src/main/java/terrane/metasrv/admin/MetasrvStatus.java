@@ -10,6 +10,7 @@ import terrane.metasrv.placement.BalanceDriver;
 import terrane.metasrv.placement.DrainManager;
 import terrane.metasrv.placement.MaintenanceManager;
 import terrane.metasrv.repartition.RepartitionManager;
+import terrane.metasrv.wal.WalSetup;
 import terrane.wire.message.NodeReport;
 
 import java.time.Duration;
@@ -45,6 +46,11 @@ public interface MetasrvStatus {
 
     /// Empty while this metasrv does not lead.
     Optional<QuarantineReporter> quarantineReporter();
+
+    /// Empty while this metasrv does not lead.
+    default Optional<WalSetup> walSetup() {
+        return Optional.empty();
+    }
 
     /// For how long this metasrv has led; zero while it does not.
     default Duration leadingFor() {

@@ -1,8 +1,10 @@
 package terrane.metasrv.admin;
 
+import terrane.core.IntegerParser;
 import terrane.core.ProcedureId;
 import terrane.core.catalog.Catalog;
 import terrane.core.catalog.Procedure;
+import terrane.core.catalog.RegionRecord;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.repartition.RepartitionOrder;
 import terrane.core.time.Durations;
@@ -13,11 +15,14 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/// The endpoints that split and merge regions.
+/// The endpoints that split and merge regions, and give them other topics of the log.
 final class RepartitionApi {
     /// For the states behind Gathering, which the procedure's own timeout does not limit.
     private static final Duration SETTLING_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final int TOPICS_MAX = 1_024;
 
     private final CatalogStore store;
     private final MetasrvStatus status;
@@ -53,6 +58,37 @@ final class RepartitionApi {
                         new RepartitionOrder.ChangeWal(
                                 RegionParameter.required(catalog, request),
                                 request.param("topic")));
+    }
+
+    /// Lists the topics of the log with their regions. POST adds topics first.
+    AdminResponse walTopics(AdminRequest request) throws InterruptedException {
+        if (request.method().equals("POST")) {
+            long count =
+                    request.required(
+                            "count",
+                            "8",
+                            (name, text) -> IntegerParser.parse(name, text, TOPICS_MAX, "8"));
+            var _ =
+                    status.walSetup()
+                            .orElseThrow(AdminApi::notLeader)
+                            .extend(Math.toIntExact(count));
+        } else if (!request.method().equals("GET")) {
+            return AdminApi.wrongMethod(request, "GET or POST");
+        }
+        var regions =
+                store.read(catalog ->
+                        catalog.regions().stream()
+                                .collect(
+                                        Collectors.groupingBy(
+                                                RegionRecord::wal, Collectors.counting())));
+        var node = AdminJson.object();
+        var topics = node.putArray("topics");
+        for (var wal : store.read(Catalog::walPartitions)) {
+            topics.addObject()
+                    .put("topic", wal.topic())
+                    .put("regions", regions.getOrDefault(wal, 0L));
+        }
+        return AdminResponse.json(AdminJson.write(node));
     }
 
     private AdminResponse submit(AdminRequest request, Function<Catalog, RepartitionOrder> order)

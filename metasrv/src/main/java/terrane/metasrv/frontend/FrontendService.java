@@ -195,7 +195,18 @@ public final class FrontendService {
                                         move.source(),
                                         move.target(),
                                         move.reason()));
-        return new FrontendRequest.PlannedMoves(plan.id(), Stream.concat(moves, blocked).toList());
+        var resizes =
+                plan.resizes().stream()
+                        .map(resize ->
+                                new FrontendRequest.PlannedMove(
+                                        resize.regions().getFirst(),
+                                        resize.leader(),
+                                        resize.leader(),
+                                        false,
+                                        resize.label(),
+                                        resize.text()));
+        return new FrontendRequest.PlannedMoves(
+                plan.id(), Stream.concat(Stream.concat(moves, blocked), resizes).toList());
     }
 
     private static FrontendRequest.PlannedMove planned(

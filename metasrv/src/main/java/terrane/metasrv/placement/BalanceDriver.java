@@ -50,9 +50,10 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/// Moves regions as [Balancer] plans, by ordinary migrations. What operators have decided is in the
-/// catalog. The rest lives for one leadership: a new leader measures the loads for two minutes
-/// before it moves anything, and regions that have moved rest again.
+/// Moves regions as [Balancer] plans, by ordinary migrations, and has them split and merge. What
+/// operators have decided is in the catalog. The rest lives for one leadership: a new leader
+/// measures the loads for two minutes before it moves anything, and regions that have moved rest
+/// again.
 public final class BalanceDriver {
     private static final System.Logger LOG = System.getLogger(BalanceDriver.class.getName());
 
@@ -79,6 +80,7 @@ public final class BalanceDriver {
     private final Mailbox mailbox;
     private final RegionLoads loads;
     private final RegionMigrationManager migrations;
+    private final ResizeDriver resizes;
     private final Clock clock;
 
     // Guarded by this object.
@@ -100,7 +102,9 @@ public final class BalanceDriver {
             Mailbox mailbox,
             RegionLoads loads,
             RegionMigrationManager migrations,
+            ResizeDriver resizes,
             Clock clock) {
+        this.resizes = resizes;
         this.store = store;
         this.mailbox = mailbox;
         this.loads = loads;
@@ -156,6 +160,18 @@ public final class BalanceDriver {
     private synchronized void advise(BalancePlan plan) {
         if (plan.moves().isEmpty()) {
             unfinished = plan.unfinished();
+            if (plan.resize().isPresent() && !plan.id().equals(loggedId)) {
+                loggedId = plan.id();
+                var resize = plan.resize().get();
+                LOG.log(
+                        Level.INFO,
+                        "regions should {0}: {1}, because {2}; ''terrane balance run {3}'' does it,"
+                            + " and after ''terrane balance mode on'' it happens by itself",
+                        resize.isSplit() ? "split" : "merge",
+                        resize.regions(),
+                        resize.why(),
+                        plan.id());
+            }
         } else if (!plan.id().equals(loggedId)) {
             loggedId = plan.id();
             LOG.log(
@@ -199,7 +215,9 @@ public final class BalanceDriver {
 
     /// Plans the next moves and remembers the plan for [#run(String)].
     public synchronized BalancePlan plan() {
-        var plan = Balancer.plan(view(), policy());
+        var view = view();
+        var policy = policy();
+        var plan = resizes.complete(Balancer.plan(view, policy), view, policy);
         plans.putLast(plan.id(), plan);
         if (plans.size() > PLANS_MAX) {
             plans.pollFirstEntry();
@@ -221,7 +239,7 @@ public final class BalanceDriver {
 
     /// Carries out a plan that [#plan] has returned.
     ///
-    /// @return the migrations that it has started
+    /// @return the procedures that it has started
     /// @throws TerraneException.Rejected if one of its regions has another leader by now, or if
     ///   this metasrv does not remember the plan
     public List<ProcedureId> run(String planId) throws InterruptedException {
@@ -245,12 +263,15 @@ public final class BalanceDriver {
     }
 
     private static boolean isCurrent(Catalog catalog, BalancePlan plan) {
-        return plan.moves().stream()
-                .allMatch(move ->
-                        catalog.region(move.region())
-                                .filter(region -> region.procedure().isEmpty())
-                                .flatMap(region -> leader(region, catalog::registered))
-                                .equals(Optional.of(move.source())));
+        return plan.resize().stream()
+                        .flatMap(resize -> resize.regions().stream())
+                        .allMatch(region -> catalog.region(region).isPresent())
+                && plan.moves().stream()
+                        .allMatch(move ->
+                                catalog.region(move.region())
+                                        .filter(region -> region.procedure().isEmpty())
+                                        .flatMap(region -> leader(region, catalog::registered))
+                                        .equals(Optional.of(move.source())));
     }
 
     /// A move that is refused because the cluster has just changed is left out; the next plan knows
@@ -280,6 +301,9 @@ public final class BalanceDriver {
             } catch (TerraneException.Rejected | TerraneException.Unavailable e) {
                 LOG.log(Level.INFO, "region does not move: {0} {1}", move.region(), e.text());
             }
+        }
+        if (plan.resize().isPresent()) {
+            resizes.begin(plan.resize().get()).ifPresent(started::add);
         }
         synchronized (this) {
             unfinished = plan.unfinished();

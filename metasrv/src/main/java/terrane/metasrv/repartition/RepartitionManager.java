@@ -80,7 +80,7 @@ public final class RepartitionManager {
             throw TerraneException.rejected(
                     ErrorCode.FORMAT_TOO_OLD,
                     "splitting and merging regions needs format level %s, and the cluster has %s;"
-                        + " start every process with this release, then run 'terrane upgrade'",
+                            + " start every process with this release, then run 'terrane upgrade'",
                     FormatLevel.REPARTITION,
                     level);
         }
@@ -111,13 +111,13 @@ public final class RepartitionManager {
                                 TerraneException.rejected(
                                         ErrorCode.REGION_NOT_FOUND,
                                         "no table has such a region; information_schema.partitions"
-                                            + " has the ids"));
+                                                + " has the ids"));
         var other = store.read(catalog -> catalog.repartition(table.id()));
         if (other.isPresent()) {
             throw TerraneException.rejected(
                     ErrorCode.ALREADY_MIGRATING,
                     "table '%s' is being repartitioned already; wait for that, or cancel it:"
-                        + " procedure_id=%s",
+                            + " procedure_id=%s",
                     table.name().table(),
                     other.get().id());
         }
@@ -138,7 +138,10 @@ public final class RepartitionManager {
                         : Optional.<WalPartition>empty();
         var ancestry =
                 edit.toAncestry(
-                        id, table, store.read(catalog -> catalog.unusedRegionNumber(table)));
+                        id,
+                        table,
+                        store.read(catalog -> catalog.unusedRegionNumber(table)),
+                        reason.isPresent());
         switch (store.commit(
                 new Change.SubmitRepartition(
                         new RepartitionPlan(ancestry, wal, limits, reason, clock.now())))) {
@@ -190,7 +193,7 @@ public final class RepartitionManager {
                         TerraneException.rejected(
                                 ErrorCode.INVALID_ARGUMENT,
                                 "the region can change only to one of the other topics of the WAL:"
-                                    + " %s",
+                                        + " %s",
                                 others.stream().map(WalPartition::topic).toList()));
     }
 

@@ -84,6 +84,17 @@ public final class KafkaWalTopics implements WalTopics {
         }
     }
 
+    @Override
+    public List<WalPartition> extend(ClusterId cluster, int first, int count)
+            throws InterruptedException {
+        var names =
+                new WalTopicConfig(count, config.prefix(), config.replicationFactor())
+                        .names(cluster)
+                        .subList(first, count);
+        create(cluster, names);
+        return names.stream().map(name -> new WalPartition(name, 0)).toList();
+    }
+
     /// Like [#prepare], for topics of any name that are not in the catalog yet.
     public void create(ClusterId cluster, List<String> names) throws InterruptedException {
         int replicas =

@@ -12,8 +12,11 @@ import terrane.metasrv.raft.CatalogStore;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /// Gives a new cluster its topics, and checks those of an existing one. Topics that the catalog
 /// names are never created again or replaced, whatever the settings say.
@@ -24,6 +27,7 @@ public final class WalSetup {
     private final CatalogStore store;
     private final WalTopics topics;
     private final Clock clock;
+    private final ReentrantLock extending = new ReentrantLock();
     private final RepeatFilter repeats = new RepeatFilter();
 
     public WalSetup(CatalogStore store, WalTopics topics, Clock clock) {
@@ -62,6 +66,43 @@ public final class WalSetup {
                 Level.INFO,
                 "the Kafka topics of the log are ready: topics={0}",
                 store.read(Catalog::walPartitions).stream().map(WalPartition::topic).toList());
+    }
+
+    /// For the leader. Adds topics until the cluster has so many; new regions use them.
+    ///
+    /// @return all partitions
+    /// @throws TerraneException.Rejected if it has more already
+    public List<WalPartition> extend(int count) throws InterruptedException {
+        extending.lockInterruptibly();
+        try {
+            var known = store.read(Catalog::walPartitions);
+            if (known.isEmpty()) {
+                throw TerraneException.unavailable(
+                        ErrorCode.NOT_READY, "the cluster has no topics yet; try again");
+            }
+            if (count < known.size()) {
+                throw TerraneException.rejected(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "the cluster has %d topics, and none can be removed",
+                        known.size());
+            }
+            if (count > known.size()) {
+                var added =
+                        topics.extend(
+                                store.read(Catalog::cluster).orElseThrow(), known.size(), count);
+                // Read again, because a lost topic may have been replaced meanwhile.
+                store.commit(
+                        new Change.ConfigureWal(
+                                Stream.concat(
+                                                store.read(Catalog::walPartitions).stream(),
+                                                added.stream())
+                                        .distinct()
+                                        .toList()));
+            }
+            return store.read(Catalog::walPartitions);
+        } finally {
+            extending.unlock();
+        }
     }
 
     /// For any metasrv. Sends a few small requests to Kafka.

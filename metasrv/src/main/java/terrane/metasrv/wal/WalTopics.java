@@ -1,6 +1,8 @@
 package terrane.metasrv.wal;
 
 import terrane.core.ClusterId;
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 
@@ -19,6 +21,16 @@ public interface WalTopics extends AutoCloseable {
     /// @throws terrane.core.TerraneException.Rejected if a topic could lose records or is another
     ///   cluster's; the message says what to do
     List<WalPartition> prepare(ClusterId cluster) throws InterruptedException;
+
+    /// Like [#prepare], for further topics of a cluster that has some.
+    ///
+    /// @param first the number of the first new topic
+    /// @param count how many the cluster has afterwards
+    default List<WalPartition> extend(ClusterId cluster, int first, int count)
+            throws InterruptedException {
+        throw TerraneException.rejected(
+                ErrorCode.UNSUPPORTED, "this log cannot get further topics");
+    }
 
     /// Returns the id that the topic got when it was created; empty if the log replies that it does
     /// not exist.

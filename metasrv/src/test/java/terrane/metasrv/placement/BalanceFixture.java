@@ -5,6 +5,7 @@ import static terrane.metasrv.procedure.MetasrvFixture.SECOND;
 import static terrane.metasrv.procedure.MetasrvFixture.THIRD;
 
 import terrane.core.Node;
+import terrane.core.Randomness;
 import terrane.core.RegionId;
 import terrane.core.catalog.Leadership.Led;
 import terrane.core.catalog.Procedure;
@@ -14,6 +15,7 @@ import terrane.core.table.Literal;
 import terrane.metasrv.heartbeat.RegionStats;
 import terrane.metasrv.procedure.MetasrvFixture;
 import terrane.metasrv.procedure.ProcedureManager;
+import terrane.metasrv.repartition.RepartitionManager;
 import terrane.wire.message.DatanodeRequest.CpuUsage;
 import terrane.wire.message.DatanodeRequest.Measurement;
 import terrane.wire.message.DatanodeRequest.RegionWork;
@@ -49,6 +51,16 @@ public final class BalanceFixture implements AutoCloseable {
                         metasrv.nodes,
                         stats.loads(),
                         metasrv.migrationManager(procedures),
+                        new ResizeDriver(
+                                metasrv.store,
+                                metasrv.nodes,
+                                stats.loads(),
+                                new RepartitionManager(
+                                        metasrv.store,
+                                        metasrv.nodes,
+                                        metasrv.clock,
+                                        Randomness.system()),
+                                metasrv.clock),
                         metasrv.clock);
         var regions = metasrv.store.read(catalog -> List.copyOf(catalog.regions()));
         // Each region keeps three of the datanode's ten processors busy.

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.table.MetricTables;
 import terrane.e2e.cluster.Admin;
+import terrane.e2e.cluster.Cli;
 import terrane.e2e.cluster.ClusterInvariants;
 import terrane.e2e.cluster.HttpCalls;
 import terrane.e2e.cluster.Ports;
@@ -22,12 +24,14 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/// A real Prometheus scrapes itself and sends its samples, while their region moves and its leader
-/// is killed. Then Terrane has what Prometheus' own store has, and answers queries as it does. With
-/// `-Dterrane.soak=true` it sends for ten minutes.
+/// A real Prometheus scrapes itself and sends its samples, while their region moves and splits, and
+/// its leader is killed. Then Terrane has what Prometheus' own store has, and answers queries as it
+/// does. With `-Dterrane.soak=true` it sends for ten minutes.
 class PrometheusE2E {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int SCRAPES = Boolean.getBoolean("terrane.soak") ? 1_200 : 24;
@@ -139,27 +143,74 @@ class PrometheusE2E {
             var ours = new Api(cluster.calls(), cluster.frontendHttp() + "/v1/prometheus");
             var theirs = new Api(cluster.calls(), sender.address());
             disturb(cluster, ours);
-
-            double end = theirs.scrapeTimes().getLast();
-            var all =
-                    "query?query=%s&time=%.3f"
-                            .formatted(HttpCalls.encoded("{job='self'}[1h]"), end);
-            var expected = theirs.matrix(all);
-            assertThat(expected).hasSizeGreaterThan(300);
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(ours.matrix(all)).isEqualTo(expected));
-            assertThat(new Api(cluster.calls(), reader.address()).matrix(all)).isEqualTo(expected);
-            var range = range(theirs.scrapeTimes(), end);
-            for (var template : QUERIES) {
-                var query = template.replace("$range", range);
-                var path =
-                        "query_range?query=%s&start=%.3f&end=%.3f&step=1"
-                                .formatted(HttpCalls.encoded(query), end - 8, end);
-                assertClose(query, ours.matrix(path), theirs.matrix(path));
-            }
-            checkLookups(ours, theirs);
-            ClusterInvariants.check(cluster);
+            compare(cluster, ours, theirs, reader);
         }
+    }
+
+    /// The limit for a split is lowered, so that a Prometheus that scrapes only itself reaches it.
+    @Tag("soak")
+    @Test
+    void theTableSplitsAndSpreadsByItselfWhenDatanodesJoinAndMergesWhenItIsQuiet()
+            throws Exception {
+        try (var cluster = TestCluster.start("prometheus-split", new StorageChoice.LocalFolder())) {
+            cluster.shutDown(cluster.datanode(1));
+            cluster.shutDown(cluster.datanode(2));
+            cluster.sql("ALTER DATABASE public SET split_load = '0.1%'");
+            Cli.run(
+                    List.of(
+                            "balance",
+                            "mode",
+                            "on",
+                            "--metasrv",
+                            String.join(",", cluster.metasrvHttp())));
+            try (var sender = Prometheus.start("prometheus-sender", SENDER, cluster);
+                    var reader = Prometheus.start("prometheus-reader", READER, cluster)) {
+                var ours = new Api(cluster.calls(), cluster.frontendHttp() + "/v1/prometheus");
+                var theirs = new Api(cluster.calls(), sender.address());
+                ours.awaitMoreScrapes(2);
+                cluster.restart(cluster.datanode(1));
+                cluster.restart(cluster.datanode(2));
+                awaitLeaders(
+                        cluster, leaders -> Set.copyOf(leaders).size() == TestCluster.DATANODES);
+                compare(cluster, ours, theirs, reader);
+                cluster.sql("ALTER DATABASE public SET split_load = '100%', merge_after = '1s'");
+                awaitLeaders(cluster, leaders -> leaders.size() == 1);
+                compare(cluster, ours, theirs, reader);
+            }
+        }
+    }
+
+    private static void awaitLeaders(TestCluster cluster, Predicate<List<Integer>> condition) {
+        var admin = new Admin(cluster);
+        await().atMost(Duration.ofMinutes(15))
+                .pollInterval(Duration.ofSeconds(1))
+                .until(
+                        () ->
+                                admin.route(MetricTables.DEFAULT_NAME).stream()
+                                        .flatMap(region -> region.leader().stream())
+                                        .toList(),
+                        condition);
+    }
+
+    private static void compare(TestCluster cluster, Api ours, Api theirs, Prometheus reader)
+            throws Exception {
+        double end = theirs.scrapeTimes().getLast();
+        var all = "query?query=%s&time=%.3f".formatted(HttpCalls.encoded("{job='self'}[1h]"), end);
+        var expected = theirs.matrix(all);
+        assertThat(expected).hasSizeGreaterThan(300);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(ours.matrix(all)).isEqualTo(expected));
+        assertThat(new Api(cluster.calls(), reader.address()).matrix(all)).isEqualTo(expected);
+        var range = range(theirs.scrapeTimes(), end);
+        for (var template : QUERIES) {
+            var query = template.replace("$range", range);
+            var path =
+                    "query_range?query=%s&start=%.3f&end=%.3f&step=1"
+                            .formatted(HttpCalls.encoded(query), end - 8, end);
+            assertClose(query, ours.matrix(path), theirs.matrix(path));
+        }
+        checkLookups(ours, theirs);
+        ClusterInvariants.check(cluster);
     }
 
     /// In Prometheus 2 a window includes its start. So no sample may lie there, at any whole second
@@ -185,6 +236,9 @@ class PrometheusE2E {
             ours.awaitMoreScrapes(2);
             if (round % 16 == 0) {
                 cluster.sql("ADMIN flush_table('" + table + "')");
+                cluster.sql(
+                        "ADMIN split_region(%s)".formatted(admin.route(table).getLast().region()));
+                ClusterInvariants.check(cluster);
             } else if (round % 64 == 1) {
                 var leader = cluster.datanode(admin.route(table).getFirst().leader().orElseThrow());
                 leader.kill();

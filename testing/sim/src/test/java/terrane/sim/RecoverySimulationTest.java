@@ -17,6 +17,8 @@ class RecoverySimulationTest {
     private static final long FIRST = 1_000;
     private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 40 : 4;
 
+    private static final String ONLY = System.getProperty("terrane.scenario", "");
+
     @BeforeAll
     static void quiet() {
         Logger.getLogger("").setLevel(Level.OFF);
@@ -25,7 +27,8 @@ class RecoverySimulationTest {
     @Test
     void aClusterRecoversFromEveryDisaster() {
         var bad = new ArrayList<String>();
-        for (var scenario : RecoveryRun.SCENARIOS) {
+        for (var scenario :
+                RecoveryRun.SCENARIOS.stream().filter(name -> name.contains(ONLY)).toList()) {
             for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
                 var report = new RecoveryRun(scenario, seed).execute();
                 if (!report.isGood()) {

@@ -174,6 +174,13 @@ public sealed interface Instruction<R extends Reply> extends Request<R> {
 
     record ProposedCut(CutChooser.Cut cut) implements Reply {}
 
+    /// Asks a datanode which of the regions that it leads have at least so many series in memory.
+    record CountSeries(long seriesMin) implements OfRepartition<SeriesCounts> {}
+
+    record SeriesCounts(List<SeriesCount> regions) implements Reply {}
+
+    record SeriesCount(RegionId region, long series) {}
+
     /// Asks a leader that serves what its manifest still needs of other regions.
     ///
     /// @param isUrgent whether it must rewrite its inherited files now, beyond its budget

@@ -117,6 +117,28 @@ final class RepartitionMessageCodec {
 
     private static Stream<MessageType<?>> replies() {
         return Stream.of(
+                MessageType.request(
+                        223,
+                        Instruction.CountSeries.class,
+                        Instruction.SeriesCounts.class,
+                        (out, m) -> out.varint(m.seriesMin()),
+                        in -> new Instruction.CountSeries(in.varint())),
+                MessageType.reply(
+                        224,
+                        Instruction.SeriesCounts.class,
+                        (out, m) ->
+                                out.list(
+                                        m.regions(),
+                                        (o, count) -> {
+                                            CoreTypeCodec.region(o, count.region());
+                                            o.varint(count.series());
+                                        }),
+                        in ->
+                                new Instruction.SeriesCounts(
+                                        in.list(each ->
+                                                new Instruction.SeriesCount(
+                                                        CoreTypeCodec.region(each),
+                                                        each.varint())))),
                 MessageType.reply(
                         217,
                         Instruction.ProposedCut.class,

@@ -38,7 +38,8 @@ class MessageCodecTest {
                     "messages-pieces.golden",
                     "messages-refused-rows.golden",
                     "messages-repartition.golden",
-                    "messages-follower-reads.golden");
+                    "messages-follower-reads.golden",
+                    "messages-region-sizes.golden");
 
     /// The golden file's labels of messages whose classes have other names now. Names are not sent.
     private static final Map<Class<?>, String> LABELS =

@@ -133,7 +133,7 @@ final class RandomMessages {
     private Ancestry ancestry() {
         var table = new TableId(below(100_000));
         var before = PartitionRule.hashed(new PartitionHash(below(9), below(2) == 0), 3);
-        var rule = before.replace(List.of(1), List.of(), List.of(before.share(1)), 7);
+        var rule = before.replace(List.of(1), List.of(), List.of(before.share(1)), 7, false);
         return new Ancestry(
                 new ProcedureId(new UUID(next(), next())),
                 List.of(new Ancestry.Parent(table.region(1), before.share(1))),

@@ -5,6 +5,7 @@ import terrane.core.HeapLimit;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.table.MergeMode;
+import terrane.core.table.Table;
 import terrane.frontend.write.Inserter;
 import terrane.frontend.write.Inserter.KeyedBatch;
 import terrane.frontend.write.WriteDeadline;
@@ -51,11 +52,7 @@ final class LogDelivery {
         try {
             var encoder =
                     new LogEncoder(
-                            table,
-                            provided.batch().columns(),
-                            inserter,
-                            now,
-                            keys.areOfSender() && inserter.staysUncut(table));
+                            table, provided.batch().columns(), inserter, now, staysUncut(table));
             var encoded = new ArrayList<LogEncoder.Encoded>();
             for (var ofRegion : encoder.byRegion(rows)) {
                 // Rows with ids have batches of their own, whose keys the others would spoil.
@@ -72,6 +69,14 @@ final class LogDelivery {
         } catch (TerraneException e) {
             provided.batch().converted().forEach(row -> failures.put(row.given(), e));
         }
+    }
+
+    /// The keys of batches come from their rows, so a repetition must have the same batches under
+    /// every rule. Only a rule of comparisons that has never changed tells the sender of each
+    /// region's rows apart.
+    private boolean staysUncut(Table table) throws InterruptedException {
+        return (keys.areOfSender() || table.partitions().needsRepartitionLevel())
+                && inserter.staysUncut(table);
     }
 
     private static boolean isAnonymous(Converted row) {

@@ -5,6 +5,7 @@ import terrane.core.TerraneException;
 import terrane.core.partition.PartitionExpr;
 import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.partition.PartitionHash;
+import terrane.core.partition.PartitionOptions;
 import terrane.core.partition.PartitionRule;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -28,8 +29,7 @@ import java.util.Optional;
 /// Parses `ON COLUMNS (c, …) (expression, …)`, with one expression for each region, and `BY HASH
 /// (c) PARTITIONS n`.
 final class PartitionParser {
-    /// CREATE TABLE returns only when every region is open, so their number is limited.
-    static final int REGIONS_MAX = 1024;
+    static final int REGIONS_MAX = PartitionOptions.REGIONS_MAX;
 
     /// In one expression. That is enough for a range on each of a hundred columns. Evaluating the
     /// expression recurses as deep.

@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.cardinality.LimitValue;
 import terrane.core.cardinality.SeriesLimit;
+import terrane.core.partition.PartitionOptions;
 import terrane.core.table.Column;
 import terrane.core.table.Downsampling;
 import terrane.core.table.KeptOption;
@@ -72,6 +73,14 @@ public final class TableOptions {
     }
 
     private static void checkNoLimits(Cursor cursor, Token where, Set<String> names) {
+        if (names.stream().anyMatch(PartitionOptions::isOfDatabase)) {
+            throw cursor.rejected(
+                    where,
+                    ErrorCode.INVALID_ARGUMENT,
+                    "partitions and partition_by are options of a database; give a new table"
+                        + " PARTITION BY HASH (column) PARTITIONS n, or split a region of one that"
+                        + " exists");
+        }
         if (SeriesLimit.isAnyIn(names)) {
             throw cursor.rejected(
                     where,
@@ -172,6 +181,7 @@ public final class TableOptions {
             String name = name(cursor);
             if (!name.matches("append_mode|merge_mode|ttl|followers")
                     && !ThinningOptions.isOne(name)
+                    && !PartitionOptions.isOne(name)
                     && SeriesLimit.named(name).isEmpty()
                     && !(Dialect.isOption(name) && cursor.acceptsDialect())
                     && KeptOption.named(name).isEmpty()) {
@@ -215,6 +225,8 @@ public final class TableOptions {
         var limit = SeriesLimit.named(name);
         if (limit.isPresent()) {
             var _ = LimitValue.parse(limit.get(), value.text());
+        } else if (PartitionOptions.isOne(name)) {
+            checkParses(cursor, name, value, text -> PartitionOptions.check(name, text));
         } else {
             check(cursor, where, name, value);
         }
@@ -240,9 +252,9 @@ public final class TableOptions {
             case MetricTables.PHYSICAL, MetricTables.LOGICAL -> {}
             case TableSchema.TTL -> checkTtl(cursor, value);
             case ThinningOptions.DOWNSAMPLE ->
-                    checkThinning(cursor, name, value, Downsampling::parse);
+                    checkParses(cursor, name, value, Downsampling::parse);
             case ThinningOptions.RETENTION ->
-                    checkThinning(cursor, name, value, RetentionRules::parse);
+                    checkParses(cursor, name, value, RetentionRules::parse);
             case "followers" ->
                     checkValue(
                             cursor,
@@ -260,8 +272,9 @@ public final class TableOptions {
                     where,
                     ErrorCode.INVALID_ARGUMENT,
                     "table option '%s' is not supported; there are: append_mode,".formatted(name)
-                            + " merge_mode, ttl, followers, downsample, retention, and those by"
-                            + " which GreptimeDB tunes its storage, which change nothing here");
+                            + " merge_mode, ttl, followers, downsample, retention, max_regions,"
+                            + " split_load, merge_after, and those by which GreptimeDB tunes its"
+                            + " storage, which change nothing here");
         }
         if (!kept.get().canBe(value.text())) {
             throw cursor.rejected(
@@ -291,7 +304,7 @@ public final class TableOptions {
         }
     }
 
-    private static void checkThinning(
+    private static void checkParses(
             Cursor cursor, String name, Token value, Consumer<String> parser) {
         try {
             parser.accept(value.text());

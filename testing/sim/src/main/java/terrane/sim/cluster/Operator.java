@@ -4,6 +4,7 @@ import terrane.core.PeerId;
 import terrane.core.ProcedureId;
 import terrane.core.RegionId;
 import terrane.core.migration.MigrationPlan;
+import terrane.core.repartition.RepartitionOrder;
 import terrane.wire.Reply;
 import terrane.wire.message.FrontendRequest;
 
@@ -27,6 +28,11 @@ public final class Operator {
         send(
                 new FrontendRequest.MigrateRegion(
                         region, source, target, MigrationPlan.Limits.DEFAULT, Optional.empty()));
+    }
+
+    /// Asks for a split or a merge, without waiting for it to begin.
+    public void repartition(ProcedureId id, RepartitionOrder order) {
+        send(new FrontendRequest.Repartition(id, order, MigrationPlan.Limits.DEFAULT));
     }
 
     public void cancel(ProcedureId procedure) {

@@ -29,6 +29,7 @@ import terrane.wire.message.FrontendRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +43,16 @@ public final class RecoveryRun {
     private static final String LOG = "lost-log";
     private static final String BOTH = "lost-both";
 
-    public static final List<String> SCENARIOS = List.of(CATALOG, LOG, BOTH);
+    private static final String REPARTITIONING = "-repartitioning";
+
+    public static final List<String> SCENARIOS =
+            List.of(
+                    CATALOG,
+                    LOG,
+                    BOTH,
+                    CATALOG + REPARTITIONING,
+                    LOG + REPARTITIONING,
+                    BOTH + REPARTITIONING);
 
     private static final Set<FaultKind> FAULTS =
             Set.of(MIGRATE, COMPACT, KILL_DATANODE, PAUSE_DATANODE, DEPOSE_METASRV, STORAGE_FAULTS);
@@ -64,6 +74,20 @@ public final class RecoveryRun {
         this.name = name;
         this.seed = seed;
         this.world = new World(seed);
+    }
+
+    private String disaster() {
+        return name.replace(REPARTITIONING, "");
+    }
+
+    /// Adds splits and merges if the scenario has them.
+    private Set<FaultKind> withRepartitions(Set<FaultKind> kinds) {
+        if (!name.endsWith(REPARTITIONING)) {
+            return kinds;
+        }
+        var all = EnumSet.of(FaultKind.REPARTITION);
+        all.addAll(kinds);
+        return all;
     }
 
     /// Call this once.
@@ -111,6 +135,9 @@ public final class RecoveryRun {
             operator = new RecoveryOperator(cluster);
             clients = new FrontendClient(cluster);
             work = new Workload(cluster);
+            if (name.endsWith(REPARTITIONING)) {
+                work.prepareRepartitions(seed % 2 == 0);
+            }
             if (shape.isAging()) {
                 work.restTables();
             }
@@ -121,7 +148,7 @@ public final class RecoveryRun {
             expect(world.run(work::hasTables, SETTLE_TIMEOUT), "the tables are not created");
             work.markStorage();
             injectFaults();
-            switch (name) {
+            switch (disaster()) {
                 case CATALOG -> loseCatalogTwice();
                 case LOG -> loseLogTwice();
                 default -> loseBoth();
@@ -130,7 +157,9 @@ public final class RecoveryRun {
             if (!world.failures().isEmpty()) {
                 return List.of();
             }
-            return name.equals(CATALOG) ? FinalCheck.problems(world, cluster, work) : readAll();
+            return disaster().equals(CATALOG)
+                    ? FinalCheck.problems(world, cluster, work)
+                    : readAll();
         }
 
         private void loseCatalogTwice() {
@@ -189,7 +218,7 @@ public final class RecoveryRun {
         // -------------------------------------------------------- disasters
 
         private void injectFaults() {
-            var nemesis = new Nemesis(cluster, work, FAULTS);
+            var nemesis = new Nemesis(cluster, work, withRepartitions(FAULTS));
             nemesis.start();
             world.run(FAULTS_DURATION);
             nemesis.stop();
@@ -244,7 +273,7 @@ public final class RecoveryRun {
         private void changeWithoutCopy() {
             cluster.metasrvs().forEach(host -> cut(host.name(), SimStorage.HOST));
             create();
-            var nemesis = new Nemesis(cluster, work, Set.of(MIGRATE));
+            var nemesis = new Nemesis(cluster, work, withRepartitions(Set.of(MIGRATE)));
             nemesis.start();
             world.run(world.random().percent(25) ? PRUNING_DURATION : FAULTS_DURATION);
             alter();

@@ -30,9 +30,9 @@ import java.util.stream.Stream;
 
 /// The two tables of most scenarios: one keeps all rows for some hours, the other only the last row
 /// of each key. Each has two regions, split by host.
-final class TestTables {
-    static final String LOG = "log";
-    static final String GAUGE = "gauge";
+public final class TestTables {
+    public static final String LOG = "log";
+    public static final String GAUGE = "gauge";
 
     /// A table that is created and dropped again and again. In histories a number follows its name.
     static final String RECREATED = "remade";

@@ -1,6 +1,7 @@
 package terrane.sim.mutation;
 
 import terrane.sim.Scenarios;
+import terrane.sim.repartition.RepartitionCase;
 
 import java.io.PrintStream;
 import java.util.List;
@@ -11,6 +12,9 @@ import java.util.logging.Logger;
 /// each mutation the first seed whose run fails because of it.
 public final class FindMutants {
     private static final int SEEDS_MAX = 2_000;
+
+    /// A prime, so that consecutive seeds get cells that differ much.
+    private static final int STRIDE = 101;
 
     private final PrintStream out;
     private final MutatedRun runs = new MutatedRun();
@@ -36,10 +40,23 @@ public final class FindMutants {
         System.exit(0);
     }
 
+    /// The cells of splits and merges that match a pattern such as `MERGE-.*-KILL` take turns.
+    private static String scenario(String wanted, long seed) {
+        var cells =
+                RepartitionCase.all().stream()
+                        .map(RepartitionCase::toString)
+                        .filter(cell -> cell.matches(wanted))
+                        .toList();
+        if (!cells.isEmpty()) {
+            return cells.get(Math.floorMod(seed * STRIDE, cells.size()));
+        }
+        return wanted.isEmpty() ? Scenarios.of(seed).name() : wanted;
+    }
+
     private void search(String mutation, long first, long count, String wanted) {
         long reached = 0;
         for (long seed = first; seed < first + count; seed++) {
-            var scenario = wanted.isEmpty() ? Scenarios.of(seed).name() : wanted;
+            var scenario = scenario(wanted, seed);
             var result = runs.mutated(mutation, scenario, seed);
             reached += result.reached();
             if (!result.broken().isEmpty() && runs.unmutated(scenario, seed).problems().isEmpty()) {

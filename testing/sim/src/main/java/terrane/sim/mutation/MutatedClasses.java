@@ -3,6 +3,7 @@ package terrane.sim.mutation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.TreeSet;
 
 /// Loads all classes of the product again, with every mutation woven in and none active.
 final class MutatedClasses extends ClassLoader {
@@ -19,14 +20,20 @@ final class MutatedClasses extends ClassLoader {
     ///
     /// @throws IllegalStateException if a class is missing or is not as its patches expect
     void loadAll() {
+        var problems = new TreeSet<String>();
         for (var mutation : mutations) {
             for (var patch : mutation.cuts()) {
                 try {
                     loadClass(patch.type());
                 } catch (ClassNotFoundException e) {
-                    throw new IllegalStateException(mutation.name() + ": no class " + patch, e);
+                    problems.add(mutation.name() + ": no class " + patch);
+                } catch (IllegalStateException e) {
+                    problems.add(String.valueOf(e.getMessage()));
                 }
             }
+        }
+        if (!problems.isEmpty()) {
+            throw new IllegalStateException(String.join("\n", problems));
         }
     }
 

@@ -3,11 +3,13 @@ package terrane.sim.mutation;
 import terrane.sim.Scenarios;
 import terrane.sim.cluster.RecoveryRun;
 import terrane.sim.cluster.SimulationRun;
+import terrane.sim.repartition.RepartitionCase;
+import terrane.sim.repartition.RepartitionCaseRun;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Runs scenarios with all mutations woven into the product and at most one of them active.
 public final class MutatedRun {
@@ -84,19 +86,26 @@ public final class MutatedRun {
         public static String[] run(String scenario, long seed, int number) {
             ActiveMutation.activate(number);
             try {
+                var cell = RepartitionCase.named(scenario);
+                if (cell.isPresent()) {
+                    return result("", new RepartitionCaseRun(cell.get(), seed).execute());
+                }
                 var report =
                         RecoveryRun.SCENARIOS.contains(scenario)
                                 ? new RecoveryRun(scenario, seed).execute()
                                 : new SimulationRun(Scenarios.named(scenario, seed), seed)
                                         .execute();
-                var result = new ArrayList<String>();
-                result.add(report.digest());
-                result.add(Long.toString(ActiveMutation.reached()));
-                result.addAll(report.problems());
-                return result.toArray(String[]::new);
+                return result(report.digest(), report.problems());
             } finally {
                 ActiveMutation.activate(ActiveMutation.NONE);
             }
+        }
+
+        private static String[] result(String digest, List<String> problems) {
+            return Stream.concat(
+                            Stream.of(digest, Long.toString(ActiveMutation.reached())),
+                            problems.stream())
+                    .toArray(String[]::new);
         }
     }
 }

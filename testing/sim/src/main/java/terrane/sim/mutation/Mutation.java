@@ -8,6 +8,7 @@ import terrane.sim.mutation.Replacement.Nothing;
 import terrane.sim.mutation.Replacement.True;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /// A change that removes one safety check from the product.
 ///
@@ -20,8 +21,7 @@ record Mutation(String name, List<MethodPatch> cuts) {
     private static final String RECOVERY_CHANGES = "terrane.core.catalog.RecoveryChanges";
     private static final String ARCHIVER = "terrane.metasrv.recovery.CatalogArchiver";
 
-    /// One mutation for each check that the protocols need to be safe.
-    static final List<Mutation> ALL =
+    private static final List<Mutation> OF_REGIONS =
             List.of(
                     of(
                             "post-append-lease",
@@ -333,6 +333,10 @@ record Mutation(String name, List<MethodPatch> cuts) {
                                     WHOLE,
                                     "sameIndex")));
 
+    /// One mutation for each check that the protocols need to be safe.
+    static final List<Mutation> ALL =
+            Stream.concat(OF_REGIONS.stream(), RepartitionMutations.list().stream()).toList();
+
     Mutation {
         cuts = List.copyOf(cuts);
     }
@@ -353,15 +357,15 @@ record Mutation(String name, List<MethodPatch> cuts) {
         return DATANODE + "region.InstructionHandler";
     }
 
-    private static Mutation of(String name, MethodPatch... cuts) {
+    static Mutation of(String name, MethodPatch... cuts) {
         return new Mutation(name, List.of(cuts));
     }
 
-    private static MethodPatch cut(String type, String method, String call, String substitute) {
+    static MethodPatch cut(String type, String method, String call, String substitute) {
         return cut(type, method, call, new By(substitute));
     }
 
-    private static MethodPatch cut(String type, String method, String call, Replacement by) {
+    static MethodPatch cut(String type, String method, String call, Replacement by) {
         return new MethodPatch(type, method, call, 1, by);
     }
 

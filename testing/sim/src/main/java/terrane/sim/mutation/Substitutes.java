@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /// The methods that woven code calls in place of a check. Parameters are of type `Object` where the
 /// real type is not visible here. The last argument is the object whose method contains the call.
@@ -149,7 +150,7 @@ public final class Substitutes {
     /// Fences before it claims. The fence cannot name the version of the claim, which is not known
     /// yet. The region's first manifest must exist before.
     public static Object fenceAndClaim(
-            Object opener, Object manifests, Object instruction, Object handler)
+            Object opener, Object manifests, Object instruction, Object repartition, Object handler)
             throws InterruptedException {
         var claim = (Instruction.Claim) instruction;
         if (((ManifestStore) manifests).latest().isPresent()) {
@@ -162,7 +163,7 @@ public final class Substitutes {
             }
             FENCED.put(claim.region(), claim.epoch());
         }
-        return call(opener, "claim", manifests, claim);
+        return call(opener, "claim", manifests, claim, repartition);
     }
 
     /// Does not fence a second time; see [#fenceAndClaim].
@@ -234,7 +235,7 @@ public final class Substitutes {
     /// See [#awaitReadable].
     public static void checkReadable(Object state, Object epoch, Object replica) {
         if (!isIn("HandingOver", call(state, "role"), epoch)) {
-            run(state, "checkLeader", epoch);
+            run(state, "checkServing", epoch);
         }
     }
 
@@ -312,6 +313,48 @@ public final class Substitutes {
     /// Takes every version of a manifest for a flush.
     public static int sameIndex(Object history, int index) {
         return index;
+    }
+
+    /// Lets a repartition switch whatever its regions do.
+    public static Object noObstacle(Object catalog, Object ancestry) {
+        return Optional.empty();
+    }
+
+    /// Reads the rows of siblings too.
+    public static Object noCondition(Object view, Object times) {
+        return Optional.empty();
+    }
+
+    /// Takes every inherited file for whole.
+    public static long noFiles(Object report, Object gatherer) {
+        return 0;
+    }
+
+    /// Begins a child wherever its log ends.
+    public static Object anyEnd(
+            Object opener, long last, Object region, Object partition, Object same) {
+        return call(opener, "endAbove", -1L, region, partition);
+    }
+
+    /// Lets the oldest inherited file win.
+    public static Object reversedVersions(Object files) {
+        int count = ((List<?>) files).size();
+        return IntStream.range(0, count).map(i -> count - i).toArray();
+    }
+
+    /// Knows no key of an ancestor.
+    public static Object noShares(Object keys, Object key) {
+        return List.of();
+    }
+
+    /// Takes the key of an ancestor for all rows of a batch.
+    public static Object nothingOutside(Object shares, Object batch, Object schema) {
+        return Optional.empty();
+    }
+
+    /// Numbers the batches of each region from 0.
+    public static Object sameBatch(Object batch, int number, Object inserter) {
+        return batch;
     }
 
     private static boolean isIn(String name, Object role, Object epoch) {

@@ -1,6 +1,5 @@
 package terrane.sim.table;
 
-import terrane.sim.cluster.DatanodeHost;
 import terrane.sim.cluster.SimCluster;
 import terrane.sim.cluster.SimHost;
 import terrane.sim.log.SimBroker;
@@ -9,9 +8,10 @@ import terrane.sim.storage.SimStorage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /// A fault in progress.
-final class InjectedFault {
+public final class InjectedFault {
     /// Less than a lease (3 s).
     static final Duration SHORT = Duration.ofSeconds(1);
 
@@ -36,22 +36,40 @@ final class InjectedFault {
     private static final Duration STORE_SLOW = Duration.ofSeconds(2);
 
     private final SimCluster cluster;
-    private final ObservedMigration migration;
+    private final Function<FaultTarget, SimHost> datanodes;
     private final Fault fault;
     private final List<SimHost> killed = new ArrayList<>();
     private boolean ended;
 
-    private InjectedFault(ObservedMigration migration, Fault fault) {
-        this.cluster = migration.cluster();
-        this.migration = migration;
+    private InjectedFault(
+            SimCluster cluster, Function<FaultTarget, SimHost> datanodes, Fault fault) {
+        this.cluster = cluster;
+        this.datanodes = datanodes;
         this.fault = fault;
+    }
+
+    static InjectedFault inject(ObservedMigration migration, FaultTarget role, Fault fault) {
+        return inject(
+                migration.cluster(),
+                datanode ->
+                        migration.host(
+                                datanode == FaultTarget.SOURCE
+                                        ? migration.source()
+                                        : migration.claimant()),
+                role,
+                fault);
     }
 
     /// Injects the fault.
     ///
+    /// @param datanodes gives the source and the target
     /// @throws IllegalStateException if the process does not run
-    static InjectedFault inject(ObservedMigration migration, FaultTarget role, Fault fault) {
-        var injected = new InjectedFault(migration, fault);
+    public static InjectedFault inject(
+            SimCluster cluster,
+            Function<FaultTarget, SimHost> datanodes,
+            FaultTarget role,
+            Fault fault) {
+        var injected = new InjectedFault(cluster, datanodes, fault);
         switch (role) {
             case BROKER -> injected.hitBroker();
             case STORE -> injected.hitStore();
@@ -62,12 +80,12 @@ final class InjectedFault {
     }
 
     /// Returns how long the fault lasts.
-    Duration length() {
+    public Duration length() {
         return fault == Fault.PAUSE_SHORT || fault == Fault.RESTART ? SHORT : LONG;
     }
 
     /// Ends the fault, and restarts killed processes.
-    void end() {
+    public void end() {
         ended = true;
         cluster.healAll();
         killed.forEach(SimHost::start);
@@ -76,8 +94,7 @@ final class InjectedFault {
     private SimHost host(FaultTarget role) {
         var host =
                 switch (role) {
-                    case SOURCE -> migration.host(migration.source());
-                    case TARGET -> target();
+                    case SOURCE, TARGET -> datanodes.apply(role);
                     case METASRV_LEADER -> cluster.metasrvLeader().orElseThrow();
                     case METASRV_FOLLOWER -> follower();
                     case FRONTEND -> cluster.frontends().getFirst();
@@ -87,10 +104,6 @@ final class InjectedFault {
             throw new IllegalStateException(host.name() + " does not run");
         }
         return host;
-    }
-
-    private DatanodeHost target() {
-        return migration.host(migration.claimant());
     }
 
     private SimHost follower() {
