@@ -80,14 +80,8 @@ public final class MetasrvLeader implements AutoCloseable {
         var storageCheck = new SharedStorageCheck(dependencies.storage(), randomness);
         var registry = new DatanodeRegistry(store, ledger, storageCheck, clock);
         var regionStats = new RegionStats(store, clock);
-        procedures =
-                new ProcedureManager(
-                        store,
-                        registry,
-                        ledger,
-                        dependencies.leases().failureDetector(),
-                        clock,
-                        randomness);
+        var detector = dependencies.leases().failureDetector();
+        procedures = new ProcedureManager(store, registry, ledger, detector, clock, randomness);
         registry.setListener(procedures.datanodeListener());
         migrations = procedures.migrationManager();
         repartitions = new RepartitionManager(store, registry, clock, randomness);

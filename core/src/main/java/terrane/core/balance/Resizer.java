@@ -221,7 +221,8 @@ public final class Resizer {
         return !isLevelledByMoves
                         && (helps.test(atLeast(region) / 2) || helps.test(atLeast(region) / 4))
                 ? Optional.of(
-                        "it keeps %d %% of the processors of datanode %s busy, and datanode %s can take a part"
+                        ("it keeps %d %% of the processors of datanode %s busy, and datanode %s"
+                                        + " can take a part")
                                 .formatted(Math.round(100 * alone), leader.peer(), target.peer()))
                 : Optional.empty();
     }
@@ -250,7 +251,7 @@ public final class Resizer {
                     new Obstacle(
                             "RULE_OF_COMPARISONS",
                             "only you can say where to cut its table's rule: ALTER TABLE … SPLIT"
-                                + " PARTITION"));
+                                    + " PARTITION"));
         }
         if (count >= table.options().regionsMax()) {
             return Optional.of(
@@ -263,7 +264,7 @@ public final class Resizer {
                 ? Optional.of(
                         new Obstacle(
                                 "ENOUGH_REGIONS",
-                                "its table has %d regions for each datanode already; start more datanodes"
+                                "its table has %d regions a datanode; start more datanodes"
                                         .formatted(REGIONS_PER_NODE)))
                 : Optional.empty();
     }

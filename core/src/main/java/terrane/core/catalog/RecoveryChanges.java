@@ -248,7 +248,10 @@ public final class RecoveryChanges {
     /// All regions are pending, so that each tells the metasrv which version it holds.
     private void adoptSnapshots(Table table) {
         var unknown = new TreeMap<ProcedureId, TableSchema>();
-        stored(table).forEach(region -> unknown.putAll(region.holds()));
+        // A region that was split or merged since has no leader that could tell.
+        evidence.subMap(table.id().region(0), table.id().next().region(0))
+                .values()
+                .forEach(region -> unknown.putAll(region.holds()));
         unknown.keySet().removeAll(catalog.snapshots.keySet());
         unknown.forEach((id, schema) -> {
             boolean isWhole =

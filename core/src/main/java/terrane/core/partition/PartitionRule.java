@@ -129,12 +129,11 @@ public record PartitionRule(
             } else if (!isAdded) {
                 isAdded = true;
                 nextShares.addAll(shares);
-                for (int i = 0; i < shares.size(); i++) {
-                    nextNumbers.add(firstNumber + i);
-                    if (i == 0 ? loose.contains(numbers.get(place)) : areCutsLoose) {
-                        nextLoose.add(firstNumber + i);
-                    }
-                }
+                IntStream.range(0, shares.size()).forEach(i -> nextNumbers.add(firstNumber + i));
+                boolean wasLoose = loose.contains(numbers.get(place));
+                IntStream.range(0, shares.size())
+                        .filter(i -> i == 0 ? wasLoose : areCutsLoose)
+                        .forEach(i -> nextLoose.add(firstNumber + i));
             }
         }
         boolean hasNoRule = regions.isEmpty() && nextShares.equals(List.of(HashRange.ALL));

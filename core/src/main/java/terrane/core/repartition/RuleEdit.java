@@ -32,7 +32,10 @@ public record RuleEdit(
         List<String> columns,
         List<PartitionExpr> shares) {
     /// A repartition opens all children on one datanode, and each holds its parents' keys.
-    private static final int REGIONS_MAX = 64;
+    private static final int CHILDREN_MAX = 64;
+
+    /// The files of all parents share the versions that a child has for inherited ones.
+    public static final int PARENTS_MAX = 16;
 
     public RuleEdit {
         parents = List.copyOf(parents);
@@ -219,10 +222,10 @@ public record RuleEdit(
     /// @throws TerraneException.Rejected if the new rule would not be sound
     public Ancestry toAncestry(
             ProcedureId repartition, Table table, int firstNumber, boolean isAutomatic) {
-        if (Math.max(parents.size(), shares.size()) > REGIONS_MAX) {
+        if (parents.size() > PARENTS_MAX || shares.size() > CHILDREN_MAX) {
             throw rejected(
-                    "one repartition replaces or makes at most %d regions; do it in steps",
-                    REGIONS_MAX);
+                    "one repartition replaces at most %d regions by at most %d; do it in steps",
+                    PARENTS_MAX, CHILDREN_MAX);
         }
         var rule = before.replace(parents, columns, shares, firstNumber, isAutomatic);
         PartitionChecker.validate(rule, table.schema());

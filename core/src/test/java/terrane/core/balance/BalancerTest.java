@@ -183,7 +183,7 @@ class BalancerTest {
             regions.set(number, region(number, 0, number == 0 ? 9 : 0));
         }
         assertStays(Verdict.TooBig.class);
-        assertThat(verdict().text()).contains("partitions");
+        assertThat(verdict().text()).contains("split");
     }
 
     @Test

@@ -110,6 +110,7 @@ class ChangeCodecTest {
         all.addAll(DrainChangesTest.oneOfEach());
         all.addAll(ObjectChangesTest.oneOfEach());
         all.addAll(FormatLevelChangesTest.oneOfEach());
+        all.addAll(new RepartitionChangesTest().oneOfEach());
         all.add(new Change.ReplaceWal(new WalPartition("wal-0-r1", 0), List.of(REGION), NOW));
         assertThat(all.stream().map(Change::getClass).distinct())
                 .hasSize(Change.class.getPermittedSubclasses().length);

@@ -70,6 +70,13 @@ class RepartitionChangesTest {
                 CatalogTown.NOW);
     }
 
+    List<Change> oneOfEach() {
+        return List.of(
+                submit(),
+                save(RepartitionState.OPENING),
+                new Change.ForgetRetired(TABLE.region(0)));
+    }
+
     private void open() {
         town.catalog.formatLevel = FormatLevel.REPARTITION;
         town.done(submit());
@@ -140,11 +147,7 @@ class RepartitionChangesTest {
     @Test
     void changesAndTheCatalogWithThemStayReadable() {
         var out = new ByteWriter();
-        for (var change :
-                List.of(
-                        submit(),
-                        save(RepartitionState.OPENING),
-                        new Change.ForgetRetired(TABLE.region(0)))) {
+        for (var change : oneOfEach()) {
             byte[] bytes = ChangeCodec.encode(change);
             assertThat(ChangeCodec.decode(bytes)).isEqualTo(change);
             out.bytes(bytes);

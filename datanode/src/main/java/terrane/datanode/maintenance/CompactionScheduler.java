@@ -293,14 +293,16 @@ public final class CompactionScheduler implements AutoCloseable {
                         .filter(newest ->
                                 isRequested
                                         || rewrites.trySpend(replica.region(), newest.sizeBytes()));
-        if (file.isEmpty()) {
-            return false;
-        }
+        return file.isPresent() && rewriteInherited(replica, epoch, file.get());
+    }
+
+    private boolean rewriteInherited(RegionReplica replica, Epoch epoch, DataFile file)
+            throws InterruptedException {
         try {
-            var files = List.of(file.get());
+            var files = List.of(file);
             var name = newName(epoch);
             var own = writeWhole(replica, files, name, sifter(replica)::rewrite);
-            return replace(replica, epoch, files, results(files, own, name, file.get().thinning()));
+            return replace(replica, epoch, files, results(files, own, name, file.thinning()));
         } finally {
             unpublished = Set.of();
         }
@@ -469,6 +471,7 @@ public final class CompactionScheduler implements AutoCloseable {
     public void compactNow(RegionReplica replica, Epoch epoch, Duration timeout)
             throws InterruptedException {
         var flushed = replica.position(epoch).flushed();
+        replica.data().checkNotPending();
         var request = requested.computeIfAbsent(replica, _ -> new Compaction(clock.now()));
         request.askedAt = clock.now();
         request.upTo = WalOffset.max(request.upTo, flushed);
@@ -544,7 +547,11 @@ public final class CompactionScheduler implements AutoCloseable {
             throws InterruptedException {
         try {
             return switch (task) {
-                case Task.Cut(var file, long time) -> cut(replica, epoch, file, time);
+                // The region's own rows of a partial file may all lie on one side.
+                case Task.Cut(var file, long time) ->
+                        file.isPartial()
+                                ? rewriteInherited(replica, epoch, file)
+                                : cut(replica, epoch, file, time);
                 case Task.Rewrite rewrite -> rewrite(replica, epoch, thinning, rewrite);
             };
         } finally {

@@ -4,6 +4,7 @@ import terrane.core.Epoch;
 import terrane.core.ErrorCode;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
+import terrane.core.repartition.RuleEdit;
 import terrane.core.wal.IdempotencyWindow;
 import terrane.datanode.maintenance.FlushScheduler;
 import terrane.datanode.maintenance.RewriteBudget;
@@ -30,8 +31,8 @@ public final class RepartitionHandler {
     /// For writes in flight, and for the manifest lock. The metasrv repeats the instruction.
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /// Of each parent, so that the files of several fit, with those that they flush until they end.
-    private static final int VERSIONS_MAX = InheritedFiles.VERSIONS / 4;
+    /// For all parents together. The rest is for the files that they flush until they end.
+    private static final int VERSIONS = InheritedFiles.VERSIONS * 3 / 4;
 
     private final RegionMap regionMap;
     private final RegionOpener regionOpener;
@@ -85,13 +86,8 @@ public final class RepartitionHandler {
         try (var _ = replica.state().lock()) {
             replica.state().checkServing(epoch);
         }
+        replica.data().checkNotPending();
         var manifest = replica.data().manifest();
-        if (manifest.lineage().isPending()) {
-            throw TerraneException.unavailable(
-                    ErrorCode.NOT_READY,
-                    "the region has no files of its parents yet: region=%s",
-                    replica.region());
-        }
         if (isUrgent) {
             rewrites.hurry(replica.region());
         }
@@ -99,16 +95,14 @@ public final class RepartitionHandler {
                 manifest.inheritedFolders(),
                 manifest.files().stream().filter(Manifest.DataFile::isPartial).count(),
                 gracePeriod,
-                obstacle(manifest));
+                obstacle(manifest, isUrgent ? VERSIONS / RuleEdit.PARENTS_MAX : VERSIONS));
     }
 
-    private static Optional<String> obstacle(Manifest manifest) {
-        return InheritedFiles.countVersions(manifest.files()) > VERSIONS_MAX
+    private static Optional<String> obstacle(Manifest manifest, int versionsMax) {
+        return InheritedFiles.countVersions(manifest.files()) > versionsMax
                 ? Optional.of(
-                        "region "
-                                + manifest.region()
-                                + " has too many files of the same times; run ADMIN compact_table"
-                                + " first")
+                        "region %s has over %d files of one time; run ADMIN compact_table first"
+                                .formatted(manifest.region(), versionsMax))
                 : Optional.empty();
     }
 

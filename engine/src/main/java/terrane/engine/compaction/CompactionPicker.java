@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Retention;
 import terrane.engine.manifest.Manifest.DataFile;
@@ -121,7 +122,9 @@ public final class CompactionPicker {
     private Optional<List<DataFile>> choose(Collection<DataFile> files, Rule rule) {
         var byWindow = new LinkedHashMap<TimeWindow, List<DataFile>>();
         files.stream()
-                .sorted(Comparator.comparing(DataFile::lastOffset))
+                .sorted(
+                        Comparator.comparing(DataFile::lastOffset)
+                                .thenComparingLong(DataFile::minTime))
                 .forEach(file ->
                         byWindow.computeIfAbsent(
                                         TimeWindow.of(file.minTime(), file.maxTime(), timeType),
@@ -131,7 +134,9 @@ public final class CompactionPicker {
         byWindow.forEach((window, own) -> {
             if (own.size() > 1) {
                 for (var run : runs(own, files)) {
-                    rule.choose(window, run).ifPresent(choices::add);
+                    rule.choose(window, run)
+                            .flatMap(chosen -> withTies(chosen, run, own))
+                            .ifPresent(choices::add);
                 }
             }
         });
@@ -140,6 +145,36 @@ public final class CompactionPicker {
                         Comparator.<List<DataFile>>comparingInt(List::size)
                                 .reversed()
                                 .thenComparingLong(CompactionPicker::rows));
+    }
+
+    /// Files that were restored or inherited have one version if their times are apart. Such a file
+    /// goes along if the merged one would overlap it, because neither would be the newer.
+    ///
+    /// @param own all files of the window
+    /// @return empty if one would have to, and is not in the run
+    private static Optional<List<DataFile>> withTies(
+            List<DataFile> chosen, List<DataFile> run, List<DataFile> own) {
+        if (!cutsTie(chosen, own)) {
+            return Optional.of(chosen);
+        }
+        return Optional.of(
+                        run.stream()
+                                .filter(file ->
+                                        isBetween(file, chosen.getFirst(), chosen.getLast()))
+                                .toList())
+                .filter(wider -> !cutsTie(wider, own));
+    }
+
+    private static boolean cutsTie(List<DataFile> chosen, List<DataFile> own) {
+        var times =
+                new TimeRange(
+                        chosen.stream().mapToLong(DataFile::minTime).min().orElseThrow(),
+                        chosen.stream().mapToLong(DataFile::maxTime).max().orElseThrow());
+        return own.stream()
+                .anyMatch(file ->
+                        isBetween(file, chosen.getFirst(), chosen.getLast())
+                                && file.times().overlaps(times)
+                                && !chosen.contains(file));
     }
 
     private static long rows(List<DataFile> files) {

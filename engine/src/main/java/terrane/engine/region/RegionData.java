@@ -417,6 +417,18 @@ public final class RegionData implements AutoCloseable {
         }
     }
 
+    /// @throws TerraneException.Unavailable if the manifest does not list the files of the region's
+    ///   parents yet
+    public void checkNotPending() {
+        var latest = manifest();
+        if (latest.lineage().isPending()) {
+            throw TerraneException.unavailable(
+                    ErrorCode.NOT_READY,
+                    "the region waits for the files of the regions that it replaces: region=%s",
+                    latest.region());
+        }
+    }
+
     /// Of the memtable that has the most.
     public int seriesInMemory() {
         lock.lock();
@@ -593,13 +605,7 @@ public final class RegionData implements AutoCloseable {
     public Optional<Flushing> beginFlush() {
         lock.lock();
         try {
-            if (manifest.lineage().isPending()) {
-                // The flush would drop deletes of rows that only the parents have.
-                throw TerraneException.unavailable(
-                        ErrorCode.NOT_READY,
-                        "the region waits for the files of the regions that it replaces: region=%s",
-                        manifest.region());
-            }
+            checkNotPending(); // the flush would drop deletes of rows that only the parents have
             if (flushing == null && !current.sum.equals(UnflushedSum.NOTHING)) {
                 flushing =
                         new Flushing(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.WalOffset;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.ColumnType;
 import terrane.engine.manifest.Manifest.DataFile;
 
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.SplittableRandom;
 
 class CompactionPickerTest {
@@ -64,6 +66,55 @@ class CompactionPickerTest {
         flush(5, Integer.MAX_VALUE, 15, 15);
         assertThatThrownBy(() -> CompactionPicker.pickUnmerged(files))
                 .hasMessageContaining("too large");
+    }
+
+    @Test
+    void aFileOfTheSameVersionGoesAlongIfTheMergedOneWouldOverlapIt() {
+        files.add(file(1_000_000, 0, 100, 0, 0));
+        files.add(file(10, 101, 110, 0, 0));
+        files.add(file(1, 50, 50, 1, 1));
+        assertThat(PICKER.pick(files, ALL)).contains(files);
+        files.set(2, file(1, 105, 105, 1, 1));
+        assertThat(PICKER.pick(files, ALL)).contains(files.subList(1, 3));
+    }
+
+    /// The versions are those that a restore or a split gives.
+    @Test
+    void noMergeMakesTwoFilesOfOneVersionOverlap() {
+        var random = new Random(5);
+        int merges = 0;
+        for (int round = 0; round < 500; round++) {
+            files.clear();
+            for (int i = 0; i < 20; i++) {
+                long from = random.nextInt(200) * 30L + i;
+                var times = new TimeRange(from, from + random.nextInt(600));
+                long version =
+                        files.stream()
+                                .filter(older -> older.times().overlaps(times))
+                                .mapToLong(older -> older.lastOffset().value() + 1)
+                                .max()
+                                .orElse(0);
+                files.add(
+                        file(1L << random.nextInt(16), times.from(), times.to(), version, version));
+            }
+            var picked = PICKER.pick(files, round % 2 == 0 ? ALL : NEVER).orElse(List.of());
+            if (!picked.isEmpty()) {
+                merges++;
+                files.removeAll(picked);
+                var merged =
+                        new TimeRange(
+                                picked.stream().mapToLong(DataFile::minTime).min().orElseThrow(),
+                                picked.stream().mapToLong(DataFile::maxTime).max().orElseThrow());
+                assertThat(files)
+                        .filteredOn(other -> other.times().overlaps(merged))
+                        .allMatch(other ->
+                                other.lastOffset().isBelow(picked.getFirst().firstOffset())
+                                        || picked.getLast()
+                                                .lastOffset()
+                                                .isBelow(other.firstOffset()));
+            }
+        }
+        assertThat(merges).isGreaterThan(200);
     }
 
     private void compact(WalOffset quietBelow) {

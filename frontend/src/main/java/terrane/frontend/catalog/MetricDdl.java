@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
+import terrane.core.partition.PartitionOptions;
 import terrane.core.partition.PartitionRule;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -83,8 +84,8 @@ final class MetricDdl {
                     if (name.startsWith(KeptOption.SEMANTIC)) {
                         throw invalid("a logical table keeps no options; leave out " + name);
                     }
-                    if (name.matches(
-                                    "ttl|append_mode|merge_mode|followers|max_regions|split_load|merge_after")
+                    if ((name.matches("ttl|append_mode|merge_mode|followers")
+                                    || PartitionOptions.isOne(name))
                             && !value.equals(physical.options().get(name))) {
                         throw invalid(
                                 "set '%s' on the physical table; it holds for all logical ones"

@@ -158,14 +158,16 @@ final class BatchRerouter {
                         .filter(each -> each.rows().intersects(piece.rows()))
                         .map(Unanswered::attempt)
                         .toList();
+        var traffic = dependencies.traffic().apply(piece.batch().region());
         var sender =
-                new RegionBatchSender(
-                        dependencies,
-                        piece.batch(),
-                        keys,
-                        dependencies.traffic().apply(piece.batch().region()),
-                        deadlineNanos);
-        try {
+                new RegionBatchSender(dependencies, piece.batch(), keys, traffic, deadlineNanos);
+        var clock = dependencies.clock();
+        // A batch that was cut has had its turn in its own region.
+        try (var _ =
+                batch.isUncut()
+                        ? traffic.sent.reserve(
+                                piece.batch().bytes().length, clock, clock.until(deadlineNanos))
+                        : null) {
             return new Outcome(sender.sendPiece(earlier, beganNanos), null, null);
         } catch (Replaced e) {
             return new Outcome(null, e, null);

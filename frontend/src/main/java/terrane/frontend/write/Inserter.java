@@ -349,7 +349,10 @@ public final class Inserter {
         var ofRegion = trafficOf(first.region());
         var clock = dependencies.clock();
         try (var _ = ofRegion.budget.reserve(bytes);
-                var _ = ofRegion.sent.reserve(bytes, clock, clock.until(deadline))) {
+                var _ =
+                        first.isUncut()
+                                ? null
+                                : ofRegion.sent.reserve(bytes, clock, clock.until(deadline))) {
             for (var keyed : batches) {
                 var batch = keyed.batch();
                 report.trying(batch.rowCount());

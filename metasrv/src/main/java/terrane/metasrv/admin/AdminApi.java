@@ -334,7 +334,8 @@ final class AdminApi {
             return wrongMethod(request, "POST");
         }
         var id = procedureId(request);
-        if (!status.repartitions().orElseThrow(AdminApi::notLeader).cancel(id)) {
+        var repartitions = status.repartitions();
+        if (repartitions.isEmpty() || !repartitions.get().cancel(id)) {
             migrations().cancel(id);
         }
         return AdminResponse.json(AdminJson.write(report(id)));

@@ -3,8 +3,10 @@ package terrane.metasrv.frontend;
 import terrane.core.ErrorCode;
 import terrane.core.ProcedureId;
 import terrane.core.Randomness;
+import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
+import terrane.core.WalPartition;
 import terrane.core.catalog.Catalog;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.Change;
@@ -278,10 +280,22 @@ final class DdlManager {
                         new RegionOrigin(
                                 "regions/%s/%s/".formatted(region.table(), region),
                                 Objects.requireNonNull(snapshot.held().get(region)).version(),
-                                store.read(catalog -> catalog.regionOrRetired(region))
-                                        .map(RegionRecord::wal),
+                                store.read(catalog -> walOf(catalog, region)),
                                 Optional.of(snapshot.id())))
                 .toList();
+    }
+
+    /// A retired region has not moved when its topic was replaced.
+    private static Optional<WalPartition> walOf(Catalog catalog, RegionId region) {
+        return catalog.regionOrRetired(region)
+                .map(RegionRecord::wal)
+                .map(wal ->
+                        catalog.region(region).isPresent()
+                                ? wal
+                                : catalog.walPartitions().stream()
+                                        .filter(now -> now.succeeds(wal))
+                                        .findFirst()
+                                        .orElse(wal));
     }
 
     private TableDescription awaitLeaders(Table table, long deadline) throws InterruptedException {

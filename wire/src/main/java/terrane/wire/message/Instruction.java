@@ -183,7 +183,8 @@ public sealed interface Instruction<R extends Reply> extends Request<R> {
 
     /// Asks a leader that serves what its manifest still needs of other regions.
     ///
-    /// @param isUrgent whether it must rewrite its inherited files now, beyond its budget
+    /// @param isUrgent whether it is to merge, and so must rewrite its inherited files beyond its
+    ///   budget
     record ListInherited(RegionId region, Epoch epoch, boolean isUrgent)
             implements OfRepartition<InheritedReport> {}
 

@@ -123,22 +123,7 @@ final class RepartitionMessageCodec {
                         Instruction.SeriesCounts.class,
                         (out, m) -> out.varint(m.seriesMin()),
                         in -> new Instruction.CountSeries(in.varint())),
-                MessageType.reply(
-                        224,
-                        Instruction.SeriesCounts.class,
-                        (out, m) ->
-                                out.list(
-                                        m.regions(),
-                                        (o, count) -> {
-                                            CoreTypeCodec.region(o, count.region());
-                                            o.varint(count.series());
-                                        }),
-                        in ->
-                                new Instruction.SeriesCounts(
-                                        in.list(each ->
-                                                new Instruction.SeriesCount(
-                                                        CoreTypeCodec.region(each),
-                                                        each.varint())))),
+                seriesCounts(),
                 MessageType.reply(
                         217,
                         Instruction.ProposedCut.class,
@@ -215,5 +200,23 @@ final class RepartitionMessageCodec {
             return range;
         }
         throw in.corrupt("not a range of a hash");
+    }
+
+    private static MessageType<?> seriesCounts() {
+        return MessageType.reply(
+                224,
+                Instruction.SeriesCounts.class,
+                (out, m) ->
+                        out.list(
+                                m.regions(),
+                                (o, count) -> {
+                                    CoreTypeCodec.region(o, count.region());
+                                    o.varint(count.series());
+                                }),
+                in ->
+                        new Instruction.SeriesCounts(
+                                in.list(each ->
+                                        new Instruction.SeriesCount(
+                                                CoreTypeCodec.region(each), each.varint()))));
     }
 }

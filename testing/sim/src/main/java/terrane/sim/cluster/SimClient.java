@@ -91,6 +91,25 @@ final class SimClient {
         history.add(new Write(id, new Span(began, now()), outcome, rows, false));
     }
 
+    /// Writes rows, and sends them again after a pause, as a client does whose reply was lost.
+    void writeTwice(String table, List<Row> rows, Duration pause) throws InterruptedException {
+        write(table, rows);
+        pause(pause);
+        var key = key(written);
+        var _ =
+                frontends.call(
+                        frontend(),
+                        parts -> {
+                            write(parts, table, TestTables.batch(rows), false, key);
+                            return true;
+                        },
+                        ATTEMPT_TIMEOUT);
+    }
+
+    private IdempotencyKeyFactory.RequestKeys key(long number) {
+        return IdempotencyKeyFactory.ofClient("s%d-%d".formatted(id, number), 0);
+    }
+
     /// Writes rows that have expired already, so that no client may ever see them.
     void writeExpired(String table, List<Row> rows) throws InterruptedException {
         write(
@@ -123,7 +142,7 @@ final class SimClient {
     /// @param rows what the request writes or deletes
     private void write(List<Row> rows, boolean isDelete, Request request)
             throws InterruptedException {
-        var key = IdempotencyKeyFactory.ofClient("s%d-%d".formatted(id, ++written), 0);
+        var key = key(++written);
         long began = now();
         var outcome = WriteOutcome.UNKNOWN;
         boolean isPossiblyDone = false;

@@ -148,7 +148,8 @@ public final class Workload {
     }
 
     /// Lets one table begin without a rule, so that it splits by hash. Adds a client without keys
-    /// that writes to several regions. Call this before [#start].
+    /// that writes to several regions, and sometimes repeats a request under a key. Call this
+    /// before [#start].
     ///
     /// @param isLog which of the tables
     public void prepareRepartitions(boolean isLog) {
@@ -165,7 +166,11 @@ public final class Workload {
                 TestTables.hosts(KEYLESS_WRITER).stream()
                         .map(host -> TestTables.row(TestTables.LOG, host, number))
                         .toList();
-        client.writeWithoutKey(TestTables.LOG, rows);
+        if (number % 16 == 15) {
+            client.writeTwice(TestTables.LOG, rows, Duration.ofMillis(400));
+        } else {
+            client.writeWithoutKey(TestTables.LOG, rows);
+        }
     }
 
     /// Adds clients that read from followers. Call this before [#start].

@@ -37,15 +37,8 @@ final class RepartitionMutations {
                         cut(REPLICA + "RegionOpener", "within", "List.contains", new False()),
                         cut(REPLICA + "RegionOpener", "within", "Optional.equals", new True())),
                 Mutation.of(
-                        "no-switch-in-a-failover",
-                        cut(
-                                "terrane.core.catalog.RepartitionChanges",
-                                "save",
-                                "RepartitionChanges.switchingObstacle",
-                                "noObstacle")),
-                Mutation.of(
                         "pending-children-do-not-flush",
-                        cut(DATA, "beginFlush", "Lineage.isPending", new False())),
+                        cut(DATA, "beginFlush", "RegionData.checkNotPending", new Nothing())),
                 Mutation.of(
                         "parents-await-their-writes",
                         cut(

@@ -315,11 +315,6 @@ public final class Substitutes {
         return index;
     }
 
-    /// Lets a repartition switch whatever its regions do.
-    public static Object noObstacle(Object catalog, Object ancestry) {
-        return Optional.empty();
-    }
-
     /// Reads the rows of siblings too.
     public static Object noCondition(Object view, Object times) {
         return Optional.empty();

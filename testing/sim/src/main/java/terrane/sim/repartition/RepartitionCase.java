@@ -27,6 +27,10 @@ public record RepartitionCase(
                     hits.forEach(hit ->
                             cells.add(
                                     new RepartitionCase(isMerge, state, hit.role(), hit.fault())));
+                    // It keeps its old rule, because it reaches no metasrv.
+                    cells.add(
+                            new RepartitionCase(
+                                    isMerge, state, FaultTarget.FRONTEND, Fault.NO_LEASE));
                 }
             }
         }
