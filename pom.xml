@@ -1070,6 +1070,7 @@
       <id>run</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <terrane.unit.skip>true</terrane.unit.skip>
       </properties>
       <build>
         <pluginManagement>
