@@ -29,7 +29,7 @@ import java.util.Optional;
         synopsisSubcommandLabel = "COMMAND",
         description = {
             "Moves, splits and merges regions, so that no datanode has much more to do than the"
-                + " others.",
+                    + " others.",
             "%nIn the mode 'advise', which is the default, the metasrv only says what should move."
                     + " In the mode 'on' it moves the regions."
         },
@@ -43,7 +43,7 @@ public final class BalanceCommand {
             mixinStandardHelpOptions = true,
             description =
                     "Shows which regions should move, split or merge now, and what prevents"
-                        + " others.",
+                            + " others.",
             footer = {"", ExitCode.HELP})
     int plan(
             @Mixin MetasrvOptions options,

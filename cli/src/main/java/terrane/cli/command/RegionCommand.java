@@ -11,7 +11,7 @@ import terrane.cli.process.ExitCode;
         synopsisSubcommandLabel = "COMMAND",
         description =
                 "Lists, moves, splits and merges regions, says why they are where they are, and"
-                    + " skips unreadable records.",
+                        + " skips unreadable records.",
         subcommands = {
             RegionList.class,
             RegionMigrate.class,

@@ -25,7 +25,7 @@ final class RegionList implements Callable<Integer> {
             names = "--shares",
             description =
                     "list each region's number and which series it holds, with neighbours next to"
-                        + " each other")
+                            + " each other")
     private boolean shares;
 
     @Override

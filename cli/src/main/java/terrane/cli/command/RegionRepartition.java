@@ -108,7 +108,7 @@ abstract class RegionRepartition implements Callable<Integer> {
                     + " First they rewrite the files that they have from a split, and move to one"
                     + " datanode.",
                 "%nRegions of a table that is partitioned by hash must be neighbours; 'terrane"
-                    + " region list --shares' shows their order.",
+                        + " region list --shares' shows their order.",
                 PROGRESS_HELP
             },
             footer = {"", "Example: terrane region merge cpu/1 cpu/2", ExitCode.HELP})
@@ -131,7 +131,7 @@ abstract class RegionRepartition implements Callable<Integer> {
             mixinStandardHelpOptions = true,
             description = {
                 "Replaces a region by one with the same rows and a new id that logs to another"
-                    + " topic of the WAL, while clients write to it and read from it.",
+                        + " topic of the WAL, while clients write to it and read from it.",
                 PROGRESS_HELP
             },
             footer = {"", "Example: terrane region change-wal cpu/1", ExitCode.HELP})

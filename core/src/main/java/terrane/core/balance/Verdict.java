@@ -250,7 +250,7 @@ public sealed interface Verdict {
         @Override
         public String text() {
             return ("too big for any datanode: it causes %s of the mean load alone; only a split"
-                        + " helps")
+                            + " helps")
                     .formatted(percent(load));
         }
     }

@@ -89,7 +89,7 @@ class ResizerTest {
                 .extracting(Resize::text)
                 .containsExactly(
                         "splits, because it keeps 40 % of the processors of datanode 0 busy, and"
-                            + " datanode 1 can take a part");
+                                + " datanode 1 can take a part");
     }
 
     @Test

@@ -283,7 +283,7 @@ public final class RegionOpener {
             throw TerraneException.rejected(
                     ErrorCode.CATALOG_LOST,
                     "the storage has another region of this id, so the catalog is older; run"
-                        + " 'terrane recover catalog': region=%s",
+                            + " 'terrane recover catalog': region=%s",
                     claimed.region());
         }
         return claimed;
@@ -428,7 +428,7 @@ public final class RegionOpener {
                 throw TerraneException.rejected(
                         ErrorCode.CATALOG_LOST,
                         "the region was split or merged after the catalog was saved; run 'terrane"
-                            + " recover catalog': region=%s",
+                                + " recover catalog': region=%s",
                         region);
             }
         }

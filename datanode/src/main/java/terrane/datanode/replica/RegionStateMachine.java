@@ -377,8 +377,8 @@ public final class RegionStateMachine {
             throw new TerraneException.NotLeader(
                     ErrorCode.REGION_ELSEWHERE,
                     ("the region was split or merged; if the table's route still names it, the"
-                         + " catalog is older than the storage: run 'terrane recover catalog':"
-                         + " region="
+                            + " catalog is older than the storage: run 'terrane recover catalog':"
+                            + " region="
                             + region),
                     null,
                     null);

@@ -32,8 +32,8 @@ final class InheritedWrites {
                 throw TerraneException.rejected(
                         ErrorCode.KEY_FORGOTTEN,
                         "idempotency key expired: this request was not written, but an earlier"
-                            + " attempt may have been; read the rows back before you send them"
-                            + " again: region=%s replaced=%s",
+                                + " attempt may have been; read the rows back before you send them"
+                                + " again: region=%s replaced=%s",
                         write.request().region(),
                         attempt.region());
             }

@@ -47,7 +47,7 @@ public record ReadPreference(Mode mode, Duration maxStaleness) {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_ARGUMENT,
                     "%s cannot be more than a minute; write for example 10s, or 0 for reads that"
-                        + " miss no write",
+                            + " miss no write",
                     parameter);
         }
         return new ReadPreference(mode, staleness);

@@ -55,7 +55,7 @@ final class RepartitionExecutor {
             throw TerraneException.rejected(
                     ErrorCode.UNSUPPORTED,
                     "'%s' is a logical table, which has no regions; split those of '%s' with ADMIN"
-                        + " split_region(region_id)",
+                            + " split_region(region_id)",
                     table.name().table(),
                     table.storage().orElseThrow().physical().name().table());
         }

@@ -166,7 +166,7 @@ public final class BalanceDriver {
                 LOG.log(
                         Level.INFO,
                         "regions should {0}: {1}, because {2}; ''terrane balance run {3}'' does it,"
-                            + " and after ''terrane balance mode on'' it happens by itself",
+                                + " and after ''terrane balance mode on'' it happens by itself",
                         resize.isSplit() ? "split" : "merge",
                         resize.regions(),
                         resize.why(),

@@ -257,7 +257,7 @@ public final class RepartitionProcedure {
                 LOG.log(
                         Level.ERROR,
                         "parents and child disagree: procedure={0} child={1} sealed={2}"
-                            + " inherited={3}",
+                                + " inherited={3}",
                         repartition.id(),
                         child,
                         sealed,

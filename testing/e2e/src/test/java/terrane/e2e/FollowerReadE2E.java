@@ -191,7 +191,7 @@ class FollowerReadE2E {
                         "SELECT count(*) FROM raced",
                         "SELECT count(*) FROM (SELECT host, max(v) FROM raced GROUP BY host)",
                         "SELECT count(*) FROM (SELECT DISTINCT ON (host) * FROM raced ORDER BY"
-                            + " host, ts DESC)",
+                                + " host, ts DESC)",
                         "SET direct_scan = FALSE; SELECT count(*) FROM raced");
         untilFollowersAnswer(cluster, () -> cluster.sql(FOLLOWER + counts.getFirst()));
         var isDone = new AtomicBoolean();

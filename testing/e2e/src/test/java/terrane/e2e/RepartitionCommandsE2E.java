@@ -104,7 +104,7 @@ class RepartitionCommandsE2E {
                 bench(
                         cluster,
                         "partitions --regions 3 --hosts 10 --hours 1 --rows 1200 --passes 1 --runs"
-                            + " 1");
+                                + " 1");
 
         assertThat(report.at("/stored/many").asLong()).isEqualTo(3_600);
         assertThat(report.at("/queryMillis/dashboard/ratio").asDouble()).isPositive();

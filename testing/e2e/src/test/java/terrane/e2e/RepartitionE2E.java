@@ -147,7 +147,7 @@ class RepartitionE2E {
     void aShippersRepetitionOfDocumentsWithIdsDoublesNothing() throws Exception {
         cluster.sql(
                 "CREATE TABLE shipped (host STRING PRIMARY KEY, greptime_timestamp TIMESTAMP(9)"
-                    + " TIME INDEX, v BIGINT) WITH (append_mode = true)");
+                        + " TIME INDEX, v BIGINT) WITH (append_mode = true)");
         var bulk =
                 IntStream.range(0, 100)
                         .mapToObj(i ->
