@@ -61,6 +61,8 @@ public final class Resizer {
     /// The load of the datanodes that can lead regions, as a part of their processors.
     private final double mean;
 
+    private final Optional<Obstacle> trouble;
+
     /// A datanode that can lead regions.
     private record Worker(PeerId peer, int processors, List<RegionView> led) {
         double load(ToDoubleFunction<RegionView> average) {
@@ -85,6 +87,7 @@ public final class Resizer {
             regions.put(region.id(), region);
             region.leader().map(workers::get).ifPresent(worker -> worker.led().add(region));
         }
+        trouble = findTrouble();
         mean =
                 workers.values().stream()
                                 .mapToDouble(worker ->
@@ -165,11 +168,12 @@ public final class Resizer {
 
     private Optional<Resize> split(TableView table, TableView.Part part) {
         var leader = leader(part).orElse(null);
-        if (leader == null || others(part.id(), leader).isEmpty()) {
+        if (leader == null) {
             return Optional.empty();
         }
         return whyTooBusy(table.options(), region(part.id()), leader)
                 .or(() -> whyTooLarge(part.size()))
+                .filter(_ -> !others(part.id(), leader).isEmpty())
                 .map(why ->
                         new Resize(
                                 List.of(part.id()),
@@ -190,16 +194,21 @@ public final class Resizer {
     private Optional<String> whyTooBusy(
             PartitionOptions options, RegionView region, Worker leader) {
         double alone = atLeast(region) / leader.processors();
-        double load = leader.load(Resizer::atLeast);
         if (alone < options.splitLoad()
-                || load < NodeLoads.OVERLOADED_FROM * mean
                 || leader.led().stream().anyMatch(other -> atLeast(other) > atLeast(region))) {
+            return Optional.empty();
+        }
+        double load = leader.load(Resizer::atLeast);
+        var others =
+                load < NodeLoads.OVERLOADED_FROM * mean
+                        ? List.<Worker>of()
+                        : others(region.id(), leader);
+        if (others.isEmpty()) {
             return Optional.empty();
         }
         var target =
                 Collections.min(
-                        others(region.id(), leader),
-                        Comparator.comparingDouble(worker -> worker.load(Resizer::atMost)));
+                        others, Comparator.comparingDouble(worker -> worker.load(Resizer::atMost)));
         double targetLoad = target.load(Resizer::atMost);
         DoublePredicate helps =
                 moved ->
@@ -310,11 +319,11 @@ public final class Resizer {
                         List.of(first.id(), second.id()),
                         leader.peer(),
                         "it and its neighbour have been quiet for " + Durations.format(after),
-                        trouble().or(() -> obstacle(first)).or(() -> obstacle(second))));
+                        trouble.or(() -> obstacle(first)).or(() -> obstacle(second))));
     }
 
     /// A cluster in trouble looks idle.
-    private Optional<Obstacle> trouble() {
+    private Optional<Obstacle> findTrouble() {
         return view.draining().stream()
                 .findFirst()
                 .<Verdict>map(Verdict.NodeDraining::new)
