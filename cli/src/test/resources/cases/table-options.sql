@@ -32,7 +32,7 @@ ALTER TABLE t SET storage = 'S3';
 error: is not supported
 
 ALTER TABLE t SPLIT PARTITION (k < 'm') INTO (k < 'c', k >= 'c' AND k < 'm');
-error: the partitions of a table cannot change
+error: condition 1 is that of no partition of table 't'
 
 SELECT table_name, signal_type, source, semantic_options FROM information_schema.table_semantics
 WHERE table_schema = 'table_options';

@@ -133,6 +133,8 @@ class AccessControlTest {
         needs.put("COPY (SELECT 1) TO 'x'", Set.of(OPERATE));
         needs.put("CREATE TABLE IF NOT EXISTS w AS SELECT now() AS ts", Set.of(DEFINE, WRITE));
         needs.put("COPY DATABASE public TO 'x/'", Set.of(OPERATE));
+        needs.put("ALTER TABLE nowhere MERGE PARTITION (host < 'm', host >= 'm')", Set.of(DEFINE));
+        needs.put("ADMIN split_region(7)", Set.of(OPERATE));
         needs.put("COPY cpu FROM 'x'", Set.of(OPERATE, WRITE));
     }
 
