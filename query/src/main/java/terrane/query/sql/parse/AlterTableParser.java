@@ -114,8 +114,8 @@ final class AlterTableParser {
         } else if (cursor.at("REPARTITION") || cursor.following().is("PARTITION")) {
             throw cursor.unsupported(
                     cursor.token(),
-                    "the partitions of a table cannot change; create another table and copy the"
-                            + " rows");
+                    "partitions change by SPLIT PARTITION, MERGE PARTITION or REPARTITION, each in"
+                            + " an ALTER TABLE of its own");
         } else {
             throw cursor.expected("ADD, DROP, MODIFY, RENAME, SET or UNSET");
         }
