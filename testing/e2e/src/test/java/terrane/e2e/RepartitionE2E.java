@@ -146,13 +146,13 @@ class RepartitionE2E {
     @Test
     void aShippersRepetitionOfDocumentsWithIdsDoublesNothing() throws Exception {
         cluster.sql(
-                "CREATE TABLE shipped (host STRING PRIMARY KEY, greptime_timestamp TIMESTAMP(9)"
+                "CREATE TABLE resent (host STRING PRIMARY KEY, greptime_timestamp TIMESTAMP(9)"
                         + " TIME INDEX, v BIGINT) WITH (append_mode = true)");
         var bulk =
                 IntStream.range(0, 100)
                         .mapToObj(i ->
 """
-{"create": {"_index": "shipped", "_id": "%d"}}
+{"create": {"_index": "resent", "_id": "%d"}}
 {"@timestamp": "2026-01-01T00:00:00Z", "host": "h%d", "v": 1}
 """
                                         .formatted(i, i))
@@ -165,8 +165,8 @@ class RepartitionE2E {
                                     bulk,
                                     Map.of("Content-Type", "application/x-ndjson"));
             assertThat(reply.body()).contains("\"errors\":false");
-            assertTotals("shipped", 100, 100);
-            split("shipped", 0);
+            assertTotals("resent", 100, 100);
+            split("resent", 0);
         }
     }
 
