@@ -81,6 +81,7 @@ enum AdminEndpoint {
                     SPLIT,
                     MERGE,
                     CHANGE_WAL,
+                    WAL_TOPICS,
                     CANCEL,
                     SKIP,
                     DRAIN,
