@@ -88,7 +88,12 @@ class RepartitionKillE2E {
                 cluster.restart(victim);
             }
             var ended = admin.awaitEnd(id);
-            assertThat(ended.path("agreed").asBoolean(true)).as("%s", ended).isTrue();
+            // Only a kill before the switch may roll it back.
+            if (!isSeen || STATES.indexOf(state) >= STATES.indexOf("Switching")) {
+                assertThat(ended.path("status").asString()).as("%s", ended).isEqualTo("Done");
+            }
+            // It is null if the parents and the children were not compared.
+            assertThat(ended.required("agreed").toString()).as("%s", ended).isIn("true", "null");
             ClusterInvariants.check(cluster);
             if (isSeen) {
                 return;
