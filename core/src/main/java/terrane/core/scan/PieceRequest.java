@@ -164,11 +164,6 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
                 ScanRequest.NO_LIMIT);
     }
 
-    /// The same request without rows of earlier times.
-    public PieceRequest from(long time) {
-        return new PieceRequest(rows.from(time), filters, shape);
-    }
-
     /// The same request with its [RowExpr.Given] constants, and without the times that its filters
     /// then exclude.
     public PieceRequest with(List<RowExpr> values, int timeId) {

@@ -24,9 +24,4 @@ public record RowRequest(ScanRequest rows, Selection selection) {
             }
         }
     }
-
-    /// The same request without rows of earlier times.
-    public RowRequest from(long time) {
-        return new RowRequest(rows.from(time), selection);
-    }
 }

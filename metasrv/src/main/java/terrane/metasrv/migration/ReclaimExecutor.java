@@ -239,8 +239,7 @@ public final class ReclaimExecutor {
             Migrating migration, Node claimant, Instruction.Claim claim, Duration timeout)
             throws InterruptedException {
         // A parent serves until the switch, which is never committed during a claim. A region that
-        // is
-        // retired meanwhile must not get an ordinary claim, so both are read at once.
+        // is retired meanwhile must not get an ordinary claim, so both are read at once.
         var instruction =
                 store.read(catalog ->
                                 catalog.repartitionOf(

@@ -36,7 +36,7 @@ import java.util.Optional;
 /// Starts and cancels splits and merges. A refused request changes nothing. Only the metasrv leader
 /// has one.
 public final class RepartitionManager {
-    /// For a leader that is moving or failing over, and for a cancellation.
+    /// For a leader that is moving or failing over.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);

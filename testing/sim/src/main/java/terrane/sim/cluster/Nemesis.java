@@ -392,7 +392,6 @@ public final class Nemesis {
         return led;
     }
 
-    /// Asks for a migration of a random region from its leader to another datanode.
     private boolean repartition() {
         var name = TableName.of(random().pick(List.of(TestTables.LOG, TestTables.GAUGE)));
         var order =
@@ -406,6 +405,7 @@ public final class Nemesis {
         return order.isPresent() && cluster.manifests().hasInherited();
     }
 
+    /// Asks for a migration of a random region from its leader to another datanode.
     private boolean migrate() {
         var regions = cluster.catalog(catalog -> List.copyOf(catalog.regions())).orElse(List.of());
         if (regions.isEmpty()) {

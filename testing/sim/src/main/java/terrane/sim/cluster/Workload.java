@@ -156,11 +156,6 @@ public final class Workload {
         withoutRule = Optional.of(isLog ? TestTables.LOG : TestTables.GAUGE);
     }
 
-    /// The name of the table that [#prepareRepartitions] has chosen.
-    public String tableWithoutRule() {
-        return withoutRule.orElseThrow();
-    }
-
     private void writeWithoutKey(SimClient client, int number) throws InterruptedException {
         var rows =
                 TestTables.hosts(KEYLESS_WRITER).stream()
