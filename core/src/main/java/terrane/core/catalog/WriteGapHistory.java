@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class WriteGapHistory {
     /// Older gaps say little about today's load. And slow handovers must not keep moves with a
     /// `max_pause` from ever being tried again.
-    private static final Duration RECENT_TIMEOUT = Duration.ofMinutes(5);
+    public static final Duration RECENT_TIMEOUT = Duration.ofMinutes(5);
 
     /// Enough that two unlucky handovers do not decide.
     private static final int SAMPLES_MAX = 5;

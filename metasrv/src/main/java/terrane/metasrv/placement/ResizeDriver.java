@@ -14,6 +14,7 @@ import terrane.core.catalog.Catalog;
 import terrane.core.catalog.Procedure;
 import terrane.core.catalog.Procedure.Repartitioning;
 import terrane.core.catalog.TableRecord;
+import terrane.core.catalog.WriteGapHistory;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.partition.PartitionOptions;
 import terrane.core.repartition.RuleEdit;
@@ -43,12 +44,12 @@ public final class ResizeDriver {
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(20);
     private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration REST = Duration.ofMinutes(30);
+    private static final Duration MAX_PAUSE = Duration.ofMillis(100);
 
     /// Nobody has asked for it, so it must not be felt. The time is for rewriting inherited files
     /// before a merge.
     private static final MigrationPlan.Limits LIMITS =
-            new MigrationPlan.Limits(
-                    Duration.ofMinutes(30), Optional.of(Duration.ofMillis(100)), false);
+            new MigrationPlan.Limits(Duration.ofMinutes(30), Optional.of(MAX_PAUSE), false);
 
     private final CatalogStore store;
     private final Mailbox mailbox;
@@ -126,13 +127,24 @@ public final class ResizeDriver {
         }
         quietSinceNanos = quiet;
         attempts.values()
-                .removeIf(attempt ->
-                        clock.nanos() - attempt.nanos()
-                                > REST.plus(
-                                                attempt.refusal().isEmpty()
-                                                        ? LIMITS.replayTimeout()
-                                                        : Duration.ZERO)
-                                        .toNanos());
+                .removeIf(attempt -> clock.nanos() - attempt.nanos() > rest(attempt).toNanos());
+    }
+
+    /// Counts from the beginning of the attempt.
+    private Duration rest(Attempt attempt) {
+        if (attempt.refusal().isPresent()) {
+            return REST;
+        }
+        // A busy cluster has slow handovers just when it needs splits. They count for a short time.
+        boolean wasGapTooLong =
+                store.read(catalog -> catalog.procedure(attempt.id())).orElse(null)
+                                instanceof Repartitioning repartition
+                        && repartition
+                                .measured()
+                                .predictedGap()
+                                .filter(gap -> gap.compareTo(MAX_PAUSE) > 0)
+                                .isPresent();
+        return wasGapTooLong ? WriteGapHistory.RECENT_TIMEOUT : REST.plus(LIMITS.replayTimeout());
     }
 
     private List<Candidate> candidates(Predicate<Table> isWanted) {
