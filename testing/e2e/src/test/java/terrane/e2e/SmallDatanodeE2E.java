@@ -106,10 +106,11 @@ class SmallDatanodeE2E {
             for (var columns : List.of("*", "max(usage_user + usage_idle), max(rack || os)")) {
                 var sql = "sql=SELECT " + columns + " FROM " + table;
                 var body = folder.resolve("reply").toString();
-                var time = "x-greptime-timeout: 110s";
+                // The faster the writes are, the longer it takes to read all their rows.
+                var time = "x-greptime-timeout: 30m";
                 var reply =
                         Curl.request(
-                                url, "-m", "120", "-H", time, "-o", body, "--data-urlencode", sql);
+                                url, "-m", "1810", "-H", time, "-o", body, "--data-urlencode", sql);
                 assertThat(reply.status())
                         .as(() -> sql + ": " + beginning(Path.of(body)))
                         .isIn(200, 404);
