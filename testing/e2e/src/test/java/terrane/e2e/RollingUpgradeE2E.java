@@ -38,6 +38,9 @@ class RollingUpgradeE2E {
 
     private int steps;
 
+    /// If not, nothing tells its processes from those of this build.
+    private boolean hasLowerLevel;
+
     /// The first release cannot run beside a later one.
     static Stream<Release> releases() {
         return Release.ALL.stream().skip(1);
@@ -47,6 +50,7 @@ class RollingUpgradeE2E {
     @MethodSource("releases")
     void everyProcessIsUpgradedWithoutAFailedRequest(Release earlier) throws Exception {
         var release = earlier.classPath();
+        hasLowerLevel = earlier.format() < FormatLevel.CURRENT.number();
         var plan =
                 ClusterPlan.usual(
                                 "rolling-upgrade-" + earlier.format(),
@@ -73,7 +77,9 @@ class RollingUpgradeE2E {
             var id = JSON.readTree(cluster.calls().get(format).body()).path("cluster_id");
             assertThat(levelMark(cluster).resolveSibling("id")).hasContent(id.asString());
             work(cluster, load);
-            assertOldDatanodeIsRefused(cluster, release);
+            if (hasLowerLevel) {
+                assertOldDatanodeIsRefused(cluster, release);
+            }
             replace(cluster, cluster.broker());
             work(cluster, load);
             var result = load.finishAndCheck();
@@ -162,8 +168,10 @@ class RollingUpgradeE2E {
                 List.of("upgrade", "--config", cluster.configFile().toString(), "--yes"));
     }
 
-    private static void assertUpgradeIsRefused(TestCluster cluster, String oldProcess)
-            throws Exception {
+    private void assertUpgradeIsRefused(TestCluster cluster, String oldProcess) throws Exception {
+        if (!hasLowerLevel) {
+            return;
+        }
         var outcome = upgrade(cluster);
         assertThat(outcome.exitCode()).as(outcome.output()).isNotZero();
         assertThat(outcome.output()).contains(ErrorCode.FORMAT_TOO_OLD.text(), oldProcess);
