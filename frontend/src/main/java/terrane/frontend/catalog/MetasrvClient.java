@@ -84,6 +84,9 @@ public final class MetasrvClient {
                     // longer than is left
                 }
             } catch (Uncertain e) {
+                if (e.code() == ErrorCode.WAL_LOST) {
+                    throw e; // until an operator acts
+                }
                 last = e;
                 current = again;
                 unknown = true;

@@ -31,13 +31,11 @@ public final class AutoSchema {
     /// changes that came first.
     private static final int ROUNDS_MAX = 8;
 
-    /// Changes under way. Each wakes at the metasrv whenever the catalog changes; with 500 of them,
-    /// a metasrv on a busy machine answered heartbeats too late.
-    private static final int CHANGES_MAX = 128;
+    /// Changes under way: half of the requests that a metasrv takes from one connection.
+    private static final int CHANGES_MAX = 512;
 
-    /// The same for one request, which leaves room for others: as many as two datanodes open at a
-    /// time.
-    private static final int REQUEST_CHANGES_MAX = 64;
+    /// The same for one request, which leaves room for others.
+    private static final int REQUEST_CHANGES_MAX = 256;
 
     private final CatalogCache cache;
     private final DdlClient changer;

@@ -36,10 +36,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Creates, alters and drops tables. Procedures do what takes long; this class submits them and
 /// waits for their end.
@@ -49,21 +50,15 @@ final class DdlManager {
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(25);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(20);
-
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
-
-    /// So many requests are woken by each change of the catalog.
-    private static final int FEW_WAITING = 8;
-
-    private static final Duration PAUSE_PER_WAITING = Duration.ofMillis(2);
-
-    private final AtomicInteger waitingCount = new AtomicInteger();
+    private static final Duration LOST_LOG_INTERVAL = Duration.ofSeconds(1);
 
     /// Keeps the changes of two frontends from both finding the catalog's last room.
     private final ReentrantLock changingLogical = new ReentrantLock();
 
     private final CatalogStore store;
+    private final LostLogCheck lostLogs;
     private final PeerAllocator peerAllocator;
+    private final CatalogWaiters waiters;
     private final SnapshotService snapshots;
     private final Duration dropKeep;
     private final long logicalBytesMax;
@@ -76,12 +71,15 @@ final class DdlManager {
             CatalogStore store,
             Mailbox mailbox,
             SnapshotService snapshots,
+            LostLogCheck lostLogs,
             Duration dropKeep,
             long logicalBytesMax,
             Clock clock,
             Randomness randomness) {
         this.store = store;
+        this.lostLogs = lostLogs;
         this.snapshots = snapshots;
+        this.waiters = new CatalogWaiters(store, clock);
         this.dropKeep = dropKeep;
         this.logicalBytesMax = logicalBytesMax;
         this.peerAllocator = new PeerAllocator(store, mailbox, randomness);
@@ -299,41 +297,31 @@ final class DdlManager {
     }
 
     private TableDescription awaitLeaders(Table table, long deadline) throws InterruptedException {
-        while (true) {
-            long version = store.read(Catalog::version);
-            var current = store.read(catalog -> catalog.table(table.id()));
-            if (current.isEmpty()) {
-                throw dropped(table.name());
-            }
-            if (store.read(catalog -> haveLeaders(catalog, table.id()))) {
-                passOnTtl(table.name().schema()); // a copy may come from another database
-
-                return describe(table.id(), table.name());
-            }
-            if (clock.passed(deadline)) {
-                throw TerraneException.uncertain(
-                        ErrorCode.TIMED_OUT,
-                        "the table was made, but not all of its regions lead yet: %s",
-                        table.name());
-            }
-            awaitChange(version, deadline);
+        var id = table.id();
+        if (!awaitRegions(
+                id, catalog -> catalog.table(id).isEmpty() || haveLeaders(catalog, id), deadline)) {
+            throw TerraneException.uncertain(
+                    ErrorCode.TIMED_OUT,
+                    "the table was made, but not all of its regions lead yet: %s",
+                    table.name());
         }
+        // A copy may come from another database.
+        passOnTtl(table.name().schema(), catalog -> catalog.table(id).stream());
+        return describe(id, table.name());
     }
 
-    /// Every request that waits takes the catalog's lock after every change, and heartbeats queue
-    /// behind them. So many requests look less often: about 500 times a second together.
-    private void awaitChange(long version, long deadline) throws InterruptedException {
-        int waiting = waitingCount.incrementAndGet();
-        try {
-            var timeout = shorter(CHECK_INTERVAL, clock.until(deadline));
-            if (waiting > FEW_WAITING) {
-                clock.sleep(shorter(PAUSE_PER_WAITING.multipliedBy(waiting), timeout));
-            } else {
-                store.awaitChange(version, timeout);
+    /// @return false if the deadline has passed
+    private boolean awaitRegions(TableId table, Predicate<Catalog> isDone, long deadline)
+            throws InterruptedException {
+        while (!waiters.await(isDone, clock.nanosAfter(LOST_LOG_INTERVAL))) {
+            lostLogs.check(
+                    region -> region.table().equals(table),
+                    "the change is finished after a recovery");
+            if (clock.passed(deadline)) {
+                return false;
             }
-        } finally {
-            waitingCount.decrementAndGet();
         }
+        return true;
     }
 
     private static boolean haveLeaders(Catalog catalog, TableId id) {
@@ -500,18 +488,23 @@ final class DdlManager {
     /// Datanodes know only the options of tables, so each table gets a copy of its database's ttl.
     /// This reads the catalog again after each table, because another client may set another ttl.
     private void passOnTtl(String database) throws InterruptedException {
-        for (var next = store.read(catalog -> nextTtl(catalog, database));
-                next.isPresent();
-                next = store.read(catalog -> nextTtl(catalog, database))) {
+        passOnTtl(database, catalog -> catalog.tables().stream());
+    }
+
+    private void passOnTtl(String database, Function<Catalog, Stream<TableRecord>> tables)
+            throws InterruptedException {
+        Function<Catalog, Optional<FrontendRequest.AlterTable>> search =
+                catalog -> nextTtl(catalog, database, tables.apply(catalog));
+        for (var next = store.read(search); next.isPresent(); next = store.read(search)) {
             alter(next.get());
         }
     }
 
-    private static Optional<FrontendRequest.AlterTable> nextTtl(Catalog catalog, String database) {
+    private static Optional<FrontendRequest.AlterTable> nextTtl(
+            Catalog catalog, String database, Stream<TableRecord> tables) {
         var ttl = catalog.database(database).map(found -> found.options().get(TableSchema.TTL));
         var alteration = new TableAlteration.SetOption(TableSchema.DATABASE_TTL, ttl);
-        return catalog.tables().stream()
-                .map(TableRecord::table)
+        return tables.map(TableRecord::table)
                 .filter(table -> table.name().schema().equals(database))
                 .filter(table ->
                         !ttl.equals(
@@ -534,7 +527,7 @@ final class DdlManager {
             }
             var id = ProcedureId.random(randomness);
             if (tryCommit(new Change.SubmitAlter(id, table.id(), schema.get(), clock.now()))) {
-                awaitEnd(id, table.name(), deadline);
+                awaitEnd(id, table, deadline);
                 return describe(table.id(), table.name());
             }
             pauseBeforeRetry(
@@ -543,23 +536,17 @@ final class DdlManager {
         }
     }
 
-    private void awaitEnd(ProcedureId id, TableName name, long deadline)
-            throws InterruptedException {
-        while (true) {
-            long version = store.read(Catalog::version);
-            if (store.read(
-                    catalog -> catalog.procedure(id).map(Procedure::finished).orElse(true))) {
-                return;
-            }
-            if (clock.passed(deadline)) {
-                throw TerraneException.uncertain(
-                        ErrorCode.TIMED_OUT,
-                        "not all regions have the change yet; the metasrv continues: table=%s"
-                                + " procedure_id=%s",
-                        name,
-                        id);
-            }
-            awaitChange(version, deadline);
+    private void awaitEnd(ProcedureId id, Table table, long deadline) throws InterruptedException {
+        if (!awaitRegions(
+                table.id(),
+                catalog -> catalog.procedure(id).map(Procedure::finished).orElse(true),
+                deadline)) {
+            throw TerraneException.uncertain(
+                    ErrorCode.TIMED_OUT,
+                    "not all regions have the change yet; the metasrv continues: table=%s"
+                            + " procedure_id=%s",
+                    table.name(),
+                    id);
         }
     }
 
@@ -581,10 +568,6 @@ final class DdlManager {
             throw TerraneException.unavailable(ErrorCode.TIMED_OUT, "%s", message);
         }
         clock.sleep(RETRY_DELAY);
-    }
-
-    private static Duration shorter(Duration one, Duration other) {
-        return one.compareTo(other) <= 0 ? one : other;
     }
 
     private static TerraneException.Rejected exists(TableName name) {

@@ -65,13 +65,21 @@ public final class FrontendService {
         this.repartitions = repartitions;
         this.maintenanceModes = maintenanceModes;
         this.balanceDriver = balanceDriver;
-        this.maintenance = new RegionMaintenance(store, registry, clock);
-        this.snapshots = new SnapshotService(store, clock);
+        this.quarantineReporter = new QuarantineReporter(store, regionStats, migrations);
+        var lostLogs = new LostLogCheck(store, quarantineReporter::quarantined);
+        this.maintenance = new RegionMaintenance(store, registry, lostLogs, clock);
+        this.snapshots = new SnapshotService(store, lostLogs, clock);
         this.ddlManager =
                 new DdlManager(
-                        store, registry, snapshots, dropKeep, logicalBytesMax, clock, randomness);
+                        store,
+                        registry,
+                        snapshots,
+                        lostLogs,
+                        dropKeep,
+                        logicalBytesMax,
+                        clock,
+                        randomness);
         this.droppedTables = new DroppedTables(store, maintenance, clock, randomness);
-        this.quarantineReporter = new QuarantineReporter(store, regionStats, migrations);
         this.catalogWatch = new CatalogWatch(store, quarantineReporter::quarantined, clock);
         this.clusterInfo =
                 new ClusterInfo(store, registry, regionStats, drains, thisMetasrv, clock);

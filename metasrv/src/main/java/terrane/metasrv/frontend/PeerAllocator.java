@@ -16,6 +16,7 @@ import terrane.metasrv.raft.CatalogStore;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Chooses the datanodes that lead the regions of a new table: for each region the one that leads
 /// the fewest.
@@ -37,6 +37,11 @@ final class PeerAllocator {
     /// Placements that are being committed. Without them, tables that are created at the same time
     /// would all go to the same datanode.
     private final Set<Change.Placement> pending = ConcurrentHashMap.newKeySet();
+
+    /// The regions of each datanode in one version of the catalog. Guarded by `choosing`.
+    private Map<Node, Long> counted = Map.of();
+
+    private long countedVersion = -1;
 
     PeerAllocator(CatalogStore store, Mailbox mailbox, Randomness randomness) {
         this.store = store;
@@ -106,12 +111,21 @@ final class PeerAllocator {
     }
 
     private Map<Node, Long> regionCounts(Catalog catalog) {
-        return Stream.concat(
-                        catalog.regions().stream().map(PeerAllocator::nextLeader),
-                        pending.stream()
-                                .filter(each -> catalog.procedure(each.procedure()).isEmpty())
-                                .map(Change.Placement::claimant))
-                .collect(Collectors.groupingBy(node -> node, Collectors.counting()));
+        if (countedVersion != catalog.version()) {
+            countedVersion = catalog.version();
+            counted =
+                    catalog.regions().stream()
+                            .collect(
+                                    Collectors.groupingBy(
+                                            PeerAllocator::nextLeader, Collectors.counting()));
+        }
+        var counts = new HashMap<>(counted);
+        for (var placement : pending) {
+            if (catalog.procedure(placement.procedure()).isEmpty()) {
+                counts.merge(placement.claimant(), 1L, Long::sum);
+            }
+        }
+        return counts;
     }
 
     /// The datanode that leads the region, or will lead it soon.

@@ -17,6 +17,7 @@ import terrane.wire.message.FrontendRequest;
 import terrane.wire.message.Instruction;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,11 +30,13 @@ final class RegionMaintenance {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
 
     private final CatalogStore store;
+    private final LostLogCheck lostLogs;
     private final Mailbox mailbox;
     private final Clock clock;
 
-    RegionMaintenance(CatalogStore store, Mailbox mailbox, Clock clock) {
+    RegionMaintenance(CatalogStore store, Mailbox mailbox, LostLogCheck lostLogs, Clock clock) {
         this.store = store;
+        this.lostLogs = lostLogs;
         this.mailbox = mailbox;
         this.clock = clock;
     }
@@ -116,9 +119,10 @@ final class RegionMaintenance {
             throws InterruptedException {
         // The reply has to arrive before the frontend gives up.
         long deadline = clock.nanosAfter(timeout.minus(ATTEMPT_TIMEOUT.multipliedBy(2)));
+        var lost = new ArrayList<RegionId>();
         for (var region : regions) {
             var failure = attempt(region, task, deadline);
-            while (failure.isPresent()) {
+            while (failure.isPresent() && !lostLogs.hasLostLogAndLeader(region)) {
                 if (clock.passed(deadline)) {
                     throw TerraneException.unavailable(
                             failure.get().code(),
@@ -130,6 +134,13 @@ final class RegionMaintenance {
                 clock.sleep(RETRY_DELAY);
                 failure = attempt(region, task, deadline);
             }
+            failure.ifPresent(_ -> lost.add(region));
+        }
+        // Only now, because a flush saves the rows of the other regions.
+        lostLogs.check(lost::contains, "regions without a leader were left out");
+        if (!lost.isEmpty()) {
+            throw TerraneException.unavailable(
+                    ErrorCode.NOT_READY, "regions are being recovered; try again: %s", lost);
         }
         return new Reply.Ack();
     }

@@ -43,13 +43,15 @@ public final class SnapshotService {
     private static final Duration TEMPORARY_CHECK_INTERVAL = Duration.ofSeconds(10);
 
     private final CatalogStore store;
+    private final LostLogCheck lostLogs;
     private final Clock clock;
 
     /// When temporary snapshots end.
     private final Map<ProcedureId, Long> ends = new ConcurrentHashMap<>();
 
-    SnapshotService(CatalogStore store, Clock clock) {
+    SnapshotService(CatalogStore store, LostLogCheck lostLogs, Clock clock) {
         this.store = store;
+        this.lostLogs = lostLogs;
         this.clock = clock;
     }
 
@@ -109,6 +111,11 @@ public final class SnapshotService {
             if (snapshot.isTaken()) {
                 return snapshot;
             }
+            lostLogs.check(
+                    region ->
+                            snapshot.pending().contains(region)
+                                    && lostLogs.hasLostLogAndLeader(region),
+                    "the snapshot is taken after a recovery");
             if (clock.passed(deadline)) {
                 throw TerraneException.uncertain(
                         ErrorCode.TIMED_OUT,

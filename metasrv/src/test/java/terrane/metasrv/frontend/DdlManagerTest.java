@@ -27,6 +27,7 @@ import terrane.wire.message.FrontendRequest.RenameTable;
 import terrane.wire.message.FrontendRequest.UndropTable;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -54,17 +55,19 @@ class DdlManagerTest {
         procedures.start();
         var tasks = new SnapshotManager(metasrv.store, metasrv.nodes, metasrv.clock);
         manager = Threads.virtual("snapshots", () -> retryLoop.run(tasks::run));
-        snapshots = new SnapshotService(metasrv.store, metasrv.clock);
+        snapshots = new SnapshotService(metasrv.store, noLostLogs(), metasrv.clock);
         ddl =
                 new DdlManager(
                         metasrv.store,
                         metasrv.nodes,
                         snapshots,
+                        noLostLogs(),
                         KEEP,
                         Long.MAX_VALUE,
                         metasrv.clock,
                         metasrv::nextLong);
-        var maintenance = new RegionMaintenance(metasrv.store, metasrv.nodes, metasrv.clock);
+        var maintenance =
+                new RegionMaintenance(metasrv.store, metasrv.nodes, noLostLogs(), metasrv.clock);
         droppedTables =
                 new DroppedTables(metasrv.store, maintenance, metasrv.clock, metasrv::nextLong);
     }
@@ -204,5 +207,9 @@ class DdlManagerTest {
                                         OLD,
                                         Optional.of("monday"),
                                         false)));
+    }
+
+    private LostLogCheck noLostLogs() {
+        return new LostLogCheck(metasrv.store, List::of);
     }
 }

@@ -26,6 +26,7 @@ import terrane.wire.message.FrontendRequest.DropSnapshot;
 import terrane.wire.message.FrontendRequest.GetSnapshot;
 
 import java.time.Duration;
+import java.util.List;
 
 class SnapshotServiceTest {
     private static final TableName CPU = TableName.of("cpu");
@@ -38,7 +39,7 @@ class SnapshotServiceTest {
     @BeforeEach
     void start() throws InterruptedException {
         metasrv = MetasrvFixture.create();
-        service = new SnapshotService(metasrv.store, metasrv.clock);
+        service = new SnapshotService(metasrv.store, noLostLogs(), metasrv.clock);
         retryLoop = new RetryLoop(metasrv.clock);
         manager = startManager();
     }
@@ -114,7 +115,7 @@ class SnapshotServiceTest {
     @Test
     void temporarySnapshotEndsAWhileAfterTheLastRequestForIt() throws Exception {
         var clock = new ManualClock();
-        var service = new SnapshotService(metasrv.store, clock);
+        var service = new SnapshotService(metasrv.store, noLostLogs(), clock);
         service.create(monday());
         service.create(new CreateSnapshot(metasrv.id(), "backup", CPU, true));
         service.dropAbandoned();
@@ -154,5 +155,9 @@ class SnapshotServiceTest {
         service.drop(new DropSnapshot("monday", false));
         awaitNoSnapshots();
         assertThat(metasrv.store.commit(drop)).isInstanceOf(ChangeResult.Done.class);
+    }
+
+    private LostLogCheck noLostLogs() {
+        return new LostLogCheck(metasrv.store, List::of);
     }
 }

@@ -107,6 +107,15 @@ class RecoveryE2E {
         delete(data.resolve("broker"));
         try (var up = UpProcess.start(data)) {
             awaitReply(up.frontend(), totals("cpu"), "terrane recover wal");
+            for (var statement :
+                    List.of(
+                            "ADMIN flush_table('cpu')",
+                            "ADMIN compact_table('cpu')",
+                            "CREATE TABLE copied CLONE cpu",
+                            "ALTER TABLE recovered.table_1025 ADD COLUMN IF NOT EXISTS w INT",
+                            "CREATE TABLE IF NOT EXISTS born (ts TIMESTAMP TIME INDEX)")) {
+                awaitReply(up.frontend(), statement, "terrane recover wal");
+            }
         }
         assertThat(recover("wal", where, "--yes"))
                 .containsPattern("public.cpu +\\| +1024 \\| +2 \\| 20\\d\\d-");
@@ -118,6 +127,7 @@ class RecoveryE2E {
             assertThat(up.sql(totals("cpu"))).contains(rows(ROWS, 5 * ROWS));
             up.sql("CREATE TABLE old CLONE cpu AT SNAPSHOT monday");
             assertThat(up.sql(totals("old"))).contains(rows(ROWS, ROWS));
+            up.sql("INSERT INTO born VALUES (1)");
         }
     }
 
