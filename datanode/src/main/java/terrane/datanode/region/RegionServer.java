@@ -13,6 +13,7 @@ import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Threads;
+import terrane.datanode.AckMode;
 import terrane.datanode.DatanodeConfig;
 import terrane.datanode.DatanodeDependencies;
 import terrane.datanode.heartbeat.DatanodeHeartbeat;
@@ -204,7 +205,7 @@ public final class RegionServer
         compactionScheduler = createCompactionScheduler();
         metrics.watch(compactionScheduler);
         metrics.watch(walClients);
-        var regionOpener = createRegionOpener();
+        var regionOpener = createRegionOpener(config.ack());
         idleRanges =
                 new IdleRangeStore(
                         dependencies.store(), identity.cluster(), dependencies.randomness());
@@ -292,7 +293,7 @@ public final class RegionServer
                 metrics);
     }
 
-    private RegionOpener createRegionOpener() {
+    private RegionOpener createRegionOpener(AckMode ack) {
         return new RegionOpener(
                 identity.cluster(),
                 identity.node(),
@@ -302,7 +303,9 @@ public final class RegionServer
                 dependencies.randomness(),
                 regionMap,
                 walClients,
-                this::createReplica);
+                this::createReplica,
+                // A datanode that reads back relies on no clock.
+                (region, epoch) -> ack == AckMode.LEASE && leases.isHeld(region, epoch));
     }
 
     private InstructionHandler createInstructionHandler(

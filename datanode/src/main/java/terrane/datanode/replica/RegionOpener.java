@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiPredicate;
 import java.util.stream.LongStream;
 
 /// Opens region replicas on this datanode from shared storage and the log. Also takes over a region
@@ -72,6 +73,7 @@ public final class RegionOpener {
     private final RegionMap regionMap;
     private final WalClientPool walClients;
     private final ReplicaFactory factory;
+    private final BiPredicate<RegionId, Epoch> hasNoSuccessor;
 
     /// One for each region that is being opened: as many as instructions are handled at most.
     private final Map<RegionId, OpeningLock> locks = new HashMap<>();
@@ -80,6 +82,7 @@ public final class RegionOpener {
         RegionReplica create(ProcedureId procedure, Manifest manifest, ManifestStore manifests);
     }
 
+    /// @param hasNoSuccessor whether it is proved that no higher epoch has had the region yet
     public RegionOpener(
             ClusterId cluster,
             Node node,
@@ -89,7 +92,9 @@ public final class RegionOpener {
             Randomness randomness,
             RegionMap regionMap,
             WalClientPool walClients,
-            ReplicaFactory factory) {
+            ReplicaFactory factory,
+            BiPredicate<RegionId, Epoch> hasNoSuccessor) {
+        this.hasNoSuccessor = hasNoSuccessor;
         this.cluster = cluster;
         this.node = node;
         this.store = store;
@@ -328,6 +333,14 @@ public final class RegionOpener {
         var region = instruction.region();
         var partition = instruction.wal();
         var topicId = topicId(manifests, partition);
+        if (repartition.isEmpty() && instruction.origin().isEmpty() && isFirst(instruction)) {
+            var initial = initialManifest(instruction, topicId, repartition);
+            var first = manifests.tryCreateFirst(instruction.epoch(), node.incarnation(), initial);
+            // Again, because this process may have been suspended before the create.
+            if (first.isPresent() && isFirst(instruction)) {
+                return first.get();
+            }
+        }
         var end = partition.generation() > 0 ? wal.end(partition) : WalOffset.ZERO;
         boolean isRecreated = partition.generation() > 0 && isRecreated(partition, topicId);
         var result =
@@ -356,6 +369,12 @@ public final class RegionOpener {
                             region,
                             instruction.epoch());
         };
+    }
+
+    /// Whether no other datanode can have claimed the region so far.
+    private boolean isFirst(Instruction.Claim instruction) {
+        return instruction.epoch().equals(Epoch.NONE.next())
+                && hasNoSuccessor.test(instruction.region(), instruction.epoch());
     }
 
     /// Copies the files that a new region begins with, for some seconds.

@@ -79,7 +79,7 @@ class OrphanFilesTest {
         }
         housekeeping(AT_ONCE).cleanUpLeaders();
         assertThat(node.leader.replica.manifests().versionCount())
-                .isEqualTo(ManifestStore.VERSIONS_KEPT);
+                .isEqualTo(1 + ManifestStore.VERSIONS_KEPT);
     }
 
     @Test

@@ -53,6 +53,7 @@ import terrane.duckdb.DuckDatabase;
 import terrane.engine.manifest.IdleRangeStore;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestStore;
+import terrane.engine.manifest.RegionPaths;
 import terrane.engine.region.ParquetRegionEngine;
 import terrane.engine.region.RegionData;
 import terrane.engine.series.FileCaches;
@@ -66,6 +67,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Shows that instructions which come late, or again, change nothing.
 class InstructionHandlerTest {
@@ -140,7 +142,8 @@ class InstructionHandlerTest {
                         random,
                         regionMap,
                         walClients,
-                        this::createReplica);
+                        this::createReplica,
+                        leases::isHeld);
         idleRanges = new IdleRangeStore(store, CLUSTER, random);
         followers = followerManager(FOLLOWER_BYTES, Duration.ZERO);
         handler =
@@ -218,6 +221,36 @@ class InstructionHandlerTest {
                 TwoNodes.SCHEMA,
                 skip,
                 Optional.empty());
+    }
+
+    /// An earlier release may have pruned version 1.
+    @Test
+    void aFirstClaimantThatSleptThroughItsLeaseFindsItsSuccessor() throws Exception {
+        var region = TwoNodes.REGION;
+        for (int epoch = 2; epoch <= 3; epoch++) {
+            regionOpener.claim(
+                    regionOpener.manifests(region), claim(SECOND, epoch), Optional.empty());
+        }
+        try (var store = new LocalObjectStore(folder.resolve("store"), Randomness.system())) {
+            store.delete(RegionPaths.manifest(new RegionPaths(region).folder(), 1));
+            var hasLease = new AtomicBoolean(true);
+            var sleeper =
+                    new RegionOpener(
+                            CLUSTER,
+                            me,
+                            store,
+                            wal,
+                            clock,
+                            Randomness.system(),
+                            regionMap,
+                            walClients,
+                            this::createReplica,
+                            (_, _) -> hasLease.getAndSet(false));
+            assertThatThrownBy(() ->
+                            sleeper.claim(
+                                    sleeper.manifests(region), claim(FIRST, 1), Optional.empty()))
+                    .hasMessageContaining("a later leader has claimed");
+        }
     }
 
     @Test

@@ -170,6 +170,17 @@ public final class ManifestStore {
                 CLAIM_ATTEMPTS_MAX);
     }
 
+    /// Tries once to create version 1, with a single request. That is a claim only if no other
+    /// leader has had the region by then, which the caller must prove.
+    ///
+    /// @return empty if the version exists, or the outcome is unknown; [#claim] settles both
+    public Optional<Manifest> tryCreateFirst(Epoch epoch, Incarnation incarnation, Manifest initial)
+            throws InterruptedException {
+        var first = initial.at(1, writer(epoch, incarnation));
+        var result = store.create(paths.manifest(1), ManifestCodec.encode(first));
+        return result == ObjectStore.CreateResult.CREATED ? Optional.of(first) : Optional.empty();
+    }
+
     /// Returns whether the outcome of every create is known. A manifest is frozen only if it is.
     public boolean isSettled() {
         return pendingVersion == 0;
@@ -183,7 +194,9 @@ public final class ManifestStore {
 
     /// Deletes old versions, except those that snapshots keep. Each version is complete, so none
     /// needs the ones before it. Only a leader that has claimed the manifest may do so, and only
-    /// below its claim: otherwise a former leader could create a deleted number again.
+    /// below its claim: otherwise a former leader could create a deleted number again. Version 1
+    /// stays, so that [#tryCreateFirst] notices a region id that an outdated catalog gives out
+    /// again.
     ///
     /// @param latest the latest version
     /// @return how many were deleted
@@ -195,7 +208,7 @@ public final class ManifestStore {
         var held = latest.holds().stream().map(Manifest.Hold::version).toList();
         int deleted = 0;
         for (long version : versions()) {
-            if (version < below && !held.contains(version)) {
+            if (version > 1 && version < below && !held.contains(version)) {
                 store.delete(paths.manifest(version));
                 deleted++;
             }

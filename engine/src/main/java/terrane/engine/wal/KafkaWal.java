@@ -22,6 +22,7 @@ import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 import terrane.core.time.Clock;
+import terrane.core.time.SharedCall;
 import terrane.core.wal.WalErrors;
 
 import java.time.Duration;
@@ -52,6 +53,7 @@ public final class KafkaWal implements Wal {
     /// The id that each of them had when this node first saw it.
     private final Map<String, Uuid> firstIds = new ConcurrentHashMap<>();
 
+    private final Map<WalPartition, SharedCall<WalOffset>> ends = new ConcurrentHashMap<>();
     private final KafkaFailures failures;
 
     private @Nullable Admin admin; // created when first needed
@@ -124,8 +126,14 @@ public final class KafkaWal implements Wal {
         }
     }
 
+    /// New regions ask at the same time, so they share a request.
     @Override
     public WalOffset end(WalPartition partition) throws InterruptedException {
+        return ends.computeIfAbsent(partition, _ -> new SharedCall<>(() -> askEnd(partition)))
+                .get();
+    }
+
+    private WalOffset askEnd(WalPartition partition) throws InterruptedException {
         var kafkaPartition = new TopicPartition(partition.topic(), partition.partition());
         var end =
                 admin().listOffsets(Map.of(kafkaPartition, OffsetSpec.latest()))

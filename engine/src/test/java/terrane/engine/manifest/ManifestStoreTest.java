@@ -273,26 +273,29 @@ class ManifestStoreTest {
     }
 
     @Test
-    void versionsBelowTheLastClaimArePrunedExceptTheNewest() throws InterruptedException {
+    void versionsBelowTheLastClaimArePrunedExceptTheFirstAndTheNewest()
+            throws InterruptedException {
         var latest = claimed(FIRST, Manifests.A);
         for (int i = 0; i < 40; i++) {
             latest = created(manifests.create(edit(latest, FIRST, Manifests.A)));
         }
         latest = claimed(SECOND, Manifests.B);
-        assertThat(manifests.prune(latest)).isEqualTo(42 - ManifestStore.VERSIONS_KEPT);
-        assertThat(manifests.versionCount()).isEqualTo(ManifestStore.VERSIONS_KEPT);
+        assertThat(manifests.prune(latest)).isEqualTo(41 - ManifestStore.VERSIONS_KEPT);
+        assertThat(manifests.versionCount()).isEqualTo(1 + ManifestStore.VERSIONS_KEPT);
+        assertThat(manifests.tryCreateFirst(FIRST, Manifests.A, Manifests.initial())).isEmpty();
         for (int i = 0; i < 40; i++) {
             latest = created(manifests.create(edit(latest, SECOND, Manifests.B)));
         }
         manifests.prune(latest);
         assertThat(manifests.read(41)).isEmpty();
         assertThat(manifests.read(42)).as("the claim").isPresent();
-        assertThat(manifests.versionCount()).isEqualTo(41);
+        assertThat(manifests.versionCount()).isEqualTo(42);
         assertThat(manifests.latest()).contains(latest);
     }
 
     @Test
     void heldVersionIsPrunedOnlyAfterItsRelease() throws InterruptedException {
+        claimed(FIRST, Manifests.A);
         var held = claimed(FIRST, Manifests.A);
         var latest =
                 created(

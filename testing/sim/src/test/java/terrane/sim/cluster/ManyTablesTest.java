@@ -142,9 +142,13 @@ class ManyTablesTest {
     void theTablesOfOneRequestAreCreatedTogetherAndSpreadEvenly() {
         write("first", 8, "v"); // opens the connections
         write("one", 1, "v");
-        // One table takes 105 to 150 ms, by the schedule, so these would take a minute in a row.
-        var limit = Duration.ofSeconds(3);
+        // One after the other, their requests to storage alone would take 15 s.
+        var limit = Duration.ofSeconds(2);
+        long requests = cluster.storage().callCount();
         assertThat(write("many", 500, "v")).isLessThan(limit);
+        assertThat(cluster.storage().callCount() - requests)
+                .as("one for each")
+                .isBetween(500L, 520L);
         assertThat(write("many", 500, "added")).isLessThan(limit);
         var byLeader =
                 regions().stream()
