@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// At which times this replica has last applied deletes. A compaction removes deleted rows, and
 /// with them the times that a flow must compute again. It is a value, and only in memory.
 public final class DeletedTimes {
-    static final DeletedTimes NONE = new DeletedTimes(List.of());
+    static final DeletedTimes NONE = from(WalOffset.ZERO);
 
     /// Hours: half a year of them, in some 250 KiB.
     private static final int ENTRIES_MAX = 4_400;
@@ -23,8 +23,21 @@ public final class DeletedTimes {
     /// In order of their offsets.
     private final List<Entry> entries;
 
-    private DeletedTimes(List<Entry> entries) {
+    /// Deletes below it were forgotten, or applied by another replica.
+    private final WalOffset knownFrom;
+
+    private DeletedTimes(List<Entry> entries, WalOffset knownFrom) {
         this.entries = entries;
+        this.knownFrom = knownFrom;
+    }
+
+    /// For a replica that applies the log from this offset on.
+    static DeletedTimes from(WalOffset first) {
+        return new DeletedTimes(List.of(), first);
+    }
+
+    boolean knowsAllSince(WalOffset offset) {
+        return !offset.isBelow(knownFrom);
     }
 
     DeletedTimes with(WalOffset offset, PackedBatch deletes) {
@@ -45,7 +58,9 @@ public final class DeletedTimes {
         }
         byHour.forEach((number, range) -> next.add(new Entry(number, range, offset)));
         int dropped = Math.max(0, next.size() - ENTRIES_MAX);
-        return new DeletedTimes(List.copyOf(next.subList(dropped, next.size())));
+        return new DeletedTimes(
+                List.copyOf(next.subList(dropped, next.size())),
+                dropped == 0 ? knownFrom : next.get(dropped - 1).offset().next());
     }
 
     private static TimeRange hull(TimeRange first, TimeRange second) {

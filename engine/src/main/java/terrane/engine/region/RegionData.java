@@ -52,7 +52,7 @@ public final class RegionData implements AutoCloseable {
     /// The end of the region's last [IdleRange] that is on shared storage.
     private WalOffset released = WalOffset.ZERO;
 
-    private DeletedTimes deleted = DeletedTimes.NONE;
+    private DeletedTimes deleted;
     private Generation current;
     private @Nullable Flushing flushing;
 
@@ -130,9 +130,11 @@ public final class RegionData implements AutoCloseable {
             return new View(schema, files, List.copyOf(kept), deleted, end, share, hasForeignRows);
         }
 
-        /// Covers the times of all rows that were written or deleted from an offset on. It misses
-        /// deleted rows that a compaction has removed, unless [DeletedTimes] still has them.
-        public List<TimeRange> timesSince(WalOffset since) {
+        /// Covers the times of all rows that were written or deleted from an offset on. Flushes and
+        /// compactions remove deleted rows. If [DeletedTimes] may lack some, all rows count as
+        /// changed, which makes a flow compute its whole sink.
+        public List<TimeRange> timesSince(WalOffset offset) {
+            var since = deleted.knowsAllSince(offset) ? offset : WalOffset.ZERO;
             var times = new ArrayList<>(deleted.since(since));
             memtables.forEach(memtable -> times.addAll(memtable.timesSince(since)));
             files.stream()
@@ -152,6 +154,7 @@ public final class RegionData implements AutoCloseable {
         this.schema = manifest.schema();
         this.rule = new ReplayRule(manifest.fenceEpoch());
         this.applied = manifest.flushed();
+        this.deleted = DeletedTimes.from(manifest.flushed());
         this.keys = IdempotencyWindow.of(manifest.keys());
         this.inheritedKeys = manifest.lineage().keys();
         this.current = new Generation(new Memtable(schema));
