@@ -7,9 +7,8 @@ import terrane.core.TerraneException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 /// Lets threads that ask the same question at the same time share one call. One call runs at a
-// time.
-/// A thread gets the result or the failure of a call that began after it asked, so nothing is
-// stale.
+/// time. A thread gets the result or the failure of a call that began after it asked, so nothing is
+/// stale.
 import java.util.function.Supplier;
 
 public final class SharedCall<T> {
