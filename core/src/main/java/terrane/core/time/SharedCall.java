@@ -6,11 +6,11 @@ import terrane.core.TerraneException;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
 /// Lets threads that ask the same question at the same time share one call. One call runs at a
 /// time. A thread gets the result or the failure of a call that began after it asked, so nothing is
 /// stale.
-import java.util.function.Supplier;
-
 public final class SharedCall<T> {
     private final Call<T> call;
     private final ReentrantLock calling = new ReentrantLock(true);

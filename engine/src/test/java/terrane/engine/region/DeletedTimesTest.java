@@ -1,7 +1,6 @@
 package terrane.engine.region;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// A region that cannot know of all deletes since an offset reports all its rows as changed.
 
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
+/// A region that cannot know of all deletes since an offset reports all its rows as changed.
 class DeletedTimesTest {
     private static final TableSchema SCHEMA =
             new TableSchema(

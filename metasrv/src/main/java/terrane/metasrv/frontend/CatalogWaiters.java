@@ -3,9 +3,6 @@ package terrane.metasrv.frontend;
 import terrane.core.catalog.Catalog;
 import terrane.core.time.Clock;
 import terrane.metasrv.raft.CatalogStore;
-/// Lets hundreds of requests wait until the catalog meets their conditions. One of them watches the
-/// catalog and tests all conditions in one read. If each did so itself, heartbeats would queue
-/// behind them for the catalog's lock after every change.
 
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,6 +11,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
+/// Lets hundreds of requests wait until the catalog meets their conditions. One of them watches the
+/// catalog and tests all conditions in one read. If each did so itself, heartbeats would queue
+/// behind them for the catalog's lock after every change.
 final class CatalogWaiters {
     private final CatalogStore store;
     private final Clock clock;

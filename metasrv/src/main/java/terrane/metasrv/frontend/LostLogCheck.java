@@ -6,15 +6,15 @@ import terrane.core.TerraneException;
 import terrane.core.catalog.Leadership;
 import terrane.metasrv.raft.CatalogStore;
 import terrane.wire.message.UnreadableRecordReport;
-/// Ends a request that waits for a region whose log Kafka has lost. It would wait until its timeout
-/// otherwise, and its error would not name the remedy.
-///
-/// @param quarantined see [QuarantineReporter#quarantined]
 
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+/// Ends a request that waits for a region whose log Kafka has lost. It would wait until its timeout
+/// otherwise, and its error would not name the remedy.
+///
+/// @param quarantined see [QuarantineReporter#quarantined]
 record LostLogCheck(CatalogStore store, Supplier<List<UnreadableRecordReport>> quarantined) {
     /// @param state what has become of the request, and what the metasrv does with it after a
     ///   recovery
