@@ -13,6 +13,7 @@ import terrane.cli.output.Screen;
 import terrane.cli.process.ExitCode;
 import terrane.core.Quoting;
 import terrane.core.TerraneException;
+import terrane.core.recovery.LostLog;
 import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
 
@@ -104,6 +105,9 @@ public final class SnapshotCommand {
                                     Quoting.name(table.schema()),
                                     Quoting.name(table.table())));
         } catch (TerraneException.Uncertain e) {
+            if (LostLog.isReason(e.text())) {
+                throw e;
+            }
             return await(client, name, e);
         }
     }

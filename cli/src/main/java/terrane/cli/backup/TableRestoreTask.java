@@ -8,6 +8,7 @@ import terrane.core.TableId;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.catalog.CatalogContent;
+import terrane.core.recovery.LostLog;
 import terrane.core.table.Table;
 import terrane.core.table.TableCodec;
 import terrane.core.table.TableName;
@@ -137,7 +138,7 @@ final class TableRestoreTask {
                             .formatted(Quoting.text(name.table()), encoded, folder),
                     name.schema());
         } catch (TerraneException.Uncertain e) {
-            if (select("table_name", "tables", name).isEmpty()) {
+            if (LostLog.isReason(e.text()) || select("table_name", "tables", name).isEmpty()) {
                 throw e;
             }
             awaitLeaders(part, name, progress);

@@ -107,15 +107,7 @@ class RecoveryE2E {
         delete(data.resolve("broker"));
         try (var up = UpProcess.start(data)) {
             awaitReply(up.frontend(), totals("cpu"), "terrane recover wal");
-            for (var statement :
-                    List.of(
-                            "ADMIN flush_table('cpu')",
-                            "ADMIN compact_table('cpu')",
-                            "CREATE TABLE copied CLONE cpu",
-                            "ALTER TABLE recovered.table_1025 ADD COLUMN IF NOT EXISTS w INT",
-                            "CREATE TABLE IF NOT EXISTS born (ts TIMESTAMP TIME INDEX)")) {
-                awaitReply(up.frontend(), statement, "terrane recover wal");
-            }
+            assertLostLogIsNamed(up);
         }
         assertThat(recover("wal", where, "--yes"))
                 .containsPattern("public.cpu +\\| +1024 \\| +2 \\| 20\\d\\d-");
@@ -129,6 +121,27 @@ class RecoveryE2E {
             assertThat(up.sql(totals("old"))).contains(rows(ROWS, ROWS));
             up.sql("INSERT INTO born VALUES (1)");
         }
+    }
+
+    private static void assertLostLogIsNamed(UpProcess up) throws Exception {
+        for (var statement :
+                List.of(
+                        "ADMIN flush_table('cpu')",
+                        "ADMIN compact_table('cpu')",
+                        "CREATE TABLE copied CLONE cpu",
+                        "ALTER TABLE recovered.table_1025 ADD COLUMN IF NOT EXISTS w INT",
+                        "CREATE TABLE IF NOT EXISTS born (ts TIMESTAMP TIME INDEX)")) {
+            awaitReply(up.frontend(), statement, "terrane recover wal");
+        }
+        var backup =
+                List.of(
+                        "backup",
+                        "run",
+                        up.data().resolveSibling("backup").toString(),
+                        "--frontend=" + up.frontend(),
+                        "--set",
+                        "storage.local.folder=" + up.data().resolve("storage"));
+        assertThat(Cli.attempt(backup).output()).contains("terrane recover wal");
     }
 
     /// A flush saves the rows that the datanode has in memory.
