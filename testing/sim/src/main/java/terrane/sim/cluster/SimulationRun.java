@@ -148,13 +148,16 @@ public final class SimulationRun {
         nemesis.stop();
         work.stopRecreatingTable();
         injected.putAll(nemesis.injected());
+        if (lacksFollowerRead(cluster)) {
+            // Faults may have come so thick that no follower caught up between them.
+            world.run(() -> !lacksFollowerRead(cluster), EXTRA_FAULTS_TIMEOUT);
+        }
         var after = FinalCheck.problems(world, cluster, work);
         problems.addAll(after);
         if (scenario.name().equals(COALESCING) && !work.hasSharedRecord()) {
             problems.add("no writes shared a record");
         }
-        if (scenario.name().contains(READING_FOLLOWERS)
-                && cluster.invariantChecker().followerReads() == 0) {
+        if (lacksFollowerRead(cluster)) {
             problems.add("no read went to a follower");
         }
         if (scenario.shape().isAging()) {
@@ -197,5 +200,10 @@ public final class SimulationRun {
             work.shareSeries();
         }
         return work;
+    }
+
+    private boolean lacksFollowerRead(SimCluster cluster) {
+        return scenario.name().contains(READING_FOLLOWERS)
+                && cluster.invariantChecker().followerReads() == 0;
     }
 }
