@@ -141,6 +141,11 @@ public final class DatanodeService {
                 .measured()
                 .ifPresent(measured -> regionStats.addMeasurement(heartbeat.node(), measured));
         regionStats.setUnreadable(heartbeat.node(), heartbeat.unreadable());
+        // A late registration on an abandoned connection may have replaced the live one. With its
+        // leases the datanode would never register again, and no instruction would reach it.
+        if (!session.connection().isOpen()) {
+            throw DatanodeRegistry.notRegistered(heartbeat.node());
+        }
         return session;
     }
 

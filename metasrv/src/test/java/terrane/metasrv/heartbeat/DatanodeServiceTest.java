@@ -61,6 +61,18 @@ class DatanodeServiceTest {
     }
 
     @Test
+    void aDatanodeThatNoInstructionCanReachMustRegisterAgain() throws Exception {
+        fixture.register(ALICE); // late, on a connection that the datanode has given up
+        var abandoned = fixture.registry.session(ALICE).connection();
+        abandoned.close();
+        abandoned.awaitClosed();
+        assertThatThrownBy(() -> fixture.beat(ALICE, 1, lease(1)))
+                .hasMessageContaining("has to register");
+        fixture.register(ALICE);
+        assertThat(fixture.beat(ALICE, 2, lease(1)).refused()).isEmpty();
+    }
+
+    @Test
     void everyGrantNeedsAQuorumRoundOfItsOwn() throws Exception {
         long before = rounds();
         fixture.beat(ALICE, 1, lease(1));

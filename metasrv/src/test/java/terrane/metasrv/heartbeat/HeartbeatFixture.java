@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import terrane.core.Address;
 import terrane.core.ClusterId;
 import terrane.core.Epoch;
+import terrane.core.ErrorCode;
 import terrane.core.Incarnation;
 import terrane.core.Node;
 import terrane.core.PeerId;
@@ -206,7 +207,9 @@ final class HeartbeatFixture implements DatanodeListener {
     }
 
     /// A connection that stays open and carries nothing.
-    private record SilentChannel() implements Transport.Channel {
+    private static final class SilentChannel implements Transport.Channel {
+        private final CountDownLatch closed = new CountDownLatch(1);
+
         @Override
         public void send(byte[] message) {}
 
@@ -217,8 +220,8 @@ final class HeartbeatFixture implements DatanodeListener {
 
         @Override
         public byte[] receive() throws InterruptedException {
-            new CountDownLatch(1).await();
-            throw new IllegalStateException("the latch is never released");
+            closed.await();
+            throw TerraneException.unavailable(ErrorCode.UNREACHABLE, "closed");
         }
 
         @Override
@@ -227,7 +230,9 @@ final class HeartbeatFixture implements DatanodeListener {
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            closed.countDown();
+        }
     }
 
     private record NoProbe() implements StorageProbe {
