@@ -25,8 +25,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Has partitions by hash, and regions that split and merge.
     public static final FormatLevel REPARTITION = new FormatLevel(7);
 
+    /// Has the times of deleted rows in manifests.
+    public static final FormatLevel DELETIONS = new FormatLevel(8);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = REPARTITION;
+    public static final FormatLevel CURRENT = DELETIONS;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

@@ -226,7 +226,8 @@ class StorageCommandTest {
                             own.keys(),
                             List.of(),
                             List.of(),
-                            Lineage.NONE.with(ending));
+                            Lineage.NONE.with(ending),
+                            List.of());
             assertThat(
                             store.create(
                                     new RegionPaths(heir).object("manifest/%020d".formatted(1)),

@@ -2,6 +2,7 @@ package terrane.datanode.maintenance;
 
 import terrane.core.Epoch;
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.Node;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
@@ -55,6 +56,7 @@ public final class FlushScheduler implements AutoCloseable {
     private final Node node;
     private final Clock clock;
     private final Settings settings;
+    private final LevelCheck level;
     private final Listener listener;
 
     /// The files of one flush for each region. While storage is not available, the next try need
@@ -65,6 +67,11 @@ public final class FlushScheduler implements AutoCloseable {
 
     /// @param folder for files that are being written
     public record Settings(Path folder, Randomness randomness) {}
+
+    public interface LevelCheck {
+        /// Whether the cluster has this format level. May ask shared storage.
+        boolean has(FormatLevel wanted) throws InterruptedException;
+    }
 
     public interface Listener {
         /// @param files which a manifest lists from now on
@@ -95,6 +102,7 @@ public final class FlushScheduler implements AutoCloseable {
             Node node,
             Clock clock,
             Settings settings,
+            LevelCheck level,
             Listener listener) {
         this.writeBuffers = writeBuffers;
         this.engine = engine;
@@ -103,6 +111,7 @@ public final class FlushScheduler implements AutoCloseable {
         this.node = node;
         this.clock = clock;
         this.settings = settings;
+        this.level = level;
         this.listener = listener;
     }
 
@@ -217,12 +226,19 @@ public final class FlushScheduler implements AutoCloseable {
         try {
             var flushing = replica.beginFlush();
             if (flushing.isPresent()) {
+                var deletions = deletionsToStore(flushing.get());
                 var files = write(replica, epoch, flushing.get());
-                commit(replica, epoch, flushing.get(), files);
+                commit(replica, epoch, flushing.get(), files, deletions);
             }
         } finally {
             replica.manifestLock().release();
         }
+    }
+
+    private List<Manifest.Deletion> deletionsToStore(RegionData.Flushing flushing)
+            throws InterruptedException {
+        var deletions = flushing.deleted().summary();
+        return deletions.isEmpty() || level.has(FormatLevel.DELETIONS) ? deletions : List.of();
     }
 
     /// Uploads files with these rows. Each try uses new names, because an earlier upload may still
@@ -314,7 +330,8 @@ public final class FlushScheduler implements AutoCloseable {
             RegionReplica replica,
             Epoch epoch,
             RegionData.Flushing flushing,
-            List<Manifest.DataFile> flushed)
+            List<Manifest.DataFile> flushed,
+            List<Manifest.Deletion> deletions)
             throws InterruptedException {
         var now = replica.data().manifest();
         var files = new ArrayList<>(replica.data().files());
@@ -326,6 +343,7 @@ public final class FlushScheduler implements AutoCloseable {
                                 flushing.fenceEpoch(),
                                 files,
                                 flushing.keys())
+                        .withDeletions(deletions)
                         .with(now.lineage().with(keptInheritance(replica, flushing)))
                         .next(replica.manifests().writer(epoch, node.incarnation()));
         awaitThaw(replica);

@@ -94,6 +94,7 @@ public final class RegionServer
     private final InstructionHandler instructionHandler;
     private final DatanodeMetrics metrics;
     private final LoadMeter loadMeter;
+    private final StoredLevel level;
 
     /// @param address where frontends reach this datanode
     public record Identity(ClusterId cluster, Node node, Address address) {}
@@ -176,6 +177,7 @@ public final class RegionServer
         this.identity = identity;
         this.leases = leases;
         this.session = session;
+        level = new StoredLevel(dependencies.store(), dependencies.clock());
         allocator = dependencies.platform().allocator();
         engine = Engine.open(config, dependencies, allocator);
         metrics = new DatanodeMetrics(regionMap, stalledWrites, unreadableRecords, engine.engine());
@@ -227,7 +229,6 @@ public final class RegionServer
     }
 
     private Predicate<TableSchema> isNumbered(NumberedTables tables) {
-        var level = new StoredLevel(dependencies.store(), dependencies.clock());
         return schema -> tables.includes(schema) && level.has(FormatLevel.SERIES);
     }
 
@@ -253,6 +254,7 @@ public final class RegionServer
                 identity.node(),
                 dependencies.clock(),
                 fileSettings(),
+                level::hasNow,
                 metrics);
     }
 

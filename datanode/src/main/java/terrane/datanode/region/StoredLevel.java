@@ -37,6 +37,24 @@ final class StoredLevel {
         return has;
     }
 
+    /// Reads the mark now, unless the level is known to be so high.
+    ///
+    /// @throws terrane.core.TerraneException.Unavailable if storage is not available
+    boolean hasNow(FormatLevel wanted) throws InterruptedException {
+        if (!known.isAtLeast(wanted)) {
+            readMark();
+        }
+        return known.isAtLeast(wanted);
+    }
+
+    private void readMark() throws InterruptedException {
+        StorageMark.read(store).ifPresent(mark -> raise(mark.level()));
+    }
+
+    private synchronized void raise(FormatLevel level) {
+        known = known.isAtLeast(level) ? known : level;
+    }
+
     private void readAndPause() {
         try {
             read();
@@ -49,7 +67,7 @@ final class StoredLevel {
 
     private void read() throws InterruptedException {
         try {
-            StorageMark.read(store).ifPresent(mark -> known = mark.level());
+            readMark();
         } catch (RuntimeException e) {
             LOG.log(Level.INFO, "the format level is read later: cause={0}", e.getMessage());
         }

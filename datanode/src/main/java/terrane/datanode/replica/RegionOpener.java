@@ -315,7 +315,8 @@ public final class RegionOpener {
                 latest.keys(),
                 latest.skipped(),
                 latest.holds(),
-                latest.lineage());
+                latest.lineage(),
+                latest.deletions());
     }
 
     /// Claims the manifest: after this, no leader of a lower epoch can create a version. The
@@ -432,7 +433,8 @@ public final class RegionOpener {
                 new IdempotencyWindow.Image(end, List.of()),
                 List.of(),
                 List.of(),
-                ancestry.map(Lineage::pending).orElse(Lineage.NONE));
+                ancestry.map(Lineage::pending).orElse(Lineage.NONE),
+                List.of());
     }
 
     /// A restored catalog may name a region that was split and deleted since. It must not open

@@ -126,6 +126,7 @@ public final class FlushFixture implements AutoCloseable {
                         leader.node,
                         nodes.clock,
                         settings,
+                        _ -> true,
                         _ -> {});
         compactor =
                 new CompactionScheduler(

@@ -128,6 +128,7 @@ class InstructionHandlerTest {
                         me,
                         clock,
                         settings,
+                        _ -> true,
                         _ -> {});
         var compactionScheduler =
                 new CompactionScheduler(

@@ -1,5 +1,6 @@
 package terrane.engine.backup;
 
+import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.catalog.CatalogContent;
 import terrane.core.catalog.CatalogObject;
@@ -13,6 +14,7 @@ import terrane.core.table.DroppedMetric;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.engine.backup.Backup.TableBackup;
+import terrane.engine.manifest.Manifest;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -184,12 +186,28 @@ public final class RestorePlan {
         }
         if (object instanceof Flow flow) {
             var before = flow.progress();
-            var offsets = before.offsets().stream().flatMap(this::translate).toList();
+            List<SourceOffset> offsets =
+                    before.offsets().stream().anyMatch(this::isBeforeDelete)
+                            ? List.of()
+                            : before.offsets().stream().flatMap(this::translate).toList();
             return flow.with(
                     new FlowProgress(
                             Optional.empty(), offsets, before.lastRun(), before.rowCount(), ""));
         }
         return object;
+    }
+
+    /// A restored region does not say what was deleted, so such a flow computes its whole sink.
+    private boolean isBeforeDelete(SourceOffset source) {
+        return manifestOf(source.region())
+                .flatMap(manifest -> manifest.deletions().stream())
+                .anyMatch(deletion -> !deletion.offset().isBelow(source.offset()));
+    }
+
+    private Stream<Manifest> manifestOf(RegionId region) {
+        return backup.tables().stream()
+                .flatMap(part -> part.regions().stream())
+                .filter(manifest -> manifest.region().equals(region));
     }
 
     /// Without an offset for a region, a flow computes all that the region has.
@@ -199,9 +217,7 @@ public final class RestorePlan {
         if (table == null) {
             return Stream.empty();
         }
-        return backup.tables().stream()
-                .flatMap(part -> part.regions().stream())
-                .filter(manifest -> manifest.region().equals(region))
+        return manifestOf(region)
                 .map(manifest -> new FileVersions(manifest.files(), backup.flowOffsets(region)))
                 .map(versions ->
                         new SourceOffset(

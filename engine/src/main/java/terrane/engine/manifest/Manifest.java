@@ -27,6 +27,8 @@ import java.util.stream.Stream;
 /// @param skipped offsets of unreadable records that an operator decided to skip. Every replay
 ///   skips them. The list is never shortened, because it documents which records were lost
 /// @param holds the versions that snapshots keep, with all files that these versions list
+/// @param deletions cover the rows that were deleted below `flushed`, in order of their offsets;
+///   kept from format level 8 on
 public record Manifest(
         ClusterId cluster,
         RegionId region,
@@ -41,7 +43,8 @@ public record Manifest(
         IdempotencyWindow.Image keys,
         List<WalOffset> skipped,
         List<Hold> holds,
-        Lineage lineage) {
+        Lineage lineage,
+        List<Deletion> deletions) {
     /// Operators skip records one by one, so there are few. Each takes ten bytes.
     private static final int SKIPPED_MAX = 1_000;
 
@@ -52,6 +55,7 @@ public record Manifest(
         files = List.copyOf(files);
         skipped = List.copyOf(skipped);
         holds = List.copyOf(holds);
+        deletions = List.copyOf(deletions);
     }
 
     /// Of a region that no repartition has made or ended.
@@ -83,10 +87,19 @@ public record Manifest(
                 keys,
                 skipped,
                 holds,
-                Lineage.NONE);
+                Lineage.NONE,
+                List.of());
     }
 
     public Manifest with(Lineage newLineage) {
+        return with(newLineage, deletions);
+    }
+
+    public Manifest withDeletions(List<Deletion> newDeletions) {
+        return with(lineage, newDeletions);
+    }
+
+    private Manifest with(Lineage newLineage, List<Deletion> newDeletions) {
         return new Manifest(
                 cluster,
                 region,
@@ -101,7 +114,8 @@ public record Manifest(
                 keys,
                 skipped,
                 holds,
-                newLineage);
+                newLineage,
+                newDeletions);
     }
 
     /// Whether this is the final content of a region that a repartition has replaced.
@@ -143,7 +157,8 @@ public record Manifest(
                 keys,
                 skipped,
                 holds,
-                lineage);
+                lineage,
+                deletions);
     }
 
     /// This version, with one more unreadable record that every replay skips.
@@ -173,7 +188,8 @@ public record Manifest(
                 keys,
                 newSkipped,
                 holds,
-                lineage);
+                lineage,
+                deletions);
     }
 
     /// This version, with itself held for a snapshot. Its successor must have the result: then
@@ -213,7 +229,8 @@ public record Manifest(
                 keys,
                 skipped,
                 newHolds,
-                lineage);
+                lineage,
+                deletions);
     }
 
     /// Whether a file has a [FileThinning], which only format level 4 can store.
@@ -251,11 +268,16 @@ public record Manifest(
                 newKeys,
                 skipped,
                 holds,
-                lineage);
+                lineage,
+                deletions);
     }
 
     /// A version that a snapshot keeps.
     public record Hold(ProcedureId snapshot, long version) {}
+
+    /// Rows within these times were deleted at this offset or before it. Flushes and compactions
+    /// remove such rows, so only this tells a flow which windows it must compute again.
+    public record Deletion(WalOffset offset, TimeRange times) {}
 
     /// @param nonce random; by it a writer recognizes a version that it created itself
     public record Writer(Epoch epoch, Incarnation incarnation, long nonce) {}

@@ -14,6 +14,7 @@ import terrane.core.wal.IdempotencyWindow;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /// Encodes and decodes a [Manifest] as `docs/formats/manifest-file.md` describes it: a form number,
@@ -28,6 +29,9 @@ public final class ManifestCodec {
     /// Only for a manifest that a repartition has touched, which needs format level 7.
     private static final int FORM_WITH_LINEAGE = 4;
 
+    /// Only for a manifest with deletions, which needs format level 8.
+    private static final int FORM_WITH_DELETIONS = 5;
+
     private static final long DAY_SECONDS = 86_400;
     private static final int CHECKSUM_BYTES = 4;
     private static final int DIGEST_BYTES = 16;
@@ -36,9 +40,10 @@ public final class ManifestCodec {
 
     public static byte[] encode(Manifest manifest) {
         var out = new ByteWriter(1024);
-        boolean hasLineage = !manifest.lineage().equals(Lineage.NONE);
-        boolean hasThinning = hasLineage || manifest.hasThinning();
-        out.u8(hasLineage ? FORM_WITH_LINEAGE : hasThinning ? FORM : FORM_WITHOUT_THINNING);
+        int form = lowestForm(manifest);
+        boolean hasLineage = form >= FORM_WITH_LINEAGE;
+        boolean hasThinning = form >= FORM;
+        out.u8(form);
         out.uuid(manifest.cluster().value());
         CoreTypeCodec.region(out, manifest.region());
         out.varint(manifest.version());
@@ -70,8 +75,22 @@ public final class ManifestCodec {
         if (hasLineage) {
             manifest.lineage().encode(out);
         }
+        if (form >= FORM_WITH_DELETIONS) {
+            out.list(manifest.deletions(), ManifestCodec::deletion);
+        }
         out.i32(checksum(out.toBytes(), out.size()));
         return out.toBytes();
+    }
+
+    /// Each form has the fields of the lower ones.
+    private static int lowestForm(Manifest manifest) {
+        if (!manifest.deletions().isEmpty()) {
+            return FORM_WITH_DELETIONS;
+        }
+        if (!manifest.lineage().equals(Lineage.NONE)) {
+            return FORM_WITH_LINEAGE;
+        }
+        return manifest.hasThinning() ? FORM : FORM_WITHOUT_THINNING;
     }
 
     /// @throws TerraneException.Corrupt with code CORRUPT_MANIFEST if the bytes are damaged or come
@@ -114,12 +133,15 @@ public final class ManifestCodec {
         }
         // Check the form first: a newer one may have another checksum.
         int form = Byte.toUnsignedInt(bytes[0]);
-        if (form != FORM && form != FORM_WITHOUT_THINNING && form != FORM_WITH_LINEAGE) {
+        if (form != FORM_WITHOUT_THINNING && (form < FORM || form > FORM_WITH_DELETIONS)) {
             throw new ByteReader(bytes)
                     .corrupt(
-                            "manifest has version %d, this program reads %d, %d and %d"
+                            "manifest has version %d, this program reads %d and %d to %d"
                                     .formatted(
-                                            form, FORM_WITHOUT_THINNING, FORM, FORM_WITH_LINEAGE));
+                                            form,
+                                            FORM_WITHOUT_THINNING,
+                                            FORM,
+                                            FORM_WITH_DELETIONS));
         }
         int expected = new ByteReader(bytes, length, CHECKSUM_BYTES).i32();
         if (checksum(bytes, length) != expected) {
@@ -147,12 +169,23 @@ public final class ManifestCodec {
                 IdempotencyWindow.Image.decode(in),
                 in.list(CoreTypeCodec::offset),
                 in.list(each -> new Manifest.Hold(CoreTypeCodec.procedure(each), each.varint())),
-                form == FORM_WITH_LINEAGE ? Lineage.decode(in) : Lineage.NONE);
+                form >= FORM_WITH_LINEAGE ? Lineage.decode(in) : Lineage.NONE,
+                form >= FORM_WITH_DELETIONS ? in.list(ManifestCodec::deletion) : List.of());
+    }
+
+    private static void deletion(ByteWriter out, Manifest.Deletion deletion) {
+        CoreTypeCodec.offset(out, deletion.offset());
+        out.signed(deletion.times().from()).signed(deletion.times().to());
+    }
+
+    private static Manifest.Deletion deletion(ByteReader in) {
+        return new Manifest.Deletion(
+                CoreTypeCodec.offset(in), new TimeRange(in.signed(), in.signed()));
     }
 
     private static Manifest.DataFile file(ByteReader in, int form) {
         var file = form == FORM_WITHOUT_THINNING ? file(in) : file(in).with(thinning(in));
-        return form == FORM_WITH_LINEAGE
+        return form >= FORM_WITH_LINEAGE
                 ? in.optional(ManifestCodec::inheritance)
                         .map(from -> file.inherited(from, file.lastOffset()))
                         .orElse(file)

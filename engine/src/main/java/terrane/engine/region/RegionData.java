@@ -92,7 +92,8 @@ public final class RegionData implements AutoCloseable {
             Epoch fenceEpoch,
             TableSchema schema,
             IdempotencyWindow.Image keys,
-            UnflushedSum sum) {}
+            UnflushedSum sum,
+            DeletedTimes deleted) {}
 
     /// The files and memtables that a scan reads, as of one moment.
     ///
@@ -130,11 +131,9 @@ public final class RegionData implements AutoCloseable {
             return new View(schema, files, List.copyOf(kept), deleted, end, share, hasForeignRows);
         }
 
-        /// Covers the times of all rows that were written or deleted from an offset on. Flushes and
-        /// compactions remove deleted rows. If [DeletedTimes] may lack some, all rows count as
-        /// changed, which makes a flow compute its whole sink.
-        public List<TimeRange> timesSince(WalOffset offset) {
-            var since = deleted.knowsAllSince(offset) ? offset : WalOffset.ZERO;
+        /// Covers the times of all rows that were written or deleted from an offset on. Below
+        /// format level 8 it may miss deletes that another replica has flushed.
+        public List<TimeRange> timesSince(WalOffset since) {
             var times = new ArrayList<>(deleted.since(since));
             memtables.forEach(memtable -> times.addAll(memtable.timesSince(since)));
             files.stream()
@@ -154,7 +153,7 @@ public final class RegionData implements AutoCloseable {
         this.schema = manifest.schema();
         this.rule = new ReplayRule(manifest.fenceEpoch());
         this.applied = manifest.flushed();
-        this.deleted = DeletedTimes.from(manifest.flushed());
+        this.deleted = DeletedTimes.of(manifest.deletions());
         this.keys = IdempotencyWindow.of(manifest.keys());
         this.inheritedKeys = manifest.lineage().keys();
         this.current = new Generation(new Memtable(schema));
@@ -617,7 +616,8 @@ public final class RegionData implements AutoCloseable {
                                 rule.inForce(),
                                 schema,
                                 keys.image(),
-                                current.sum);
+                                current.sum,
+                                deleted);
                 current = new Generation(new Memtable(schema));
             }
             return Optional.ofNullable(flushing);
@@ -661,7 +661,8 @@ public final class RegionData implements AutoCloseable {
                                     rule.inForce(),
                                     schema,
                                     keys.image(),
-                                    UnflushedSum.NOTHING));
+                                    UnflushedSum.NOTHING,
+                                    deleted));
         } finally {
             lock.unlock();
         }

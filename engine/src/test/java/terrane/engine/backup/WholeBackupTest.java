@@ -22,10 +22,12 @@ import terrane.core.catalog.CatalogObject.Flow;
 import terrane.core.catalog.CatalogObject.LogicalTable;
 import terrane.core.catalog.Change;
 import terrane.core.catalog.ChangeResult;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.DroppedMetric;
 import terrane.core.table.Table;
 import terrane.core.table.TableAlteration;
 import terrane.core.table.TableName;
+import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.Manifest.DataFile;
 import terrane.engine.storage.MemoryObjectStore;
 
@@ -40,6 +42,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// What a backup has besides files, and what a restore makes of it.
 class WholeBackupTest {
@@ -127,6 +130,35 @@ class WholeBackupTest {
         assertThat(last.conflicts()).isEmpty();
         assertThat(last.tables()).isEmpty();
         assertThat(last.objects()).isEmpty();
+    }
+
+    @Test
+    void flowThatHadNotSeenADeleteComputesItsWholeSink() throws Exception {
+        journal.addTable(CPU, NEW);
+        assertThat(offsetsAfterDeleteAt(49)).hasSize(1);
+        assertThat(offsetsAfterDeleteAt(50)).isEmpty();
+    }
+
+    private List<CatalogObject.SourceOffset> offsetsAfterDeleteAt(long offset) throws Exception {
+        var part = backup.tables().getFirst();
+        var deletions = List.of(new Manifest.Deletion(new WalOffset(offset), new TimeRange(1, 2)));
+        var regions = part.regions().stream().map(each -> each.withDeletions(deletions)).toList();
+        var changed =
+                new Backup(
+                        backup.cluster(),
+                        backup.name(),
+                        backup.taken(),
+                        List.of(new Backup.TableBackup(part.table(), regions)),
+                        backup.definitions());
+        var cluster = new CatalogContent(List.of(table(NEW, "cpu")), List.of(SampleBackups.PUBLIC));
+        return new RestorePlan(
+                        changed, RestoreSelection.all(changed, cluster), cluster, journal.read())
+                .translatedObjects().stream()
+                        .flatMap(each ->
+                                each instanceof Flow flow
+                                        ? flow.progress().offsets().stream()
+                                        : Stream.empty())
+                        .toList();
     }
 
     @Test

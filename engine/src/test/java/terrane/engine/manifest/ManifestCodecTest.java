@@ -98,6 +98,20 @@ class ManifestCodecTest {
     }
 
     @Test
+    void deletionsHaveAFormOfTheirOwn() throws IOException {
+        var deletions =
+                List.of(
+                        new Manifest.Deletion(new WalOffset(17), TimeRange.ALL),
+                        new Manifest.Deletion(new WalOffset(900), new TimeRange(-3, 7_200_000)));
+        var manifest = Manifests.withHold().withDeletions(deletions);
+        assertThat(HexFormat.of().formatHex(ManifestCodec.encode(manifest)))
+                .isEqualTo(HexFormat.of().formatHex(golden(5)));
+        assertThat(ManifestCodec.decode(golden(5))).isEqualTo(manifest);
+        var flushed = Manifests.withFile(manifest, "data/7-00000000000000cc.parquet");
+        assertThat(flushed.deletions()).isEqualTo(deletions);
+    }
+
+    @Test
     void skippedRecordsAreStoredOnceAndInOrder() {
         var twice = Manifests.withSkippedRecords().withSkipped(new WalOffset(1_000_003));
         assertThat(twice.skipped())

@@ -16,11 +16,13 @@ import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.engine.memtable.Memtable;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
-/// A region that cannot know of all deletes since an offset reports all its rows as changed.
+/// A region reports the times of all deletes since an offset, and few others.
 class DeletedTimesTest {
     private static final TableSchema SCHEMA =
             new TableSchema(
@@ -63,17 +65,42 @@ class DeletedTimesTest {
     }
 
     @Test
-    void deletesBeforeTheReplicaBeganAreUnknown() {
-        var deleted = DeletedTimes.from(new WalOffset(10)).with(new WalOffset(11), deletes(7));
+    void nextReplicaKnowsTheDeletesOfTheManifest() {
+        var stored = DeletedTimes.NONE.with(new WalOffset(9), deletes(3)).summary();
+        var deleted = DeletedTimes.of(stored).with(new WalOffset(11), deletes(7));
+        assertThat(changed(deleted, 12)).isEmpty();
         assertThat(changed(deleted, 10)).containsExactly(new TimeRange(7, 7));
-        assertThat(changed(deleted, 9)).containsExactly(new TimeRange(-5, -5), new TimeRange(7, 7));
+        assertThat(changed(deleted, 9)).containsExactly(new TimeRange(3, 3), new TimeRange(7, 7));
     }
 
     @Test
-    void deletesInTooManyHoursAreUnknown() {
+    void deletesInTooManyHoursAreNotForgotten() {
         long[] hours = LongStream.range(0, 5_000).map(hour -> 3_600 * hour).toArray();
         var deleted = DeletedTimes.NONE.with(new WalOffset(11), deletes(hours));
         assertThat(changed(deleted, 12)).isEmpty();
-        assertThat(changed(deleted, 11)).contains(new TimeRange(-5, -5));
+        assertCovers(changed(deleted, 11), hours);
+    }
+
+    @Test
+    void summariesStaySmallAndCoverEveryLaterDelete() {
+        var random = new SplittableRandom(1);
+        long[] times = random.longs(300, 0, 1_000_000).toArray();
+        var deleted = DeletedTimes.NONE;
+        for (int i = 0; i < times.length; i++) {
+            deleted = deleted.with(new WalOffset(10 + i), deletes(times[i]));
+            deleted = random.nextInt(20) == 0 ? DeletedTimes.of(deleted.summary()) : deleted;
+        }
+        assertThat(deleted.summary()).hasSize(32);
+        var reopened = DeletedTimes.of(deleted.summary());
+        for (int i = 0; i < times.length; i++) {
+            assertCovers(changed(reopened, 10 + i), Arrays.copyOfRange(times, i, times.length));
+        }
+        assertThat(changed(reopened, 10 + times.length)).isEmpty();
+    }
+
+    private static void assertCovers(List<TimeRange> ranges, long... times) {
+        assertThat(LongStream.of(times))
+                .allMatch(time ->
+                        ranges.stream().anyMatch(each -> each.from() <= time && time <= each.to()));
     }
 }
