@@ -28,6 +28,9 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Has the times of deleted rows in manifests.
     public static final FormatLevel DELETIONS = new FormatLevel(8);
 
+    /// Lets regions apply operators of PromQL.
+    public static final FormatLevel OPERATIONS = DELETIONS;
+
     /// The highest level that this program knows.
     public static final FormatLevel CURRENT = DELETIONS;
 

@@ -23,6 +23,8 @@ final class ShortDoubles {
     /// Exporters count nanoseconds at most, and each try costs a division.
     private static final int TRIED_EXPONENT_MAX = 9;
 
+    private static final long EACH_BYTE = 0x0101010101010101L;
+
     private ShortDoubles() {}
 
     /// The most bytes that [#write] touches.
@@ -60,7 +62,13 @@ final class ShortDoubles {
     /// How many bytes of digits belong to some heads.
     static int digitBytes(byte[] in, int from, int to) {
         int bytes = 0;
-        for (int at = from; at < to; at++) {
+        int at = from;
+        for (; at + Long.BYTES <= to; at += Long.BYTES) { // eight heads at a time
+            long heads = (long) LONG.get(in, at);
+            long withDigits = (heads >>> 7) & EACH_BYTE;
+            bytes += (int) ((((heads & (7 * withDigits)) + withDigits) * EACH_BYTE) >>> 56);
+        }
+        for (; at < to; at++) {
             bytes += digitBytes(in[at]);
         }
         return bytes;

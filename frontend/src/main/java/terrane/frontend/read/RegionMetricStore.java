@@ -78,10 +78,7 @@ public final class RegionMetricStore implements MetricStore {
 
     List<RegionRead> plan(List<LabelMatcher> matchers, Fragment.Task task)
             throws InterruptedException {
-        if (!isRefreshed && !catalog.namesLogical(matchers) && catalog.named(matchers).isEmpty()) {
-            isRefreshed = true;
-            refresh();
-        }
+        refreshIfUnknown(matchers);
         return plan(catalog.targets(matchers, sources.cache()), matchers, task);
     }
 
@@ -113,12 +110,30 @@ public final class RegionMetricStore implements MetricStore {
         }
         boolean hasHistograms =
                 !(task instanceof Fragment.Count)
+                        && task.operations().isEmpty()
                         && MetricTables.hasHistograms(target.table())
-                        && catalog.logical(matchers).stream()
-                                .anyMatch(each -> each.labels().contains(MetricTables.HISTOGRAM));
+                        && hasHistograms(matchers);
         return hasHistograms
                 ? Stream.of(target.field(), MetricTables.HISTOGRAM_FIELD)
                 : Stream.of(target.field());
+    }
+
+    private boolean hasHistograms(List<LabelMatcher> matchers) {
+        return catalog.logical(matchers).stream()
+                .anyMatch(each -> each.labels().contains(MetricTables.HISTOGRAM));
+    }
+
+    @Override
+    public boolean takesOperations(List<LabelMatcher> matchers) throws InterruptedException {
+        refreshIfUnknown(matchers);
+        return !hasHistograms(matchers) && sources.level().hasIfAvailable(FormatLevel.OPERATIONS);
+    }
+
+    private void refreshIfUnknown(List<LabelMatcher> matchers) throws InterruptedException {
+        if (!isRefreshed && !catalog.namesLogical(matchers) && catalog.named(matchers).isEmpty()) {
+            isRefreshed = true;
+            refresh();
+        }
     }
 
     /// Another frontend may have created a metric a moment ago.

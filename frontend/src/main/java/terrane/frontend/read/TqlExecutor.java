@@ -17,6 +17,8 @@ import terrane.query.execute.TableSource;
 import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TqlRelation;
 import terrane.query.promql.Evaluator;
+import terrane.query.promql.Fragment;
+import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.MetricStore;
 import terrane.query.promql.PromExpr;
 import terrane.query.promql.PromValues;
@@ -155,34 +157,10 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
     /// Shows what each region computes. If analyzed, the regions do so one after the other.
     public QueryResult explain(Statement.ExplainTql statement, Clock clock)
             throws InterruptedException {
-        var store = selects.metrics(session);
         var lines = new ArrayList<List<@Nullable Object>>();
         long began = clock.nanos();
-        var result =
-                evaluate(
-                        statement.query(),
-                        (matchers, task, held) -> {
-                            var all = new ArrayList<RawSeries>();
-                            for (var read : store.plan(matchers, task)) {
-                                long sent = clock.nanos();
-                                var series =
-                                        statement.isAnalyzed()
-                                                ? store.read(read, held)
-                                                : List.<RawSeries>of();
-                                all.addAll(series);
-                                lines.add(
-                                        List.of(
-                                                describe(read),
-                                                task.describe()
-                                                        + " of "
-                                                        + matchers
-                                                        + figures(
-                                                                statement,
-                                                                series.size(),
-                                                                clock.nanos() - sent)));
-                            }
-                            return all;
-                        });
+        var store = new ExplainingStore(selects, selects.metrics(session), statement, clock, lines);
+        var result = evaluate(statement.query(), store);
         lines.add(
                 List.of(
                         "frontend",
@@ -192,9 +170,38 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
         return QueryResult.ofStrings(List.of("plan_type", "plan"), lines);
     }
 
-    private String describe(RegionMetricStore.RegionRead read) throws InterruptedException {
-        return "region %s of %s".formatted(read.region(), read.table().table())
-                + selects.describeFollower(read.region()).map(text -> ", " + text).orElse("");
+    /// Adds a line for each request to a region.
+    private record ExplainingStore(
+            SelectRunner selects,
+            RegionMetricStore store,
+            Statement.ExplainTql statement,
+            Clock clock,
+            List<List<@Nullable Object>> lines)
+            implements MetricStore {
+        @Override
+        public List<RawSeries> read(
+                List<LabelMatcher> matchers, Fragment.Task task, QueryMemory held)
+                throws InterruptedException {
+            var all = new ArrayList<RawSeries>();
+            for (var read : store.plan(matchers, task)) {
+                long sent = clock.nanos();
+                var series = statement.isAnalyzed() ? store.read(read, held) : List.<RawSeries>of();
+                all.addAll(series);
+                var figures = figures(statement, series.size(), clock.nanos() - sent);
+                lines.add(List.of(describe(read), task.describe() + " of " + matchers + figures));
+            }
+            return all;
+        }
+
+        @Override
+        public boolean takesOperations(List<LabelMatcher> matchers) throws InterruptedException {
+            return store.takesOperations(matchers);
+        }
+
+        private String describe(RegionMetricStore.RegionRead read) throws InterruptedException {
+            return "region %s of %s".formatted(read.region(), read.table().table())
+                    + selects.describeFollower(read.region()).map(text -> ", " + text).orElse("");
+        }
     }
 
     private static String figures(Statement.ExplainTql statement, int series, long nanos) {

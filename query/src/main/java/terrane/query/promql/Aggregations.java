@@ -12,7 +12,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -78,19 +77,26 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory, PromAnnota
                 floats("quantile", all),
                 members -> {
                     double[] result = members.getFirst().values();
-                    Arrays.setAll(
-                            result,
-                            step -> {
-                                double[] values =
-                                        present(members, step)
-                                                .mapToDouble(series -> series.values()[step])
-                                                .toArray();
-                                return values.length == 0
+                    for (int step = 0; step < steps; step++) {
+                        double[] values = floatsAt(members, step);
+                        result[step] =
+                                values.length == 0
                                         ? ABSENT
                                         : Statistics.quantile(quantiles[step], values);
-                            });
+                    }
                     return members.getFirst();
                 });
+    }
+
+    private static double[] floatsAt(List<StepSeries> members, int step) {
+        QueryMemory.checkInterrupt();
+        double[] values = new double[members.size()];
+        int count = 0;
+        for (var series : members) {
+            values[count] = series.values()[step];
+            count += series.hasFloat(step) ? 1 : 0;
+        }
+        return count == values.length ? values : Arrays.copyOf(values, count);
     }
 
     private static Stream<StepSeries> present(List<StepSeries> members, int step) {
@@ -102,7 +108,7 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory, PromAnnota
     ///
     /// @param sign -1 for the greatest first; 0 for no order
     static Comparator<StepSeries> byValue(int sign, int step) {
-        return Comparator.comparingDouble(series -> sign == 0 ? 0 : sign * series.values()[step]);
+        return Comparator.comparingDouble(series -> key(series, sign, step));
     }
 
     /// Keeps at each step the first series of each group.
@@ -115,29 +121,49 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory, PromAnnota
         }
         var result = new ArrayList<StepSeries>();
         for (var members : groups(all, grouping::isKept).values()) {
+            var byLabels = members.toArray(StepSeries[]::new);
+            Arrays.sort(byLabels, Comparator.comparing(StepSeries::labels, ties));
             for (int step = 0; step < steps; step++) {
-                var order = byValue(sign, step).thenComparing(StepSeries::labels, ties);
-                keepFirst(members, (long) counts[step], order, step);
+                keepFirst(byLabels, (long) counts[step], sign, step);
             }
             members.stream().sorted(byValue(sign, 0)).forEach(result::add);
         }
         return result;
     }
 
-    private static void keepFirst(
-            List<StepSeries> members, long count, Comparator<StepSeries> order, int step) {
-        var kept = new PriorityQueue<>(order.reversed());
-        present(members, step)
-                .forEach(series -> {
-                    if (kept.size() < count) {
-                        kept.add(series);
-                    } else if (count > 0 && order.compare(series, kept.element()) < 0) {
-                        kept.remove().remove(step);
-                        kept.add(series);
-                    } else {
-                        series.remove(step);
-                    }
-                });
+    /// @param members in the order that decides among equal values
+    private static void keepFirst(StepSeries[] members, long count, int sign, int step) {
+        QueryMemory.checkInterrupt();
+        double[] keys = new double[members.length];
+        int present = 0;
+        for (var series : members) {
+            if (series.has(step)) {
+                keys[present++] = key(series, sign, step);
+            }
+        }
+        if (count >= present) {
+            return;
+        }
+        Arrays.sort(keys, 0, present);
+        int kept = (int) Math.max(0, count);
+        double firstDropped = keys[kept];
+        int equalsKept = 0;
+        while (equalsKept < kept
+                && Double.compare(keys[kept - 1 - equalsKept], firstDropped) == 0) {
+            equalsKept++;
+        }
+        for (var series : members) {
+            if (series.has(step)) {
+                int order = Double.compare(key(series, sign, step), firstDropped);
+                if (order > 0 || (order == 0 && equalsKept-- <= 0)) {
+                    series.remove(step);
+                }
+            }
+        }
+    }
+
+    private static double key(StepSeries series, int sign, int step) {
+        return sign == 0 ? 0 : sign * series.values()[step];
     }
 
     /// Chooses by the labels' hash. A negative ratio chooses from the other end.

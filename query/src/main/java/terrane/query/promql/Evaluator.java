@@ -2,6 +2,7 @@ package terrane.query.promql;
 
 import static terrane.core.scan.SampleSink.ABSENT;
 
+import terrane.core.scan.SampleSink;
 import terrane.core.scan.TimeRange;
 import terrane.query.promql.Buckets.Statistic;
 import terrane.query.promql.PromExpr.Aggregation;
@@ -30,7 +31,8 @@ import java.util.function.IntToDoubleFunction;
 import java.util.stream.Stream;
 
 /// Evaluates an expression node by node, each for all steps at once. Regions compute the functions
-/// over selectors, and an aggregation directly above one. For one thread.
+/// over selectors, operators between these and scalars, and an aggregation above them. For one
+/// thread.
 public final class Evaluator {
     /// How old a sample may be, unless a query says something else.
     public static final long LOOKBACK_MILLIS = 300_000;
@@ -175,24 +177,62 @@ public final class Evaluator {
         return series.with(series.labels(), true);
     }
 
-    /// A function over a selector.
-    private record Pushdown(Selection selection, Rollup rollup) {}
+    /// A function over a selector, and the operations on its result.
+    private record Pushdown(Selection selection, Rollup rollup, List<ScalarOperation> operations) {
+        Pushdown with(ScalarOperation next) {
+            var all = new ArrayList<>(operations);
+            all.add(next);
+            return new Pushdown(selection, rollup, all);
+        }
+
+        boolean isNameDropped() {
+            return rollup.function().isNameDropped()
+                    || !operations.stream().allMatch(ScalarOperation::isFilter);
+        }
+    }
+
+    /// The selector of an expression that a region could compute whole.
+    private static Optional<Selection> selection(PromExpr expression) {
+        return switch (expression) {
+            case Selection selection -> Optional.of(selection);
+            case Call call when function(call).isPresent() ->
+                    operand(call).filter(Selection.class::isInstance).map(Selection.class::cast);
+            case Binary binary when binary.operator().hasValue() ->
+                    binary.left().type() == ValueType.SCALAR
+                            ? selection(binary.right())
+                            : binary.right().type() == ValueType.SCALAR
+                                    ? selection(binary.left())
+                                    : Optional.empty();
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<RollupFunction> function(Call call) {
+        return call.function().equals("timestamp")
+                ? Optional.of(RollupFunction.SAMPLE_TIME)
+                : RollupFunction.named(call.function());
+    }
 
     private Optional<Pushdown> pushdown(PromExpr expression) throws InterruptedException {
-        if (expression instanceof Selection selection) {
-            return Optional.of(pushdown(RollupFunction.SAMPLE, selection, List.of()));
+        var selection = selection(expression).orElse(null);
+        return selection == null
+                        || (expression instanceof Binary
+                                && !store.takesOperations(selection.matchers()))
+                ? Optional.empty()
+                : Optional.of(pushdown(expression, selection));
+    }
+
+    private Pushdown pushdown(PromExpr expression, Selection selection)
+            throws InterruptedException {
+        if (expression instanceof Binary binary) {
+            boolean isLeftScalar = binary.left().type() == ValueType.SCALAR;
+            double[] scalar = scalar(isLeftScalar ? binary.left() : binary.right());
+            return pushdown(isLeftScalar ? binary.right() : binary.left(), selection)
+                    .with(ScalarOperation.of(binary, isLeftScalar, scalar));
         }
-        if (expression instanceof Call call
-                && operand(call).orElse(null) instanceof Selection selection) {
-            var function =
-                    call.function().equals("timestamp")
-                            ? Optional.of(RollupFunction.SAMPLE_TIME)
-                            : RollupFunction.named(call.function());
-            if (function.isPresent()) {
-                return Optional.of(pushdown(function.get(), selection, scalars(call.arguments())));
-            }
-        }
-        return Optional.empty();
+        return expression instanceof Call call
+                ? pushdown(function(call).orElseThrow(), selection, scalars(call.arguments()))
+                : pushdown(RollupFunction.SAMPLE, selection, List.of());
     }
 
     private Pushdown pushdown(
@@ -204,7 +244,8 @@ public final class Evaluator {
                         selection.shift(),
                         selection.range(),
                         selection.edges(),
-                        parameters));
+                        parameters),
+                List.of());
     }
 
     private Rollup rollup(
@@ -246,8 +287,8 @@ public final class Evaluator {
     }
 
     private List<StepSeries> select(Pushdown part) throws InterruptedException {
-        boolean isNameDropped = part.rollup().function().isNameDropped();
-        return read(part.selection(), new Fragment.Values(part.rollup()))
+        boolean isNameDropped = part.isNameDropped();
+        return read(part.selection(), new Fragment.Values(part.rollup(), part.operations()))
                 .map(series ->
                         new StepSeries(
                                 series.labels(),
@@ -352,7 +393,7 @@ public final class Evaluator {
     private List<StepSeries> mergeGroups(Pushdown part, Accumulator accumulator, Grouping grouping)
             throws InterruptedException {
         var groups = new LinkedHashMap<Labels, Accumulator.Group>();
-        var task = new Fragment.Groups(part.rollup(), accumulator, grouping);
+        var task = new Fragment.Groups(part.rollup(), part.operations(), accumulator, grouping);
         // Each region sends a group's floats before its histograms, and sorting keeps that.
         for (var state : read(part.selection(), task).toList()) {
             var group = groups.get(state.labels());
@@ -364,13 +405,17 @@ public final class Evaluator {
                 group.merge(state);
             }
         }
-        boolean isNameDropped = part.rollup().function().isNameDropped();
+        boolean isNameDropped = part.isNameDropped();
         return groups.entrySet().stream()
                 .map(group -> group.getValue().result(group.getKey(), isNameDropped))
                 .toList();
     }
 
     private List<StepSeries> binary(Binary binary) throws InterruptedException {
+        var part = pushdown(binary);
+        if (part.isPresent()) {
+            return select(part.get());
+        }
         var left = vector(binary.left());
         var right = vector(binary.right());
         var match = new VectorMatch(binary, steps.count(), memory, annotations);
@@ -450,15 +495,7 @@ public final class Evaluator {
         return switch (function) {
             case "time" -> series;
             case "vector" -> generate(step -> first[step]);
-            case "scalar" ->
-                    generate(step -> {
-                        var present =
-                                series.stream()
-                                        .filter(each -> each.hasFloat(step))
-                                        .limit(2)
-                                        .toList();
-                        return present.size() == 1 ? present.getFirst().values()[step] : Double.NaN;
-                    });
+            case "scalar" -> generate(step -> onlyFloat(series, step));
             case "min_of" -> generate(step -> Math.min(first[step], last[step]));
             case "max_of" -> generate(step -> Math.max(first[step], last[step]));
             case "timestamp" -> series.stream().map(this::timestamps).toList();
@@ -488,6 +525,20 @@ public final class Evaluator {
                 yield map(series, (value, _) -> operator.applyAsDouble(value));
             }
         };
+    }
+
+    /// NaN unless exactly one series has a float at the step.
+    private static double onlyFloat(List<StepSeries> all, int step) {
+        double only = ABSENT;
+        for (var series : all) {
+            if (series.hasFloat(step)) {
+                if (!SampleSink.isAbsent(only)) {
+                    return Double.NaN;
+                }
+                only = series.values()[step];
+            }
+        }
+        return SampleSink.isAbsent(only) ? Double.NaN : only;
     }
 
     private List<StepSeries> absent(Call call, List<StepSeries> series) {

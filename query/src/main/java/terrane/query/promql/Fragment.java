@@ -34,28 +34,38 @@ public record Fragment(Source source, List<LabelMatcher> matchers, Task task) {
             return !(this instanceof Listing);
         }
 
+        /// What is applied to the results of a function, in this order. From format level 8 on, and
+        /// only for a selector without native histograms.
+        default List<ScalarOperation> operations() {
+            return List.of();
+        }
+
         /// For EXPLAIN.
         default String describe() {
             return switch (this) {
                 case Listing _ -> "labels";
                 case Samples _ -> "samples";
                 case Count _ -> "counts of series";
-                case Values(var rollup) ->
-                        rollup.function().label()
-                                + (rollup.range() == 0
-                                        ? ""
-                                        : "["
-                                                + Durations.format(
-                                                        Duration.ofMillis(rollup.range()))
-                                                + "]");
+                case Values(var rollup, var operations) -> describe(rollup, operations);
                 case Groups groups ->
                         "%s %s (%s) of %s"
                                 .formatted(
                                         groups.accumulator().name().toLowerCase(Locale.ROOT),
                                         groups.grouping().isWithout() ? "without" : "by",
                                         String.join(", ", groups.grouping().labels()),
-                                        new Values(groups.rollup()).describe());
+                                        describe(groups.rollup(), groups.operations()));
             };
+        }
+
+        private static String describe(Rollup rollup, List<ScalarOperation> operations) {
+            var text = rollup.function().label();
+            if (rollup.range() != 0) {
+                text += "[" + Durations.format(Duration.ofMillis(rollup.range())) + "]";
+            }
+            for (var operation : operations) {
+                text = operation.describe(text);
+            }
+            return text;
         }
     }
 
@@ -78,7 +88,7 @@ public record Fragment(Source source, List<LabelMatcher> matchers, Task task) {
     public record Count(TimeRange times, long since) implements Task {}
 
     /// One value for each step, without times.
-    public record Values(Rollup rollup) implements Task {
+    public record Values(Rollup rollup, List<ScalarOperation> operations) implements Task {
         @Override
         public TimeRange times() {
             return rollup.times();
@@ -86,7 +96,11 @@ public record Fragment(Source source, List<LabelMatcher> matchers, Task task) {
     }
 
     /// The state of each group in place of values.
-    public record Groups(Rollup rollup, Accumulator accumulator, Grouping grouping)
+    public record Groups(
+            Rollup rollup,
+            List<ScalarOperation> operations,
+            Accumulator accumulator,
+            Grouping grouping)
             implements Task {
         @Override
         public TimeRange times() {

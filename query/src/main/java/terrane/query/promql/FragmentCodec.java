@@ -14,7 +14,7 @@ import java.util.List;
 /// Encodes fragments and their results (`docs/formats/rpc.md`).
 public final class FragmentCodec {
     private static final int FORM = 1;
-    private static final int PART_BYTES = 1 << 20;
+    private static final int PART_BYTES = 1 << 18;
 
     /// A longer series is sent in pieces.
     private static final int PIECE_SAMPLES = 1 << 16;
@@ -53,9 +53,10 @@ public final class FragmentCodec {
             case Fragment.Samples(var times) -> out.u8(2).signed(times.from()).signed(times.to());
             case Fragment.Count(var times, long since) ->
                     out.u8(5).signed(times.from()).signed(times.to()).signed(since);
-            case Fragment.Values(var rollup) -> rollup(out.u8(3), rollup);
-            case Fragment.Groups(var rollup, var accumulator, var grouping) ->
-                    rollup(out.u8(4), rollup)
+            case Fragment.Values(var rollup, var operations) ->
+                    operations(rollup(out.u8(operations.isEmpty() ? 3 : 6), rollup), operations);
+            case Fragment.Groups(var rollup, var operations, var accumulator, var grouping) ->
+                    operations(rollup(out.u8(operations.isEmpty() ? 4 : 7), rollup), operations)
                             .string(accumulator.name())
                             .bool(grouping.isWithout())
                             .list(grouping.labels(), ByteWriter::string);
@@ -83,19 +84,53 @@ public final class FragmentCodec {
                                     in.bool(),
                                     in.varint32());
                     case 2 -> new Fragment.Samples(new TimeRange(in.signed(), in.signed()));
-                    case 3 -> new Fragment.Values(rollup(in));
-                    case 4 ->
-                            new Fragment.Groups(
-                                    rollup(in),
-                                    named(in, Accumulator.values()),
-                                    new Grouping(in.bool(), in.list(ByteReader::string)));
+                    case 3 -> new Fragment.Values(rollup(in), List.of());
+                    case 4 -> groups(in, rollup(in), List.of());
                     case 5 ->
                             new Fragment.Count(
                                     new TimeRange(in.signed(), in.signed()), in.signed());
+                    case 6 -> {
+                        var rollup = rollup(in);
+                        yield new Fragment.Values(rollup, operations(in, rollup));
+                    }
+                    case 7 -> {
+                        var rollup = rollup(in);
+                        yield groups(in, rollup, operations(in, rollup));
+                    }
                     default -> throw in.corrupt("unknown task");
                 };
         in.end("fragment");
         return new Fragment(source, matchers, task);
+    }
+
+    private static Fragment.Groups groups(
+            ByteReader in, Rollup rollup, List<ScalarOperation> operations) {
+        return new Fragment.Groups(
+                rollup,
+                operations,
+                named(in, Accumulator.values()),
+                new Grouping(in.bool(), in.list(ByteReader::string)));
+    }
+
+    private static ByteWriter operations(ByteWriter out, List<ScalarOperation> operations) {
+        return operations.isEmpty() ? out : out.list(operations, FragmentCodec::operation);
+    }
+
+    private static void operation(ByteWriter out, ScalarOperation operation) {
+        out.string(operation.operator().name()).bool(operation.isBool());
+        doubles(out.bool(operation.isLeftScalar()), operation.scalar());
+    }
+
+    private static List<ScalarOperation> operations(ByteReader in, Rollup rollup) {
+        return in.list(each -> {
+            var operator = named(each, PromOperator.values());
+            var operation = new ScalarOperation(operator, each.bool(), each.bool(), doubles(each));
+            int length = operation.scalar().length;
+            if (!operator.hasValue() || (length != 1 && length != rollup.ends().count())) {
+                throw each.corrupt("operation with a scalar");
+            }
+            return operation;
+        });
     }
 
     private static ByteWriter rollup(ByteWriter out, Rollup rollup) {
@@ -122,10 +157,12 @@ public final class FragmentCodec {
 
     private static <T extends Enum<T>> T named(ByteReader in, T[] all) {
         var name = in.string();
-        return Arrays.stream(all)
-                .filter(each -> each.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> in.corrupt("unknown name " + name));
+        for (var each : all) {
+            if (each.name().equals(name)) {
+                return each;
+            }
+        }
+        throw in.corrupt("unknown name " + name);
     }
 
     private static void doubles(ByteWriter out, double[] values) {
@@ -144,7 +181,13 @@ public final class FragmentCodec {
     }
 
     public static void send(List<RawSeries> result, PartSink parts) throws InterruptedException {
-        var out = new ByteWriter();
+        long bytes = 0;
+        for (var series : result) {
+            bytes +=
+                    series.labels().sizeBytes()
+                            + 8L * (series.values().length + series.times().length);
+        }
+        var out = new ByteWriter((int) Math.min(bytes + 64, PART_BYTES + PART_BYTES / 16));
         for (var series : result) {
             int length = series.values().length;
             for (int from = 0; from == 0 || from < length; from += PIECE_SAMPLES) {
@@ -167,7 +210,7 @@ public final class FragmentCodec {
             return out;
         }
         parts.send(out.toBytes());
-        return new ByteWriter();
+        return new ByteWriter(out.size());
     }
 
     private static void histogram(ByteWriter out, RawSeries series, int place) {
@@ -188,7 +231,9 @@ public final class FragmentCodec {
                     .varint(series.times().length)
                     .varint(series.values().length);
         }
-        out.doubles(Arrays.copyOfRange(series.values(), from, to), to - from);
+        out.doubles(
+                from == 0 ? series.values() : Arrays.copyOfRange(series.values(), from, to),
+                to - from);
         if (series.times().length > 0) {
             out.longs(Arrays.copyOfRange(series.times(), from, to), to - from);
         }

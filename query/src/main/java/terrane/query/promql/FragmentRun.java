@@ -45,6 +45,9 @@ public final class FragmentRun implements SampleSink {
     private final @Nullable SampleWindow window;
     private final boolean keepsStaleMarkers;
 
+    /// Room for the values to which the task's operations are applied.
+    private final double[] operands;
+
     /// The numbers of the series that may have a twin.
     private final Map<Labels, Integer> withEmptyTag = new HashMap<>();
 
@@ -88,6 +91,8 @@ public final class FragmentRun implements SampleSink {
                 };
         this.window =
                 rollup == null ? null : new SampleWindow(rollup, memory, annotations, thinned);
+        boolean hasOperations = !fragment.task().operations().isEmpty();
+        this.operands = new double[rollup != null && hasOperations ? rollup.ends().count() : 0];
         this.keepsStaleMarkers =
                 fragment.source() instanceof Fragment.Source.Physical
                         && (rollup == null || rollup.needsStaleMarkers());
@@ -168,7 +173,7 @@ public final class FragmentRun implements SampleSink {
                 collected.add(new Collected(labels));
                 yield collected.size() - 1;
             }
-            case Fragment.Values(var rollup) ->
+            case Fragment.Values(var rollup, _) ->
                     begin(labels, result(labels, rollup.ends().count()));
             case Fragment.Groups grouped -> begin(labels, group(labels, grouped));
             case Fragment.Count _ ->
@@ -191,7 +196,12 @@ public final class FragmentRun implements SampleSink {
 
     private int begin(Labels labels, StepSink output) {
         memory.add(SERIES_BYTES);
-        rollups.add(new SampleWindow.Progress(labels.value(Labels.NAME), output));
+        var operations = fragment.task().operations();
+        var sink =
+                operations.isEmpty()
+                        ? output
+                        : new ScalarOperation.Applying(operations, operands, output);
+        rollups.add(new SampleWindow.Progress(labels.value(Labels.NAME), sink));
         return rollups.size() - 1;
     }
 
@@ -281,7 +291,12 @@ public final class FragmentRun implements SampleSink {
     public List<RawSeries> result() {
         var all = new ArrayList<RawSeries>();
         long[] noTimes = {};
-        results.values().forEach(series -> all.add(series.at(noTimes)));
+        for (var series : results.values()) {
+            // A comparison mostly leaves few series. The first one carries the annotations.
+            if (all.isEmpty() || fragment.task().operations().isEmpty() || series.hasSamples()) {
+                all.add(series.at(noTimes));
+            }
+        }
         groups.forEach((labels, group) -> group.states(labels).forEach(all::add));
         collected.stream()
                 .map(Collected::build)

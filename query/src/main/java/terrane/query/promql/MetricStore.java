@@ -10,4 +10,9 @@ public interface MetricStore {
     /// @return the results of all regions, in no order
     List<RawSeries> read(List<LabelMatcher> matchers, Fragment.Task task, QueryMemory memory)
             throws InterruptedException;
+
+    /// Whether a task for these series may have [Fragment.Task#operations].
+    default boolean takesOperations(List<LabelMatcher> matchers) throws InterruptedException {
+        return false;
+    }
 }

@@ -43,6 +43,11 @@ public enum PromOperator {
         return precedence == EQUAL.precedence;
     }
 
+    /// Whether [#apply] takes it.
+    public boolean hasValue() {
+        return !isSet() && !isTrim();
+    }
+
     /// @return 1 or 0 for a comparison
     public double apply(double left, double right) {
         return switch (this) {

@@ -2,9 +2,9 @@ package terrane.query.promql;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.query.result.JsonBuffer;
 import terrane.query.value.IsoTimeParser;
 
-import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.regex.Pattern;
@@ -99,16 +99,47 @@ public final class PromValues {
         return String.format(Locale.ROOT, "%se%+03d", parts[0], Integer.parseInt(parts[1]));
     }
 
+    /// Writes what [#format] returns.
+    public static void write(double value, JsonBuffer out) {
+        long whole = (long) value;
+        double size = Math.abs(value);
+        if (whole == value && size < 0x1p53 && (whole != 0 || 1 / value > 0)) {
+            out.number(whole);
+        } else if (size >= 1e-3 && size < 1e7) { // where Java writes no exponent either
+            out.number(value);
+        } else {
+            out.raw(format(value));
+        }
+    }
+
     /// Without an exponent.
     public static String plain(double value) {
         if (!Double.isFinite(value)) {
             return Double.isNaN(value) ? "NaN" : value > 0 ? "+Inf" : "-Inf";
         }
         var text = Double.toString(value);
-        if (text.indexOf('E') > 0) {
-            return new BigDecimal(text).stripTrailingZeros().toPlainString();
+        int mark = text.indexOf('E');
+        if (mark > 0) {
+            return withoutExponent(text, mark);
         }
         return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
+    }
+
+    /// @param text such as `-1.25E-7`, whose exponent is not 0
+    private static String withoutExponent(String text, int mark) {
+        int point = text.indexOf('.');
+        int exponent = Integer.parseInt(text, mark + 1, text.length(), 10);
+        int end = text.charAt(mark - 1) == '0' ? mark - 1 : mark;
+        var plain = new StringBuilder(32).append(text, 0, point - 1);
+        if (exponent < 0) {
+            plain.append("0.").repeat('0', -exponent - 1).append(text.charAt(point - 1));
+            return plain.append(text, point + 1, end).toString();
+        }
+        int newPoint = point + 1 + exponent;
+        plain.append(text.charAt(point - 1)).append(text, point + 1, Math.min(end, newPoint));
+        return newPoint < end
+                ? plain.append('.').append(text, newPoint, end).toString()
+                : plain.repeat('0', newPoint - end).toString();
     }
 
     /// A mistake in what the client has sent.

@@ -4,7 +4,9 @@ import terrane.query.promql.PromExpr.Edges;
 
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// Computes one value from the samples of a window.
 public enum RollupFunction {
@@ -39,10 +41,13 @@ public enum RollupFunction {
     TS_OF_MIN_OVER_TIME,
     TS_OF_MAX_OVER_TIME;
 
+    private static final Map<String, RollupFunction> BY_NAME =
+            Arrays.stream(values())
+                    .filter(each -> !each.isInstant())
+                    .collect(Collectors.toUnmodifiableMap(RollupFunction::label, each -> each));
+
     public static Optional<RollupFunction> named(String name) {
-        return Arrays.stream(values())
-                .filter(each -> !each.isInstant() && each.label().equals(name))
-                .findFirst();
+        return Optional.ofNullable(BY_NAME.get(name));
     }
 
     String label() {

@@ -1,7 +1,5 @@
 package terrane.query.promql;
 
-import java.util.stream.IntStream;
-
 /// The times at which an expression is evaluated.
 ///
 /// @param interval 0 if all are the same time
@@ -40,6 +38,10 @@ public record Steps(long start, long interval, int count) {
     }
 
     public long[] times() {
-        return IntStream.range(0, count).mapToLong(this::time).toArray();
+        long[] times = new long[count];
+        for (int step = 0; step < count; step++) {
+            times[step] = time(step);
+        }
+        return times;
     }
 }

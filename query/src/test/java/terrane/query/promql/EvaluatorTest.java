@@ -42,6 +42,25 @@ class EvaluatorTest {
     private int regionCount = 2;
     private int pieceSamples = 2;
 
+    private boolean hasOperations = true;
+    private final List<Fragment.Task> tasks = new ArrayList<>();
+
+    private final MetricStore store =
+            new MetricStore() {
+                @Override
+                public List<RawSeries> read(
+                        List<LabelMatcher> matchers, Fragment.Task task, QueryMemory memory)
+                        throws InterruptedException {
+                    tasks.add(task);
+                    return readRegions(matchers, task, memory);
+                }
+
+                @Override
+                public boolean takesOperations(List<LabelMatcher> matchers) {
+                    return hasOperations && stored.stream().noneMatch(RawSeries::hasHistograms);
+                }
+            };
+
     /// The values are a minute apart, from time 0 on.
     private void store(String selector, double... values) {
         var labels =
@@ -63,7 +82,7 @@ class EvaluatorTest {
         store("time_bucket{le='+Inf'}", 0, 40);
     }
 
-    private List<RawSeries> read(
+    private List<RawSeries> readRegions(
             List<LabelMatcher> matchers, Fragment.Task task, QueryMemory memory)
             throws InterruptedException {
         var names = new TreeMap<String, String>();
@@ -132,7 +151,7 @@ class EvaluatorTest {
                 PromParser.parse(
                         query, new TimeRange(steps.start(), steps.end()), steps.interval());
         try (var memory = new QueryMemory(limiter)) {
-            return new Evaluator(this::read, steps, Evaluator.LOOKBACK_MILLIS, memory)
+            return new Evaluator(store, steps, Evaluator.LOOKBACK_MILLIS, memory)
                     .evaluate(expression);
         }
     }
@@ -243,6 +262,52 @@ class EvaluatorTest {
                     random.ints(20 + 4 * i, 0, 50).mapToDouble(n -> n < 5 ? STALE : n).toArray());
         }
         assertRangeEqualsInstants(query);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "random > 20",
+                "20 >= bool random",
+                "100 - random * 2",
+                "2 ^ (random % 5) / 0",
+                "(random @ 900) + time()",
+                "sum by (kind) (rate(random[5m]) * 8 > 1)",
+                "count by (__name__) (random == 7)",
+                "avg(time() - timestamp(random) < scalar(max(random)))",
+                "label_replace(random * 2, 'was', '$1', '__name__', '(.*)')",
+                "max_over_time((random > 30)[10m:90s])",
+                "topk(2, 1 / random)"
+            })
+    void regionsApplyOperatorsAsTheFrontendDoes(String query) throws Exception {
+        var random = new Random(query.length());
+        for (int i = 0; i < 9; i++) {
+            store(
+                    "random{id='%d', kind='%d'}".formatted(i, i % 2),
+                    random.ints(20 + 4 * i, 0, 50).mapToDouble(n -> n < 5 ? STALE : n).toArray());
+        }
+        var steps = Steps.of(-60_000, 4_000_000, 45_000);
+        var ofRegions = evaluate(query, steps);
+        assertThat(tasks).anyMatch(task -> !task.operations().isEmpty());
+        hasOperations = false;
+        var ofFrontend = evaluate(query, steps);
+        assertThat(ofFrontend).isNotEmpty();
+        for (int step = 0; step < steps.count(); step++) {
+            assertThat(valuesAt(ofRegions, step)).isEqualTo(valuesAt(ofFrontend, step));
+        }
+    }
+
+    @Test
+    void bytesOfATaskWithOperationsNeverChange() throws Exception {
+        at(0, "sum(2 * gone)");
+        var source = new Fragment.Source.Physical(new TreeMap<>());
+        byte[] bytes = FragmentCodec.encode(new Fragment(source, List.of(), tasks.getFirst()));
+        assertThat(HexFormat.of().formatHex(bytes))
+                .isEqualTo(
+                        "01010000070653414d504c4500000100e0a71205504c41494e0001084d554c5449504c59"
+                                + "00010100000000000000400353554d0000");
+        assertThat(FragmentCodec.decode(bytes).task().describe())
+                .isEqualTo("sum by () of (2 * sample)");
     }
 
     private void assertRangeEqualsInstants(String query) throws InterruptedException {

@@ -212,7 +212,12 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
                                 .map(series -> series.at(times))
                                 .toList();
         if (!isRange && expression.type() == PromExpr.ValueType.SCALAR) {
-            result(call, "scalar", 1, annotations, json -> SeriesJson.points(json, all.getFirst()));
+            result(
+                    call,
+                    "scalar",
+                    1,
+                    annotations,
+                    json -> new SeriesJson(json).points(all.getFirst()));
             return;
         }
         result(
@@ -222,9 +227,10 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
                 annotations,
                 json -> {
                     json.writeStartArray();
-                    all.stream()
-                            .limit(limit(call))
-                            .forEach(series -> SeriesJson.write(json, series, isRange || isRaw));
+                    var out = new SeriesJson(json);
+                    for (var series : all.subList(0, Math.min(all.size(), limit(call)))) {
+                        out.write(series, isRange || isRaw);
+                    }
                     json.writeEndArray();
                 });
     }

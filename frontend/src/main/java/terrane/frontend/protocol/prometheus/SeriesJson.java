@@ -7,29 +7,43 @@ import terrane.core.scan.SampleSink;
 import terrane.query.promql.PromValues;
 import terrane.query.promql.RawSeries;
 import terrane.query.promql.histogram.BoundedBucket;
+import terrane.query.result.JsonBuffer;
 
 import tools.jackson.core.JsonGenerator;
 
 import java.math.BigDecimal;
-import java.util.Arrays;
+import java.nio.charset.StandardCharsets;
 
 /// Writes the series of a query's result as Prometheus' API does.
 @NullMarked
 final class SeriesJson {
-    private SeriesJson() {}
+    /// Of the points that are passed to the generator together.
+    private static final int TEXT_BYTES_MAX = 1 << 15;
+
+    private final JsonGenerator json;
+    private final JsonBuffer text = new JsonBuffer();
+
+    SeriesJson(JsonGenerator json) {
+        this.json = json;
+    }
 
     /// @param isMatrix if not, the series has one sample
-    static void write(JsonGenerator json, RawSeries series, boolean isMatrix) {
+    void write(RawSeries series, boolean isMatrix) {
         json.writeStartObject().writeObjectPropertyStart("metric");
-        series.labels().toMap().forEach(json::writeStringProperty);
+        var labels = series.labels();
+        for (int i = 0; i < labels.size(); i++) {
+            json.writeStringProperty(labels.name(i), labels.value(i));
+        }
         json.writeEndObject();
         if (!isMatrix && series.hasHistograms()) {
             histograms(json.writeName("histogram"), series);
         } else if (!isMatrix) {
-            points(json.writeName("value"), series);
+            json.writeName("value");
+            points(series);
         } else {
-            if (!Arrays.stream(series.values()).allMatch(SampleSink::isAbsent)) {
-                points(json.writeArrayPropertyStart("values"), series);
+            if (hasFloats(series)) {
+                json.writeArrayPropertyStart("values");
+                points(series);
                 json.writeEndArray();
             }
             if (series.hasHistograms()) {
@@ -40,12 +54,55 @@ final class SeriesJson {
         json.writeEndObject();
     }
 
-    static void points(JsonGenerator json, RawSeries series) {
-        for (int i = 0; i < series.times().length; i++) {
-            if (!SampleSink.isAbsent(series.values()[i])) {
-                point(json, series.times()[i], PromValues.format(series.values()[i]));
+    private static boolean hasFloats(RawSeries series) {
+        for (double value : series.values()) {
+            if (!SampleSink.isAbsent(value)) {
+                return true;
             }
         }
+        return false;
+    }
+
+    /// Nearly all of a reply is points, so they are written as finished text.
+    void points(RawSeries series) {
+        long[] times = series.times();
+        double[] values = series.values();
+        int valueFrom = 0;
+        int valueLength = 0;
+        for (int i = 0; i < times.length; i++) {
+            if (SampleSink.isAbsent(values[i])) {
+                continue;
+            }
+            boolean isFirst = text.size() == 0;
+            time(text.raw(isFirst ? "[" : ",["), times[i]).raw(",\"");
+            if (!isFirst
+                    && Double.compare(values[i], values[i - 1]) == 0
+                    && !Double.isNaN(values[i])) {
+                text.raw(text.bytes(), valueFrom, valueLength);
+            } else {
+                valueFrom = text.size();
+                PromValues.write(values[i], text);
+                valueLength = text.size() - valueFrom;
+            }
+            if (text.raw("\"]").size() >= TEXT_BYTES_MAX) {
+                passText();
+            }
+        }
+        passText();
+    }
+
+    private void passText() {
+        if (text.size() > 0) {
+            json.writeRawValue(
+                    new String(text.bytes(), 0, text.size(), StandardCharsets.ISO_8859_1));
+            text.cut(0);
+        }
+    }
+
+    private static JsonBuffer time(JsonBuffer out, long millis) {
+        return millis % 1_000 == 0
+                ? out.number(millis / 1_000)
+                : out.raw(BigDecimal.valueOf(millis, 3).toString());
     }
 
     static void point(JsonGenerator json, long millis, String value) {
