@@ -17,7 +17,7 @@ public final class PackedBatchWriter {
     private static final VarHandle INT =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
-    private byte[] out = new byte[1 << 12];
+    private byte[] out;
     private int size;
     private int rowCount;
     private int seriesCount;
@@ -31,6 +31,14 @@ public final class PackedBatchWriter {
     private int[][] stamps = new int[4][0];
     private int stamp;
     private int tag;
+
+    public PackedBatchWriter() {
+        this(1 << 12);
+    }
+
+    PackedBatchWriter(int expectedBytes) {
+        out = new byte[expectedBytes + 64];
+    }
 
     /// @param seriesOfRow numbered from 0; each series has a row
     public void begin(

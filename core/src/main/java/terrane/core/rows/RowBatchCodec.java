@@ -22,6 +22,8 @@ import java.util.stream.Collectors;
 /// Turns a [RowBatch], which has a value for each row in each column, into a [PackedBatch], which
 /// has each tag set once, and back. One batch has one encoding.
 public final class RowBatchCodec {
+    private static final int EXPECTED_BYTES_MAX = 1 << 18;
+
     private RowBatchCodec() {}
 
     /// @param schema says which columns are tags, and which is the time index
@@ -91,7 +93,7 @@ public final class RowBatchCodec {
             boolean delete) {
 
         var series = Series.of(tags, batch.rowCount());
-        var out = new PackedBatchWriter();
+        var out = new PackedBatchWriter(expectedBytes(batch, series));
         out.begin(batch.schemaVersion(), delete, batch.rowCount(), series.ofRow(), series.count());
         out.tags(tags.size());
         for (var tag : tags) {
@@ -102,6 +104,18 @@ public final class RowBatchCodec {
         out.fields(fields.size());
         fields.forEach(field -> field(out, field));
         return out.finish();
+    }
+
+    /// Spares the writer most of its copies. A dictionary may have values that no row has.
+    private static int expectedBytes(RowBatch batch, Series series) {
+        long bytes = 0;
+        for (var column : batch.columns()) {
+            if (column instanceof Bytes texts && texts.dictionary().length > 0) {
+                int used = Math.min(series.count(), texts.dictionary().length);
+                bytes += used * (2L + texts.dictionary()[0].length);
+            }
+        }
+        return (int) Math.min(bytes + bytes / 4 + 12L * batch.rowCount(), EXPECTED_BYTES_MAX);
     }
 
     private static void sort(List<ColumnValues> columns) {

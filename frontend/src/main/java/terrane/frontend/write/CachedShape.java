@@ -11,12 +11,25 @@ import java.util.function.Supplier;
 /// same database and version of the catalog, so no drop or rename makes it wrong. Thread-safe.
 public final class CachedShape {
     private final MetricSamples.Shape shape;
+    private final int hash;
     private volatile @Nullable Found found;
 
     private record Found(long catalogVersion, String database, CatalogObject.LogicalTable table) {}
 
     public CachedShape(MetricSamples.Shape shape) {
         this.shape = shape;
+        this.hash = shape.hashCode();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof CachedShape that && shape.equals(that.shape);
+    }
+
+    /// Each series of a request asks for it.
+    @Override
+    public int hashCode() {
+        return hash;
     }
 
     MetricSamples.Shape shape() {

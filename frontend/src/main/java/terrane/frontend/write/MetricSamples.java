@@ -106,8 +106,7 @@ public final class MetricSamples {
     /// By the numbers of the shapes.
     private final List<CachedShape> cachedShapes = new ArrayList<>();
 
-    private final IdentityHashMap<CachedShape, Integer> numbersOfCached =
-            new IdentityHashMap<>(512);
+    private final Map<CachedShape, Integer> numbersOfCached = HashMap.newHashMap(512);
 
     /// By the number of a shape, that of its native histograms, which also names their column. So
     /// the floats of a metric are written even if its histograms cannot be.
@@ -161,6 +160,16 @@ public final class MetricSamples {
     /// For samples of a sender.
     public MetricSamples(RefusedRows.Protocol protocol) {
         this.protocol = Optional.of(protocol);
+    }
+
+    /// Makes room for so many samples.
+    public void expect(int samples) {
+        if (samples > times.length) {
+            shapeOf = Arrays.copyOf(shapeOf, samples);
+            labelsOf = Arrays.copyOf(labelsOf, samples);
+            times = Arrays.copyOf(times, samples);
+            values = Arrays.copyOf(values, samples);
+        }
     }
 
     /// Begins a series.
@@ -222,7 +231,6 @@ public final class MetricSamples {
         return labelTexts.code(labels, 0, length);
     }
 
-    /// @param known is recognized by its identity
     public int number(CachedShape known) {
         var number = numbersOfCached.get(known);
         if (number == null) {
@@ -405,10 +413,7 @@ public final class MetricSamples {
 
     private void addRow(int ofShape, long millis, double value) {
         if (count == times.length) {
-            shapeOf = Arrays.copyOf(shapeOf, 2 * count);
-            labelsOf = Arrays.copyOf(labelsOf, 2 * count);
-            times = Arrays.copyOf(times, 2 * count);
-            values = Arrays.copyOf(values, 2 * count);
+            expect(2 * count);
         }
         shapeOf[count] = ofShape;
         labelsOf[count] = labelText;

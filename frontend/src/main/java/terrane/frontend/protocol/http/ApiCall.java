@@ -17,6 +17,7 @@ import terrane.core.TerraneException;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.frontend.session.Session;
+import terrane.frontend.write.ProtoMessage;
 import terrane.query.text.Packing;
 import terrane.query.text.TextInput;
 
@@ -39,6 +40,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /// A request to an [ApiEndpoint], and its response.
 public final class ApiCall {
@@ -52,7 +54,11 @@ public final class ApiCall {
     private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(10);
 
     /// @param timeout of a query, if the client names none
-    public record Limits(MemoryLimiter budget, Duration timeout, Clock clock) {}
+    public record Limits(MemoryLimiter budget, Duration timeout, Clock clock, BodyBuffers buffers) {
+        public Limits(MemoryLimiter budget, Duration timeout, Clock clock) {
+            this(budget, timeout, clock, new BodyBuffers());
+        }
+    }
 
     private final Session.Client client;
     private final ServerRequest request;
@@ -195,9 +201,31 @@ public final class ApiCall {
     ///
     /// @param isBlock whether it is packed with Snappy or zstd, whatever its header says
     public byte[] body(boolean isBlock) throws InterruptedException {
+        return unpacked(isBlock, byte[]::new).bytes();
+    }
+
+    /// Reads a message.
+    public interface Decoder<T> {
+        /// @param message its bytes belong to another request afterwards
+        T decode(ProtoMessage message) throws IOException;
+    }
+
+    /// As [#body] for a block, in memory that the next request uses again. Senders of metrics send
+    /// hundreds of large ones in a second.
+    public <T> T decodeBlock(Decoder<T> decoder) throws IOException, InterruptedException {
+        var message = unpacked(true, limits.buffers()::take);
+        try {
+            return decoder.decode(message);
+        } finally {
+            limits.buffers().give(message.bytes());
+        }
+    }
+
+    /// @param memory gives an array of at least some length
+    private ProtoMessage unpacked(boolean isBlock, IntFunction<byte[]> memory)
+            throws InterruptedException {
         var encoding = header("content-encoding").orElse("identity");
         boolean isNamed = encoding.equals("snappy") || encoding.equals("zstd");
-        byte[] bytes;
         try (var body =
                 Body.read(
                         request,
@@ -205,19 +233,17 @@ public final class ApiCall {
                         isNamed ? "identity" : encoding,
                         limits.budget(),
                         limits.clock(),
-                        new BodyBuffers())) {
-            bytes = Arrays.copyOf(body.bytes(), body.length());
-        }
-        try {
-            if ((isBlock || isNamed) && bytes.length > 0) {
-                return unpack(bytes);
+                        limits.buffers())) {
+            body.hold().close(); // requests that hold some memory must not wait for more
+            if ((isBlock || isNamed) && body.length() > 0) {
+                return unpack(body.bytes(), body.length(), memory);
             }
+            reserve(body.length());
+            return new ProtoMessage(Arrays.copyOf(body.bytes(), body.length()));
         } catch (IOException e) {
             throw new TerraneException.Rejected(
                     ErrorCode.INVALID_ARGUMENT, "the body is neither a Snappy block nor zstd", e);
         }
-        reserve(bytes.length);
-        return bytes;
     }
 
     /// As [#body], for text, which may also be a packed file that no header announces.
@@ -260,16 +286,19 @@ public final class ApiCall {
                 : TextInput.ofBody(contentType()).text(bytes);
     }
 
-    private byte[] unpack(byte[] packed) throws IOException, InterruptedException {
-        if (packed.length < 4 || ByteBuffer.wrap(packed).getInt() != 0x28B52FFD) {
-            reserve(Integer.toUnsignedLong(Snappy.uncompressedLength(packed)));
-            return Snappy.uncompress(packed);
+    private ProtoMessage unpack(byte[] packed, int length, IntFunction<byte[]> memory)
+            throws IOException, InterruptedException {
+        if (length < 4 || ByteBuffer.wrap(packed).getInt() != 0x28B52FFD) {
+            int size = Snappy.uncompressedLength(packed, 0, length);
+            reserve(Integer.toUnsignedLong(size));
+            byte[] bytes = memory.apply(size);
+            return new ProtoMessage(bytes, 0, Snappy.uncompress(packed, 0, length, bytes, 0));
         }
         // A frame need not say how long it is.
-        try (var counted = new ZstdInputStream(new ByteArrayInputStream(packed));
-                var in = new ZstdInputStream(new ByteArrayInputStream(packed))) {
+        try (var counted = new ZstdInputStream(new ByteArrayInputStream(packed, 0, length));
+                var in = new ZstdInputStream(new ByteArrayInputStream(packed, 0, length))) {
             reserve(counted.skip(Body.BYTES_MAX + 1L));
-            return in.readAllBytes();
+            return new ProtoMessage(in.readAllBytes());
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.Deque;
 
 /// Keeps the memory of some bodies for the next ones. A client that writes sends hundreds of large
 /// requests in a second, and the processor's caches still have these bytes. Thread-safe.
-final class BodyBuffers {
+public final class BodyBuffers {
     /// Enough for some clients that write at a time.
     private static final long BYTES_MAX = HeapLimit.of(32L << 20, 32);
 

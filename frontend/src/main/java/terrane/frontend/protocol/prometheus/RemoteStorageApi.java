@@ -61,11 +61,11 @@ public record RemoteStorageApi(QueryService reads, WriteService writes, ShapeCac
                                     + " io.prometheus.write.v2.Request"));
             return;
         }
-        byte[] body = call.body(true);
         var samples =
-                isSecond
-                        ? RemoteWrite.decodeSecond(body, shapes)
-                        : RemoteWrite.decodeFirst(body, shapes);
+                call.decodeBlock(body ->
+                        isSecond
+                                ? RemoteWrite.decodeSecond(body, shapes)
+                                : RemoteWrite.decodeFirst(body, shapes));
         long written =
                 writes.write(
                         samples,

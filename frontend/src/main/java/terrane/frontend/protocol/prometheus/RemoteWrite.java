@@ -48,21 +48,22 @@ public final class RemoteWrite {
     /// Null in version 1.0.
     private final @Nullable List<ProtoMessage> symbols;
 
-    private RemoteWrite(@Nullable List<ProtoMessage> symbols) {
+    private RemoteWrite(@Nullable List<ProtoMessage> symbols, int seriesCount) {
         this.symbols = symbols;
+        samples.expect(seriesCount);
     }
 
     /// For a single request of version 1.0.
     public static MetricSamples decodeFirst(byte[] body) throws IOException {
-        return decodeFirst(body, new ShapeCache(SINGLE_CACHE_BYTES));
+        return decodeFirst(new ProtoMessage(body), new ShapeCache(SINGLE_CACHE_BYTES));
     }
 
     /// Version 1.0: `prometheus.WriteRequest`.
-    static MetricSamples decodeFirst(byte[] body, ShapeCache shapes) throws IOException {
-        var request = new ProtoMessage(body);
-        var decoder = new RemoteWrite(null);
-        var plain = new PlainSeriesReader(body, shapes, decoder.samples);
-        for (var series : request.all(1)) {
+    static MetricSamples decodeFirst(ProtoMessage request, ShapeCache shapes) throws IOException {
+        var all = request.all(1);
+        var decoder = new RemoteWrite(null, all.size());
+        var plain = new PlainSeriesReader(request.bytes(), shapes, decoder.samples);
+        for (var series : all) {
             if (!plain.readFirst(series)) {
                 decoder.readLabels(series);
                 decoder.series(series, 4, 3);
@@ -77,17 +78,17 @@ public final class RemoteWrite {
 
     /// For a single request of version 2.0.
     public static MetricSamples decodeSecond(byte[] body) throws IOException {
-        return decodeSecond(body, new ShapeCache(SINGLE_CACHE_BYTES));
+        return decodeSecond(new ProtoMessage(body), new ShapeCache(SINGLE_CACHE_BYTES));
     }
 
     /// Version 2.0: `io.prometheus.write.v2.Request`, whose texts are references to symbols.
-    static MetricSamples decodeSecond(byte[] body, ShapeCache shapes) throws IOException {
-        var request = new ProtoMessage(body);
+    static MetricSamples decodeSecond(ProtoMessage request, ShapeCache shapes) throws IOException {
         var symbols = request.all(4);
-        var decoder = new RemoteWrite(symbols);
+        var all = request.all(5);
+        var decoder = new RemoteWrite(symbols, all.size());
         var described = new HashSet<String>();
-        var plain = new PlainSeriesReader(body, shapes, decoder.samples);
-        for (var series : request.all(5)) {
+        var plain = new PlainSeriesReader(request.bytes(), shapes, decoder.samples);
+        for (var series : all) {
             if (!plain.readSecond(series, symbols)) {
                 decoder.readLabels(series);
                 decoder.series(series, 3, 4);

@@ -133,8 +133,8 @@ class PlainSeriesReaderTest {
         byte[] body = request(seed, isSecond, isUnusual);
         var samples =
                 isSecond
-                        ? RemoteWrite.decodeSecond(body, shapes)
-                        : RemoteWrite.decodeFirst(body, shapes);
+                        ? RemoteWrite.decodeSecond(new ProtoMessage(body), shapes)
+                        : RemoteWrite.decodeFirst(new ProtoMessage(body), shapes);
         return List.of(
                 RemoteWriteTest.rows(samples),
                 samples.shapes().stream().distinct().toList(),
