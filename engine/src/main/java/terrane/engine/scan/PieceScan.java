@@ -155,13 +155,14 @@ final class PieceScan {
                 addMerged(new SeriesSlice(own, List.of(), List.of(part.records()), false));
                 continue;
             }
+            var range = own.equals(part.records().times()) ? TimeRange.ALL : times;
             rowCount += part.records().rowCount() * numbers.length / memtable.series().count();
             tasks.add(
                     new Task(
                             own,
                             worker -> {
                                 try (var rows = part.rows(region.schema(), files.pages())) {
-                                    worker.read(rows, numbers, times);
+                                    worker.read(rows, numbers, range);
                                 }
                             }));
         }

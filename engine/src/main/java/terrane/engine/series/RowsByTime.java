@@ -22,6 +22,10 @@ public final class RowsByTime {
     /// So few rows are the newest ones of a dashboard, which asks for them again.
     private static final int FEW_ROWS = 1_024;
 
+    /// The first slice of a query for few rows has so many times as many of memtables, and each
+    /// further slice so many times more.
+    private static final int GROWTH = 8;
+
     private final SeriesRequest request;
     private final FileCaches files;
     private final Deque<SeriesSlice> slices;
@@ -31,6 +35,9 @@ public final class RowsByTime {
     private final List<Column> columns;
 
     private long left;
+
+    /// About how many rows of memtables the next slice may have.
+    private long rowsInMemory;
 
     /// @param slices in the order of the result
     /// @param limit how many rows are wanted at most
@@ -47,6 +54,7 @@ public final class RowsByTime {
         this.slices = new ArrayDeque<>(slices);
         this.isDescending = isDescending;
         this.left = limit;
+        this.rowsInMemory = limit <= FEW_ROWS ? GROWTH * Math.max(limit, GROWTH) : ROWS_MAX;
         this.files = files;
     }
 
@@ -60,7 +68,7 @@ public final class RowsByTime {
     public record Part(List<ColumnValues> columns, int rowCount, long rowsRead) {}
 
     public Part next() throws IOException {
-        var slice = slices.removeFirst();
+        var slice = nextSlice();
         var rows = new RowCollector(request, columns);
         var wanted = slice.times();
         long rowsRead = 0;
@@ -83,6 +91,30 @@ public final class RowsByTime {
         return new Part(rows.values().subList(0, columns.size() - 1), rows.count(), rowsRead);
     }
 
+    /// Rows of memtables are sorted before the first is read, so a small limit begins with few.
+    private SeriesSlice nextSlice() {
+        var slice = slices.removeFirst();
+        if (rowsInMemory >= ROWS_MAX) {
+            return slice;
+        }
+        var cuts = slice.cuts((int) rowsInMemory);
+        if (cuts.isEmpty()) {
+            return slice;
+        }
+        rowsInMemory *= GROWTH;
+        long cut = isDescending ? cuts.getLast() : cuts.getFirst();
+        putBackParts(slice, cut);
+        return slices.removeFirst();
+    }
+
+    /// @param cut the first time of the newer part
+    private void putBackParts(SeriesSlice slice, long cut) {
+        var older = slice.part(new TimeRange(slice.times().from(), cut - 1));
+        var newer = slice.part(new TimeRange(cut, slice.times().to()));
+        slices.addFirst(isDescending ? older : newer);
+        slices.addFirst(isDescending ? newer : older);
+    }
+
     private static long[] times(RowCollector rows) {
         return ((ColumnValues.Longs) rows.lastColumn()).values();
     }
@@ -95,10 +127,7 @@ public final class RowsByTime {
         if (middle == sorted[0]) {
             return false;
         }
-        var older = slice.part(new TimeRange(slice.times().from(), middle - 1));
-        var newer = slice.part(new TimeRange(middle, slice.times().to()));
-        slices.addFirst(isDescending ? older : newer);
-        slices.addFirst(isDescending ? newer : older);
+        putBackParts(slice, middle);
         return true;
     }
 

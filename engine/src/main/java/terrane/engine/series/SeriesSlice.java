@@ -31,12 +31,7 @@ public record SeriesSlice(
     public List<SeriesSlice> divide(int rowsInMemory) {
         var slices = new ArrayList<SeriesSlice>();
         long from = times.from();
-        var cuts =
-                memtables.stream()
-                        .flatMap(memtable -> memtable.cuts(times, rowsInMemory).stream())
-                        .sorted()
-                        .toList();
-        for (long cut : cuts) {
+        for (long cut : cuts(rowsInMemory)) {
             if (cut > from) {
                 slices.add(part(new TimeRange(from, cut - 1)));
                 from = cut;
@@ -44,6 +39,14 @@ public record SeriesSlice(
         }
         slices.add(part(new TimeRange(from, times.to())));
         return slices;
+    }
+
+    /// The times at which the later parts of [#divide] begin, ascending; some may stand twice.
+    List<Long> cuts(int rowsInMemory) {
+        return memtables.stream()
+                .flatMap(memtable -> memtable.cuts(times, rowsInMemory).stream())
+                .sorted()
+                .toList();
     }
 
     public SeriesSlice withoutBlocks() {
