@@ -25,14 +25,14 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Has partitions by hash, and regions that split and merge.
     public static final FormatLevel REPARTITION = new FormatLevel(7);
 
-    /// Has the times of deleted rows in manifests.
-    public static final FormatLevel DELETIONS = new FormatLevel(8);
+    /// Tells flows what was deleted before a move, and what has changed before a repartition.
+    public static final FormatLevel FLOW_CHANGES = new FormatLevel(8);
 
     /// Lets regions apply operators of PromQL.
-    public static final FormatLevel OPERATIONS = DELETIONS;
+    public static final FormatLevel OPERATIONS = FLOW_CHANGES;
 
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = DELETIONS;
+    public static final FormatLevel CURRENT = FLOW_CHANGES;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

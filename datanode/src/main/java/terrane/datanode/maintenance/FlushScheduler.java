@@ -238,7 +238,7 @@ public final class FlushScheduler implements AutoCloseable {
     private List<Manifest.Deletion> deletionsToStore(RegionData.Flushing flushing)
             throws InterruptedException {
         var deletions = flushing.deleted().summary();
-        return deletions.isEmpty() || level.has(FormatLevel.DELETIONS) ? deletions : List.of();
+        return deletions.isEmpty() || level.has(FormatLevel.FLOW_CHANGES) ? deletions : List.of();
     }
 
     /// Uploads files with these rows. Each try uses new names, because an earlier upload may still

@@ -7,8 +7,10 @@ import terrane.core.MemoryLimiter;
 import terrane.core.Node;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
+import terrane.core.WalOffset;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.ScanRequest;
+import terrane.core.scan.TimeRange;
 import terrane.core.time.Clock;
 import terrane.core.wal.InheritedKeys;
 import terrane.datanode.cardinality.SeriesLimiter;
@@ -22,6 +24,7 @@ import terrane.datanode.replica.RegionReplica;
 import terrane.datanode.write.WriteBufferManager;
 import terrane.engine.fetch.FileFetcher;
 import terrane.engine.fetch.QueryFiles;
+import terrane.engine.manifest.AncestorChanges;
 import terrane.engine.manifest.FileThinning;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionData;
@@ -47,6 +50,7 @@ import terrane.wire.rpc.RpcPeer;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -124,6 +128,7 @@ public final class RegionRequestHandler implements RequestHandler {
                 var view = regionMap.get(region).read(epoch);
                 yield new RegionRequest.ChangedTimes(view.timesSince(since), view.applied());
             }
+            case RegionRequest.ListInheritedChanges list -> inheritedChanges(list);
             case RegionRequest.GetReadPosition(var region, var epoch) ->
                     regionMap.get(region).readPosition(epoch);
             case RegionRequest.AwaitPositions(var positions) -> {
@@ -135,6 +140,24 @@ public final class RegionRequestHandler implements RequestHandler {
             case RegionRequest.Describe describe -> regionMap.get(describe.region()).describe();
             default -> throw RequestHandler.unsupported(request);
         };
+    }
+
+    private RegionRequest.InheritedChanges inheritedChanges(
+            RegionRequest.ListInheritedChanges request) throws InterruptedException {
+        var replica = regionMap.get(request.region());
+        replica.data().checkNotPending();
+        var view = replica.read(request.epoch());
+        var manifest = replica.data().manifest();
+        var since = new HashMap<RegionId, WalOffset>();
+        request.since().forEach(each -> since.put(each.region(), each.offset()));
+        return new RegionRequest.InheritedChanges(
+                AncestorChanges.find(manifest, view.files(), since, replica.manifests()::latestOf)
+                        .map(inherited -> {
+                            var times = new ArrayList<>(inherited);
+                            times.addAll(view.timesSince(AncestorChanges.firstOwn(manifest)));
+                            return new RegionRequest.ChangedTimes(
+                                    TimeRange.union(times), view.applied());
+                        }));
     }
 
     private RegionRequest.Written write(

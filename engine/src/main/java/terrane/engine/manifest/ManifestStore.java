@@ -6,6 +6,7 @@ import terrane.core.ErrorCode;
 import terrane.core.Incarnation;
 import terrane.core.Invariant;
 import terrane.core.Randomness;
+import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.engine.storage.ObjectStore;
@@ -55,11 +56,26 @@ public final class ManifestStore {
             Clock clock,
             Randomness randomness,
             Duration createTimeout) {
+        this(store, cluster, paths, randomness, new Backoff(clock, randomness, createTimeout));
+    }
+
+    private ManifestStore(
+            ObjectStore store,
+            ClusterId cluster,
+            RegionPaths paths,
+            Randomness randomness,
+            Backoff backoff) {
         this.store = store;
         this.cluster = cluster;
         this.paths = paths;
         this.randomness = randomness;
-        this.backoff = new Backoff(clock, randomness, createTimeout);
+        this.backoff = backoff;
+    }
+
+    /// As [#latest], of another region of the cluster.
+    public Optional<Manifest> latestOf(RegionId other) throws InterruptedException {
+        return new ManifestStore(store, cluster, new RegionPaths(other), randomness, backoff)
+                .latest();
     }
 
     /// Reads the version with the highest number; empty if the region has none yet.

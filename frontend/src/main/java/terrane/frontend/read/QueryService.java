@@ -4,6 +4,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
+import terrane.core.catalog.CatalogObject.SourceOffset;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
@@ -33,6 +34,7 @@ import terrane.wire.message.RegionRequest;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// Answers the queries of every protocol, statement and job, in SQL and PromQL. A client reads only
 /// the tables that its privileges allow. Thread-safe.
@@ -198,6 +200,13 @@ public final class QueryService {
     public RegionRequest.ChangedTimes changes(RegionId region, WalOffset since, Session session)
             throws InterruptedException {
         return selects.changes(region, since, session);
+    }
+
+    /// See [SelectRunner#inheritedChanges].
+    public Optional<RegionRequest.ChangedTimes> inheritedChanges(
+            RegionId region, List<SourceOffset> since, Session session)
+            throws InterruptedException {
+        return selects.inheritedChanges(region, since, session);
     }
 
     /// Passes a result on that Terrane has computed itself.

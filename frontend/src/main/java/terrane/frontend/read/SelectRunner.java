@@ -1,6 +1,7 @@
 package terrane.frontend.read;
 
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.LeaderHint;
 import terrane.core.MemoryLimiter;
 import terrane.core.RegionId;
@@ -10,6 +11,7 @@ import terrane.core.TerraneException.Rejected;
 import terrane.core.TerraneException.Unavailable;
 import terrane.core.TerraneException.Uncertain;
 import terrane.core.WalOffset;
+import terrane.core.catalog.CatalogObject.SourceOffset;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Table;
@@ -278,6 +280,28 @@ final class SelectRunner {
                                         new RegionRequest.ListChanges(
                                                 region, leader.epoch(), since),
                                         Collections.min(List.of(atMost, REFRESH_MAX))));
+    }
+
+    /// As [#changes], for a region that has replaced those of some offsets.
+    ///
+    /// @return empty if any row may have changed
+    Optional<RegionRequest.ChangedTimes> inheritedChanges(
+            RegionId region, List<SourceOffset> since, Session session)
+            throws InterruptedException {
+        if (!sources.level().has(FormatLevel.FLOW_CHANGES)) {
+            return Optional.empty();
+        }
+        return askLeader(
+                        region,
+                        session,
+                        (leader, atMost) ->
+                                sources.rpcClient()
+                                        .call(
+                                                leader.address(),
+                                                new RegionRequest.ListInheritedChanges(
+                                                        region, leader.epoch(), since),
+                                                atMost))
+                .changes();
     }
 
     /// A request that changes nothing.

@@ -19,6 +19,7 @@ import terrane.query.promql.PromExpr.Text;
 import terrane.query.promql.PromExpr.ValueType;
 import terrane.query.promql.histogram.HistogramStatistics;
 import terrane.query.promql.histogram.PromAnnotations;
+import terrane.query.promql.scalar.ScalarOperation;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -203,7 +204,8 @@ public final class Evaluator {
                             : binary.right().type() == ValueType.SCALAR
                                     ? selection(binary.left())
                                     : Optional.empty();
-            default -> Optional.empty();
+            case Call _, Binary _, Constant _, Text _, Negation _, Subquery _, Aggregation _ ->
+                    Optional.empty();
         };
     }
 

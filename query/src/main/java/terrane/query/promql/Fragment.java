@@ -3,6 +3,7 @@ package terrane.query.promql;
 import terrane.core.scan.TimeRange;
 import terrane.core.time.Durations;
 import terrane.query.promql.PromExpr.Grouping;
+import terrane.query.promql.scalar.ScalarOperation;
 
 import java.time.Duration;
 import java.util.List;

@@ -7,6 +7,7 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.TableCodec;
 import terrane.query.promql.PromExpr.Edges;
 import terrane.query.promql.PromExpr.Grouping;
+import terrane.query.promql.scalar.ScalarOperation;
 
 import java.util.Arrays;
 import java.util.List;

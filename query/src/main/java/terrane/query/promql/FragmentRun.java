@@ -10,6 +10,7 @@ import terrane.core.scan.SeriesChoice;
 import terrane.core.scan.ThinnedTimes;
 import terrane.query.promql.histogram.PromAnnotations;
 import terrane.query.promql.histogram.StepSink;
+import terrane.query.promql.scalar.OperatingSink;
 import terrane.query.promql.select.MatcherPushdown;
 
 import java.util.ArrayList;
@@ -197,10 +198,7 @@ public final class FragmentRun implements SampleSink {
     private int begin(Labels labels, StepSink output) {
         memory.add(SERIES_BYTES);
         var operations = fragment.task().operations();
-        var sink =
-                operations.isEmpty()
-                        ? output
-                        : new ScalarOperation.Applying(operations, operands, output);
+        var sink = operations.isEmpty() ? output : new OperatingSink(operations, operands, output);
         rollups.add(new SampleWindow.Progress(labels.value(Labels.NAME), sink));
         return rollups.size() - 1;
     }

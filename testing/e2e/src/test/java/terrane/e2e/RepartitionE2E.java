@@ -229,6 +229,40 @@ class RepartitionE2E {
         assertTotals("source", 100, 500);
     }
 
+    @Test
+    void aFlowComputesOnlyWhatHasChangedAroundRepartitions() throws Exception {
+        cluster.sql(
+                "CREATE TABLE history"
+                        + COLUMNS
+                        + "; CREATE FLOW kept SINK TO kept_sums EVAL INTERVAL '1h' AS SELECT"
+                        + " date_bin('1 day', ts) AS day, sum(v) AS total FROM history GROUP BY"
+                        + " day");
+        long month = Duration.ofDays(30).toMillis();
+        for (int i = 0; i < 4; i++) {
+            write("history", i * month, 1);
+        }
+        var run = "ADMIN flush_flow('kept')";
+        var totals = "SELECT total::BIGINT FROM kept_sums ORDER BY day";
+        assertThat(rows("ADMIN flush_table('history'); " + run)).isEqualTo("[[4]]");
+        split("history", 0);
+        assertThat(rows(run)).isEqualTo("[[0]]");
+
+        write("history", 4 * month, 2);
+        cluster.sql("DELETE FROM history WHERE ts = " + month);
+        merge("history", 0);
+        write("history", 5 * month, 3);
+        split("history", 0);
+        write("history", 6 * month, 4);
+        assertThat(rows(run)).isEqualTo("[[3]]");
+        assertThat(rows(totals)).isEqualTo("[[100],[100],[100],[200],[300],[400]]");
+
+        cluster.sql("TRUNCATE TABLE history");
+        write("history", 7 * month, 5);
+        merge("history", 0);
+        assertThat(rows(run + "; " + totals)).isEqualTo("[[500]]");
+        cluster.sql("DROP FLOW kept");
+    }
+
     private void awaitRows(String sql, String expected) {
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(rows(sql)).isEqualTo(expected));
     }

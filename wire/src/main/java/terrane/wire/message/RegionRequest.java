@@ -6,6 +6,7 @@ import terrane.core.LeaderHint;
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
 import terrane.core.cardinality.SeriesCount;
+import terrane.core.catalog.CatalogObject.SourceOffset;
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowRequest;
@@ -218,6 +219,14 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
     /// @param times may cover more than what has changed
     /// @param applied the offset for the next request
     record ChangedTimes(List<TimeRange> times, WalOffset applied) implements Reply {}
+
+    /// As [ListChanges], for a region that has replaced those whose offsets a flow knows. From
+    /// format level 8 on.
+    record ListInheritedChanges(RegionId region, Epoch epoch, List<SourceOffset> since)
+            implements RegionRequest<InheritedChanges> {}
+
+    /// @param changes of the region and its ancestors; empty if any row may have changed
+    record InheritedChanges(Optional<ChangedTimes> changes) implements Reply {}
 
     /// Acknowledges a write: the batch is in the log.
     ///

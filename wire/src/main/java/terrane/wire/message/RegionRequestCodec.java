@@ -23,7 +23,13 @@ final class RegionRequestCodec {
     private RegionRequestCodec() {}
 
     static Stream<MessageType<?>> all() {
-        return Stream.of(writes(), scans(), textsAndSeries(), queries(), changes(), replies())
+        return Stream.of(
+                        writes(),
+                        scans(),
+                        textsAndSeries(),
+                        queries(),
+                        ChangesCodec.all(),
+                        replies())
                 .flatMap(types -> types);
     }
 
@@ -169,38 +175,6 @@ final class RegionRequestCodec {
                         RegionRequest.Described.class,
                         (out, m) -> CoreTypeCodec.region(out, m.region()),
                         in -> new RegionRequest.Describe(CoreTypeCodec.region(in))));
-    }
-
-    private static Stream<MessageType<?>> changes() {
-        return Stream.of(
-                MessageType.request(
-                        134,
-                        RegionRequest.ListChanges.class,
-                        RegionRequest.ChangedTimes.class,
-                        (out, m) -> {
-                            CoreTypeCodec.region(out, m.region());
-                            CoreTypeCodec.epoch(out, m.epoch());
-                            CoreTypeCodec.offset(out, m.since());
-                        },
-                        in ->
-                                new RegionRequest.ListChanges(
-                                        CoreTypeCodec.region(in),
-                                        CoreTypeCodec.epoch(in),
-                                        CoreTypeCodec.offset(in))),
-                MessageType.reply(
-                        135,
-                        RegionRequest.ChangedTimes.class,
-                        (out, m) -> {
-                            out.list(
-                                    m.times(),
-                                    (o, times) -> o.signed(times.from()).signed(times.to()));
-                            CoreTypeCodec.offset(out, m.applied());
-                        },
-                        in ->
-                                new RegionRequest.ChangedTimes(
-                                        in.list(each ->
-                                                new TimeRange(each.signed(), each.signed())),
-                                        CoreTypeCodec.offset(in))));
     }
 
     private static Stream<MessageType<?>> replies() {

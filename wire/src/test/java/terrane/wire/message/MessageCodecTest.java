@@ -39,7 +39,8 @@ class MessageCodecTest {
                     "messages-refused-rows.golden",
                     "messages-repartition.golden",
                     "messages-follower-reads.golden",
-                    "messages-region-sizes.golden");
+                    "messages-region-sizes.golden",
+                    "messages-inherited-changes.golden");
 
     /// The golden file's labels of messages whose classes have other names now. Names are not sent.
     private static final Map<Class<?>, String> LABELS =

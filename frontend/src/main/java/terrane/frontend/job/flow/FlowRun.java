@@ -1,5 +1,9 @@
 package terrane.frontend.job.flow;
 
+import terrane.core.ErrorCode;
+import terrane.core.RegionId;
+import terrane.core.TerraneException;
+import terrane.core.WalOffset;
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
 import terrane.core.catalog.CatalogObject.Flow;
@@ -17,6 +21,7 @@ import terrane.frontend.statement.InsertExecutor;
 import terrane.frontend.write.WriteService;
 import terrane.query.sql.flow.FlowQuery;
 import terrane.wire.message.FrontendRequest;
+import terrane.wire.message.RegionRequest.ChangedTimes;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -99,8 +104,7 @@ public final class FlowRun {
         }
         var before = FlowCheckpoint.decode(since);
         var regions = sink.window().get().source().regions();
-        SourceChanges.Regions asked =
-                (region, offset) -> uses.selects().changes(region, offset, session.session());
+        var asked = new Leaders(uses.selects(), session.session());
         isTotal = !before.holdsFor(definitions());
         if (!isTotal) {
             changes = SourceChanges.find(regions, before.offsets(), asked);
@@ -110,7 +114,23 @@ public final class FlowRun {
             changes = SourceChanges.find(regions, Map.of(), asked);
         }
         hasLostRows = before.hasLostRows() && !isTotal;
-        return isTotal || !changes.times().isEmpty();
+        // The offsets of new regions are saved at once, because the old ones will soon be deleted.
+        return isTotal
+                || !changes.times().isEmpty()
+                || !SourceChanges.replaced(regions, before.offsets()).isEmpty();
+    }
+
+    private record Leaders(QueryService selects, Session session) implements SourceChanges.Regions {
+        @Override
+        public ChangedTimes changes(RegionId region, WalOffset since) throws InterruptedException {
+            return selects.changes(region, since, session);
+        }
+
+        @Override
+        public Optional<ChangedTimes> inherited(RegionId region, List<SourceOffset> since)
+                throws InterruptedException {
+            return selects.inheritedChanges(region, since, session);
+        }
     }
 
     private long definitions() {
@@ -159,18 +179,26 @@ public final class FlowRun {
         long rows = 0;
         long next = oldest(finder);
         boolean clearsGaps = isTotal && isOwner();
-        for (var times : changes.times()) {
+        for (var slices = new TimeSlices(changes.times()); slices.hasNext(); ) {
+            var times = slices.next();
             var part = finder.find(times, next);
             var windows = new TimeRange(Math.max(next, part.windows().from()), part.windows().to());
             if (windows.isEmpty()) {
                 continue;
             }
             var cleared = clearsGaps ? new TimeRange(next, windows.to()) : windows;
-            rows +=
-                    replace(
-                            sink.rows(part.sql().orElse(flow.query().sql()), windows),
-                            Optional.of(cleared).filter(_ -> isOnlyWriter()),
-                            lease);
+            try {
+                rows +=
+                        replace(
+                                sink.rows(part.sql().orElse(flow.query().sql()), windows),
+                                Optional.of(cleared).filter(_ -> isOnlyWriter()),
+                                lease);
+            } catch (TerraneException e) {
+                if (!isTooMuch(e) || windows.from() == windows.to() || !slices.divide(times)) {
+                    throw e;
+                }
+                continue;
+            }
             if (windows.to() == Long.MAX_VALUE) {
                 return rows;
             }
@@ -181,6 +209,12 @@ public final class FlowRun {
             session.delete(sink, sink.within(new TimeRange(next, Long.MAX_VALUE)));
         }
         return rows;
+    }
+
+    /// Whether a statement over fewer rows may succeed.
+    private static boolean isTooMuch(TerraneException e) {
+        return e.code() == ErrorCode.OUT_OF_MEMORY
+                || (e.code() == ErrorCode.TIMED_OUT && e instanceof TerraneException.Rejected);
     }
 
     /// @param cleared the times at which the sink is to have no other rows

@@ -2,12 +2,14 @@ package terrane.frontend.job.flow;
 
 import terrane.core.RegionId;
 import terrane.core.WalOffset;
+import terrane.core.catalog.CatalogObject.SourceOffset;
 import terrane.core.scan.TimeRange;
 import terrane.wire.message.RegionRequest.ChangedTimes;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -20,16 +22,33 @@ record SourceChanges(
         List<TimeRange> times, Map<RegionId, WalOffset> offsets, boolean mayBeTruncated) {
     interface Regions {
         ChangedTimes changes(RegionId region, WalOffset since) throws InterruptedException;
+
+        /// The changes of a region, and of its ancestors since their offsets.
+        ///
+        /// @return empty if any row may have changed
+        Optional<ChangedTimes> inherited(RegionId region, List<SourceOffset> since)
+                throws InterruptedException;
     }
 
     static SourceChanges find(List<RegionId> all, Map<RegionId, WalOffset> since, Regions regions)
             throws InterruptedException {
         var times = new ArrayList<TimeRange>();
         var offsets = new TreeMap<RegionId, WalOffset>();
-        // A region that was replaced does not say what it has deleted since its offset.
-        boolean mayBeTruncated = !Set.copyOf(all).containsAll(since.keySet());
+        var replaced = replaced(all, since);
+        var table = all.getFirst().table();
+        boolean mayBeTruncated =
+                !replaced.stream().allMatch(each -> each.region().table().equals(table));
         for (var region : all) {
             var known = since.get(region);
+            if (known == null && !replaced.isEmpty()) {
+                var inherited = regions.inherited(region, replaced);
+                if (inherited.isPresent()) {
+                    times.addAll(inherited.get().times());
+                    offsets.put(region, inherited.get().applied());
+                    continue;
+                }
+                mayBeTruncated = true;
+            }
             var reply = regions.changes(region, known == null ? WalOffset.ZERO : known);
             times.addAll(reply.times());
             if (known != null || !reply.times().isEmpty()) {
@@ -42,6 +61,15 @@ record SourceChanges(
             }
         }
         return new SourceChanges(TimeRange.union(times), offsets, mayBeTruncated);
+    }
+
+    /// The offsets of the regions that the source no longer has.
+    static List<SourceOffset> replaced(List<RegionId> all, Map<RegionId, WalOffset> since) {
+        var present = Set.copyOf(all);
+        return since.entrySet().stream()
+                .filter(each -> !present.contains(each.getKey()))
+                .map(each -> new SourceOffset(each.getKey(), each.getValue()))
+                .toList();
     }
 
     private static boolean covers(List<TimeRange> outer, List<TimeRange> inner) {
