@@ -38,8 +38,14 @@ public final class Memtable {
     /// With so many samples of each series, a flush takes as long for them as for the labels.
     private static final int SAMPLES_OF_SERIES = 32;
 
-    /// See [#flushWeightBytes].
-    private static final int SERIES_DISCOUNT = 4;
+    /// See [#flushWeightBytes]. With the default limit, about 16 million series.
+    private static final int SERIES_DISCOUNT = 16;
+
+    /// With fewer samples of each series, their labels take most of a flush and of the log.
+    private static final int FEW_SAMPLES = 8;
+
+    /// See [#flushWeightBytes]. With the default limit, 256 MiB of such samples.
+    private static final int FEW_SAMPLES_DISCOUNT = 4;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final List<Batch> batches = new ArrayList<>();
@@ -382,7 +388,8 @@ public final class Memtable {
 
     /// What counts against the size at which a region is flushed: [#sizeBytes], except for metrics.
     /// Their series count less, because the next memtable will have the same ones. Their samples
-    /// count more once each series has many, because queries read them faster from a file.
+    /// count less while each series has few, and more once each has many, because queries read them
+    /// faster from a file.
     ///
     /// A record with tags counts as it is in the log: a replay reads it all, and a datanode of an
     /// older release keeps it all.
@@ -393,8 +400,15 @@ public final class Memtable {
                 return sizeBytes();
             }
             boolean hasMany = rowCount >= (long) SAMPLES_OF_SERIES * series.count();
+            boolean hasFew = rowCount < (long) FEW_SAMPLES * series.count();
+            long ofRecords =
+                    strippedBytes
+                            + batchBytes
+                                    / (hasFew && batchBytes > strippedBytes
+                                            ? FEW_SAMPLES_DISCOUNT
+                                            : 1);
             return Math.max(
-                    Math.max(batchBytes + strippedBytes, series.sizeBytes() / SERIES_DISCOUNT),
+                    Math.max(ofRecords, series.sizeBytes() / SERIES_DISCOUNT),
                     hasMany ? SAMPLE_WEIGHT_BYTES * rowCount : 0);
         } finally {
             lock.unlock();

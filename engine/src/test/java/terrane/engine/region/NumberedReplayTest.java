@@ -242,6 +242,16 @@ class NumberedReplayTest {
     }
 
     @Test
+    void manySeriesMakeNoFlushDueBeforeEachHasSeveralSamples() {
+        int[] series = IntStream.range(0, 2_000).toArray();
+        IntStream.range(0, 7).forEach(_ -> write(series));
+        long withSeven = leader.flushWeightBytes();
+        assertThat(withSeven).isLessThan(leader.memoryBytes() / 12);
+        write(series);
+        assertThat(leader.flushWeightBytes()).isGreaterThan(2 * withSeven);
+    }
+
+    @Test
     void recordsWithTagsCountTowardsAFlushAsTheyAreInTheLog() {
         for (int i = 0; i < 10; i++) {
             append(scrape(IntStream.range(0, 2_000).toArray()).bytes());
