@@ -57,6 +57,7 @@ public final class Nemesis {
     private final Map<FaultKind, Integer> injected = new EnumMap<>(FaultKind.class);
     private long unawareUntilNanos;
     private boolean stopped;
+    private boolean injectsOnlyMissing;
 
     public Nemesis(SimCluster cluster, Workload work, Set<FaultKind> kinds) {
         this.cluster = cluster;
@@ -85,6 +86,12 @@ public final class Nemesis {
         }
     }
 
+    /// Ends the kinds that have been injected, because they can keep another from taking effect: a
+    /// metasrv that is deposed before it has waited for a lease has no region claimed.
+    public void injectOnlyMissing() {
+        injectsOnlyMissing = true;
+    }
+
     public void stop() {
         stopped = true;
         unreadableRecordFault.stop();
@@ -96,7 +103,7 @@ public final class Nemesis {
     }
 
     private void next(FaultKind kind) {
-        if (stopped) {
+        if (stopped || (injectsOnlyMissing && injected.containsKey(kind))) {
             return;
         }
         var length =

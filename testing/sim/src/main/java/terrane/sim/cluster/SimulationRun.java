@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /// Runs one scenario under one seed: clients write and read from start to end, faults happen for a
 /// while, and then the cluster must recover within a bound.
@@ -142,9 +143,11 @@ public final class SimulationRun {
         var nemesis = new Nemesis(cluster, work, scenario.kinds());
         nemesis.start();
         world.run(scenario.faults());
-        world.run(
-                () -> nemesis.injected().keySet().containsAll(scenario.kinds()),
-                EXTRA_FAULTS_TIMEOUT);
+        BooleanSupplier hasAll = () -> nemesis.injected().keySet().containsAll(scenario.kinds());
+        if (!world.run(hasAll, EXTRA_FAULTS_TIMEOUT)) {
+            nemesis.injectOnlyMissing();
+            world.run(hasAll, EXTRA_FAULTS_TIMEOUT);
+        }
         nemesis.stop();
         work.stopRecreatingTable();
         injected.putAll(nemesis.injected());
