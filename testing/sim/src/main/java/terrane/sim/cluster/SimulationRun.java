@@ -140,15 +140,7 @@ public final class SimulationRun {
                 ages.start();
             }
         }
-        var nemesis = new Nemesis(cluster, work, scenario.kinds());
-        nemesis.start();
-        world.run(scenario.faults());
-        BooleanSupplier hasAll = () -> nemesis.injected().keySet().containsAll(scenario.kinds());
-        if (!world.run(hasAll, EXTRA_FAULTS_TIMEOUT)) {
-            nemesis.injectOnlyMissing();
-            world.run(hasAll, EXTRA_FAULTS_TIMEOUT);
-        }
-        nemesis.stop();
+        var nemesis = injectFaults(world, cluster, work);
         work.stopRecreatingTable();
         injected.putAll(nemesis.injected());
         if (lacksFollowerRead(cluster)) {
@@ -174,6 +166,20 @@ public final class SimulationRun {
                 problems.add("no fault of kind " + kind + " was injected");
             }
         }
+    }
+
+    /// Goes on beyond the scenario's time until each kind has been injected.
+    private Nemesis injectFaults(World world, SimCluster cluster, Workload work) {
+        var nemesis = new Nemesis(cluster, work, scenario.kinds());
+        nemesis.start();
+        world.run(scenario.faults());
+        BooleanSupplier hasAll = () -> nemesis.injected().keySet().containsAll(scenario.kinds());
+        if (!world.run(hasAll, EXTRA_FAULTS_TIMEOUT)) {
+            nemesis.injectOnlyMissing();
+            world.run(hasAll, EXTRA_FAULTS_TIMEOUT);
+        }
+        nemesis.stop();
+        return nemesis;
     }
 
     private Workload workload(SimCluster cluster) {
