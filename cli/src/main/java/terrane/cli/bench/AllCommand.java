@@ -4,6 +4,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 import terrane.cli.bench.BenchClusterOptions.BenchCluster;
+import terrane.cli.bench.metrics.ShortMetricsRun;
 import terrane.cli.bench.split.SplitBench;
 import terrane.cli.client.AdminClient;
 import terrane.cli.client.SqlClient;
@@ -21,8 +22,8 @@ import java.util.function.Consumer;
         name = "all",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs migration, split, ingest and query for some seconds on one cluster, to see"
-                    + " whether it works. Figures to compare come from each benchmark by itself.",
+            "Runs migration, split, ingest, query and metrics for some seconds on one cluster, to"
+                + " see whether it works. Figures to compare come from each benchmark by itself.",
             "%nThe exit code is 1 if one of them failed."
         },
         footer = {"", ExitCode.HELP})
@@ -39,7 +40,8 @@ final class AllCommand implements Callable<Integer> {
                     Duration.ofSeconds(5));
 
     private static final QueryBench.Rows ROWS = new QueryBench.Rows(TABLE, 200, 4_320, 1);
-    private static final QueryBench.Load QUERIES = new QueryBench.Load(1, 40, 0);
+    private static final QueryBench.Load QUERIES = new QueryBench.Load(1, 25, 0);
+    private static final QueryBench.Load ORDINARY_QUERIES = new QueryBench.Load(1, 10, 0);
 
     /// The frontend combines what the regions reply.
     private static final QueryBench.Rows SEVERAL_REGIONS =
@@ -59,8 +61,11 @@ final class AllCommand implements Callable<Integer> {
         try (var cluster = options.open()) {
             boolean isClean =
                     ingest(cluster)
-                            && query(cluster, ROWS)
-                            && query(cluster, SEVERAL_REGIONS)
+                            && query(cluster, ROWS, QueryBench.Suite.TSBS, QUERIES)
+                            && query(cluster, ROWS, QueryBench.Suite.ORDINARY, ORDINARY_QUERIES)
+                            && query(cluster, SEVERAL_REGIONS, QueryBench.Suite.TSBS, QUERIES)
+                            && ShortMetricsRun.run(
+                                    cluster.frontend(), cluster.clock(), System.err::println)
                             && migrate(cluster)
                             && split(cluster);
             return isClean ? ExitCode.OK : ExitCode.FAILED;
@@ -76,12 +81,16 @@ final class AllCommand implements Callable<Integer> {
         }
     }
 
-    private static boolean query(BenchCluster cluster, QueryBench.Rows rows)
+    private static boolean query(
+            BenchCluster cluster,
+            QueryBench.Rows rows,
+            QueryBench.Suite suite,
+            QueryBench.Load load)
             throws InterruptedException {
         Consumer<String> progress = System.err::println;
         try (var bench = new QueryBench(cluster, rows, progress)) {
             bench.load();
-            var report = bench.run(bench.names(List.of(), QueryBench.Suite.TSBS), QUERIES);
+            var report = bench.run(bench.names(List.of(), suite), load);
             System.out.println(report.text());
             return report.isClean();
         }

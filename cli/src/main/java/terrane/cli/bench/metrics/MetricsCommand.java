@@ -180,20 +180,20 @@ public final class MetricsCommand implements Callable<Integer> {
                     "DROP DATABASE IF EXISTS %1$s; CREATE DATABASE %1$s".formatted(DATABASE),
                     TableName.SCHEMA);
             if (!cluster.isStarted()) {
-                return ofServer(client(cluster.frontend()));
+                return ofServer(client(cluster.frontend(), DATABASE));
             }
-            try (var client = client(cluster.frontend());
+            try (var client = client(cluster.frontend(), DATABASE);
                     var datanodes = MetricsClient.ofDatanodes(sql)) {
                 return withCosts(client, sql, datanodes);
             }
         }
     }
 
-    private static PrometheusClient client(Address frontend) {
+    static PrometheusClient client(Address frontend, String database) {
         var url = "http://%s/v1/prometheus/%s?db=%s";
         return new PrometheusClient(
-                URI.create(url.formatted(frontend, "write", DATABASE)),
-                URI.create(url.formatted(frontend, "api/v1", DATABASE)));
+                URI.create(url.formatted(frontend, "write", database)),
+                URI.create(url.formatted(frontend, "api/v1", database)));
     }
 
     private MetricsReport withCosts(PrometheusClient client, SqlClient sql, MetricsClient datanodes)
