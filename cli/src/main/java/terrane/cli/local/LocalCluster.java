@@ -46,6 +46,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Consumer<String> events;
     private final List<RunningNode> nodes = new ArrayList<>(); // guarded by itself
     private Optional<BrokerProcess> broker = Optional.empty();
+    private Optional<BackgroundWarmUp> warmUp = Optional.empty();
 
     /// @param processes whether every node gets a JVM of its own, instead of one for all
     /// @param settings for all nodes, each as `key=value`
@@ -130,6 +131,14 @@ public final class LocalCluster implements AutoCloseable {
         } catch (InterruptedException | RuntimeException e) {
             cluster.close();
             throw e;
+        }
+    }
+
+    /// Prepares the nodes of this process for their first queries, in the background.
+    void warmUp() {
+        if (!plan.processes()) {
+            var scratch = data.folder("datanode-0").resolve("warm-up");
+            warmUp = Optional.of(new BackgroundWarmUp(resources.warmUp(), scratch));
         }
     }
 
@@ -355,6 +364,7 @@ public final class LocalCluster implements AutoCloseable {
     /// Stops the frontend first, so that it can complete its requests, and the broker last.
     @Override
     public void close() {
+        warmUp.ifPresent(BackgroundWarmUp::close);
         closeAll("frontend");
         closeAll("datanode");
         closeAll("metasrv");

@@ -44,6 +44,7 @@ public final class UpCommand implements Callable<Integer> {
             cluster.describe().forEach(screen::line);
             examples(cluster.shape()).forEach(screen::line);
             screen.line("ready");
+            cluster.warmUp();
             shutdownHandler.await();
             screen.line("stopping ...");
         } catch (InterruptedException | RuntimeException e) {

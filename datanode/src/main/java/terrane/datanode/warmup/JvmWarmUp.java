@@ -141,6 +141,39 @@ public final class JvmWarmUp {
 
     /// Asks what dashboards ask: rows in a file, unflushed rows, and DuckDB.
     private void queries(Path scratch, long deadline) throws InterruptedException {
+        ask(
+                scratch,
+                (engine, flushed, unflushed) -> {
+                    for (int i = 0; i < QUERY_ROUNDS_MAX && !clock.passed(deadline); i++) {
+                        query(engine, flushed);
+                        query(engine, unflushed);
+                        if (i < STATEMENTS_MAX) {
+                            runStatement(engine, flushed);
+                        }
+                    }
+                });
+    }
+
+    /// Asks about one host so many times.
+    ///
+    /// @param scratch a folder that is created, and deleted at the end
+    public void repeatSmallQueries(Path scratch, int rounds) throws InterruptedException {
+        ask(
+                scratch,
+                (engine, flushed, unflushed) -> {
+                    for (int i = 0; i < rounds; i++) {
+                        queryOneHost(engine, flushed, i % ROWS);
+                        queryOneHost(engine, unflushed, i % ROWS);
+                    }
+                });
+    }
+
+    private interface Questions {
+        void ask(RegionEngine engine, RegionSources flushed, RegionSources unflushed)
+                throws InterruptedException;
+    }
+
+    private void ask(Path scratch, Questions questions) throws InterruptedException {
         var settings =
                 new DuckDatabase.Settings(
                         DUCKDB_BYTES, 1, scratch, List.of(scratch), DUCKDB_TIMEOUT);
@@ -163,14 +196,7 @@ public final class JvmWarmUp {
                             scratch.resolve("rows"))) {
                 files.add(new SourceFile(file.path(), file.named(file.path().toString())));
             }
-            var flushed = new RegionSources(view.schema(), files, List.of());
-            for (int i = 0; i < QUERY_ROUNDS_MAX && !clock.passed(deadline); i++) {
-                query(engine, flushed);
-                query(engine, unflushed);
-                if (i < STATEMENTS_MAX) {
-                    runStatement(engine, flushed);
-                }
-            }
+            questions.ask(engine, new RegionSources(view.schema(), files, List.of()), unflushed);
         } finally {
             delete(scratch);
         }
@@ -188,11 +214,7 @@ public final class JvmWarmUp {
                         new AggregateRequest(TIMES, some, minute, List.of(), most, 0),
                         new AggregateRequest(TIMES, List.of(), hour, List.of(HOST), sums, 0),
                         new AggregateRequest(TIMES, List.of(), minute, List.of(), most, 5))) {
-            var sent = new RegionRequest.Aggregate(REGION, EPOCH, NODE.incarnation(), request);
-            var received = (RegionRequest.Aggregate) transfer(sent);
-            for (var groups : engine.aggregate(received.request(), region)) {
-                transfer(new RegionRequest.ScanChunk(groups.size(), groups.toBytes()));
-            }
+            aggregate(engine, request, region);
         }
         var all = region.schema().columns().stream().map(Column::id).toList();
         var large = new Predicate.Compare(FIELD, Operator.GT, new Literal.Real(ROWS / 14.0));
@@ -204,11 +226,40 @@ public final class JvmWarmUp {
             var sent = new RegionRequest.SelectRows(REGION, EPOCH, NODE.incarnation(), request);
             var received = (RegionRequest.SelectRows) transfer(sent);
             receive(engine.rows(received.request(), region));
-            try (var text =
-                    engine.text(
-                            request, region, columns -> new RowText(columns, TextFormat.JSON))) {
-                var _ = text.next();
-            }
+            writeText(engine, request, region);
+        }
+    }
+
+    private static void queryOneHost(RegionEngine engine, RegionSources region, int host)
+            throws InterruptedException {
+        var one = new Predicate.In(HOST, List.of(new Literal.Text("host_" + host)));
+        var times = new TimeRange(2 * TICK_MILLIS, (TICKS - 1) * TICK_MILLIS);
+        var most = List.of(new AggregateRequest.Aggregate(Function.MAX, FIELD));
+        long minute = Duration.ofMinutes(1).toMillis();
+        aggregate(
+                engine,
+                new AggregateRequest(times, List.of(one), minute, List.of(), most, 0),
+                region);
+        var large = new Predicate.Compare(FIELD, Operator.GT, new Literal.Real(1));
+        var rows = rows(List.of(TIME, HOST, FIELD), List.of(one, large));
+        writeText(engine, new RowRequest(rows, new Selection.All()), region);
+    }
+
+    private static void aggregate(
+            RegionEngine engine, AggregateRequest request, RegionSources region)
+            throws InterruptedException {
+        var sent = new RegionRequest.Aggregate(REGION, EPOCH, NODE.incarnation(), request);
+        var received = (RegionRequest.Aggregate) transfer(sent);
+        for (var groups : engine.aggregate(received.request(), region)) {
+            transfer(new RegionRequest.ScanChunk(groups.size(), groups.toBytes()));
+        }
+    }
+
+    private static void writeText(RegionEngine engine, RowRequest request, RegionSources region)
+            throws InterruptedException {
+        try (var text =
+                engine.text(request, region, columns -> new RowText(columns, TextFormat.JSON))) {
+            var _ = text.next();
         }
     }
 

@@ -1,5 +1,7 @@
 package terrane.frontend.read;
 
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.dictionary.DictionaryProvider;
 import org.apache.arrow.vector.dictionary.DictionaryProvider.MapDictionaryProvider;
@@ -32,6 +34,7 @@ import terrane.query.result.ResultVectors;
 import terrane.query.result.ResultWriter;
 import terrane.query.result.RowSink;
 import terrane.query.sql.SelectPlanner;
+import terrane.query.sql.parse.StatementParser;
 import terrane.query.sql.simple.QueryScope;
 import terrane.query.sql.simple.SimpleSelectParser;
 
@@ -105,8 +108,8 @@ public final class QueryWarmUp {
         byte[] oneHost = groups(1).toBytes();
         byte[] allHosts = groups(HOSTS).toBytes();
         for (int i = 0; i < ROUNDS_MAX && !clock.passed(deadline); i++) {
-            passGroups(BY_MINUTE, oneHost, executor);
-            passGroups(BY_HOST, allHosts, executor);
+            passGroups(BY_MINUTE, oneHost, executor.allocator());
+            passGroups(BY_HOST, allHosts, executor.allocator());
             for (var sql : ROWS) {
                 var _ = SimpleSelectParser.parse(sql, QueryScope.of(TABLES::table));
                 var json = new Json();
@@ -120,7 +123,21 @@ public final class QueryWarmUp {
         }
     }
 
-    private static void passGroups(String sql, byte[] groups, SelectExecutor executor) {
+    /// Reads statements about one host, and writes a small result, so many times.
+    public static void repeatSmallQueries(int rounds) {
+        byte[] oneHost = groups(1).toBytes();
+        try (var allocator = new RootAllocator()) {
+            for (int i = 0; i < rounds && !Thread.currentThread().isInterrupted(); i++) {
+                var _ = StatementParser.parse(BY_MINUTE);
+                passGroups(BY_MINUTE, oneHost, allocator);
+                var _ =
+                        SimpleSelectParser.parse(
+                                ROWS.get(i % ROWS.size()), QueryScope.of(TABLES::table));
+            }
+        }
+    }
+
+    private static void passGroups(String sql, byte[] groups, BufferAllocator allocator) {
         var query =
                 (AggregateQuery)
                         SimpleSelectParser.parse(sql, QueryScope.of(TABLES::table))
@@ -128,7 +145,7 @@ public final class QueryWarmUp {
                                 .orElseThrow();
         var json = new Json();
         new AggregateRows(query, List.of(List.of(AggregateGroups.of(groups))))
-                .pass(executor.allocator(), json);
+                .pass(allocator, json);
         json.end();
     }
 
