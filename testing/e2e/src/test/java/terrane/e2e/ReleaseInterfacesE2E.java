@@ -2,25 +2,32 @@ package terrane.e2e;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import terrane.e2e.cluster.TestCluster;
 import terrane.e2e.cluster.UpProcess;
 import terrane.e2e.release.Release;
 import terrane.e2e.release.Transcript;
 
+import java.util.stream.Stream;
+
 /// Sends today's build the statements, requests and commands that each release took, and compares
 /// the replies, their fields and the names of metrics with those of the release.
 class ReleaseInterfacesE2E {
+    /// The release of level 8 has the interfaces of the one before it.
+    static Stream<Release> releases() {
+        return Release.ALL.stream().filter(release -> release.format() != 8);
+    }
+
     @ParameterizedTest
-    @FieldSource("terrane.e2e.release.Release#ALL")
+    @MethodSource("releases")
     void programsOfAReleaseKeepWorking(Release release) throws Exception {
         replay(release, "requests");
     }
 
     @Tag("soak")
     @ParameterizedTest
-    @FieldSource("terrane.e2e.release.Release#ALL")
+    @MethodSource("releases")
     void benchmarksOfAReleaseReportTheSameFields(Release release) throws Exception {
         replay(release, "benchmarks");
     }

@@ -21,7 +21,8 @@ public record Release(int format, String commit) {
                     new Release(2, "d6dcdb08"),
                     new Release(3, "8dfb49db"),
                     new Release(5, "2958507a"),
-                    new Release(7, "de933d69"));
+                    new Release(7, "de933d69"),
+                    new Release(8, "7329bc9e"));
 
     private static final Path ROOT = Path.of(System.getProperty("terrane.root", "../.."));
 
