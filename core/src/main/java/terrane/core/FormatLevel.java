@@ -31,8 +31,12 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets regions apply operators of PromQL.
     public static final FormatLevel OPERATIONS = FLOW_CHANGES;
 
+    /// Has partitions by batch. Regions on one datanode share the message of a write, and if their
+    /// table is new, a partition of the WAL.
+    public static final FormatLevel BATCHES = new FormatLevel(9);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = FLOW_CHANGES;
+    public static final FormatLevel CURRENT = BATCHES;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

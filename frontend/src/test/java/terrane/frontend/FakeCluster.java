@@ -82,6 +82,7 @@ public final class FakeCluster implements RpcClient {
     private final List<RefusedRowsReport> refused = new ArrayList<>();
     private final List<FrontendRequest<?>> asked = new ArrayList<>();
     private final List<RegionRequest.Write> attempts = new ArrayList<>();
+    private final List<Integer> bundles = new ArrayList<>();
     private final List<RegionRequest.Scan> scans = new ArrayList<>();
     private final Deque<Function<RegionRequest.Scan, ReplyStream<RegionRequest.ScanChunk>>>
             streams = new ArrayDeque<>();
@@ -278,6 +279,7 @@ public final class FakeCluster implements RpcClient {
         return switch (request) {
             case FrontendRequest<?> question when to.equals(METASRV) -> (R) metasrv(question);
             case RegionRequest.Write write -> (R) write(to, write);
+            case RegionRequest.WriteAll all -> (R) writeAll(to, all);
             case RegionRequest.Describe describe -> (R) describe(describe);
             case RegionRequest.AdmitSeries admit -> (R) admit(admit);
             default -> throw new IllegalArgumentException(to + " " + request);
@@ -287,6 +289,28 @@ public final class FakeCluster implements RpcClient {
     private synchronized Reply describe(RegionRequest.Describe request) {
         var end = new WalOffset(logOf(request.region()).size());
         return new RegionRequest.Described(new Epoch(1), true, end, Optional.empty());
+    }
+
+    /// How many writes each message for several regions had.
+    public synchronized List<Integer> bundles() {
+        return List.copyOf(bundles);
+    }
+
+    private RegionRequest.WrittenAll writeAll(Address to, RegionRequest.WriteAll all) {
+        synchronized (this) {
+            bundles.add(all.writes().size());
+        }
+        var outcomes = new ArrayList<RegionRequest.WriteOutcome>();
+        for (var write : all.writes()) {
+            try {
+                outcomes.add(new RegionRequest.WriteOutcome(Optional.of(write(to, write)), false));
+            } catch (TerraneException e) {
+                outcomes.add(
+                        new RegionRequest.WriteOutcome(
+                                Optional.empty(), e instanceof TerraneException.Uncertain));
+            }
+        }
+        return new RegionRequest.WrittenAll(outcomes);
     }
 
     private RegionRequest.Written write(Address to, RegionRequest.Write request) {

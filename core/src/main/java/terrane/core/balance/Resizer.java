@@ -250,10 +250,12 @@ public final class Resizer {
 
     private Optional<Obstacle> tableObstacle(TableView table) {
         int count = table.regions().size();
-        if (!table.hasTags()) {
+        if (!table.isDivisible()) {
             return Optional.of(
                     new Obstacle(
-                            "ONE_SERIES", "its table has no primary key, so it is one series"));
+                            "ONE_SERIES",
+                            "its table has no primary key, so it is one series, which spreads only"
+                                    + " in append mode and from format level 9 on"));
         }
         if (!table.isHashed()) {
             return Optional.of(

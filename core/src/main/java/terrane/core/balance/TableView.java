@@ -11,9 +11,9 @@ import java.util.Optional;
 ///
 /// @param regions in the order of the table's rule
 /// @param isHashed false if the rule has comparisons; then only a person can say where to cut
-/// @param hasTags false if the table is one series
+/// @param isDivisible false if the table is one series, and cannot have partitions by batch
 public record TableView(
-        PartitionOptions options, boolean isHashed, boolean hasTags, List<Part> regions) {
+        PartitionOptions options, boolean isHashed, boolean isDivisible, List<Part> regions) {
     public TableView {
         regions = List.copyOf(regions);
     }

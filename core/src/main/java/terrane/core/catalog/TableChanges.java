@@ -3,6 +3,7 @@ package terrane.core.catalog;
 import terrane.core.Epoch;
 import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
+import terrane.core.Node;
 import terrane.core.ProcedureId;
 import terrane.core.RegionId;
 import terrane.core.TableId;
@@ -15,12 +16,16 @@ import terrane.core.table.TableName;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 
 /// Applies changes that create, alter and drop tables.
 final class TableChanges {
     private static final Epoch FIRST = Epoch.NONE.next();
+
+    /// Of one new table on one datanode. More would limit the table once they have moved apart.
+    private static final int REGIONS_PER_WAL_MAX = 16;
 
     private TableChanges() {}
 
@@ -37,10 +42,15 @@ final class TableChanges {
             schema = catalog.database(change.name().schema()).orElseThrow().inherit(schema);
         }
         var table = new Table(id, change.name(), schema, change.partitions());
+        var chosen = new HashMap<Node, List<WalPartition>>();
         for (int i = 0; i < change.placements().size(); i++) {
             var placement = change.placements().get(i);
+            var ofNode = chosen.computeIfAbsent(placement.claimant(), _ -> new ArrayList<>());
             var wal =
-                    placement.origin().flatMap(RegionOrigin::wal).orElseGet(() -> nextWal(catalog));
+                    placement
+                            .origin()
+                            .flatMap(RegionOrigin::wal)
+                            .orElseGet(() -> chooseWal(catalog, ofNode));
             place(catalog, table.regionAt(i), wal, placement, change.submitted());
         }
         if (table.partitions().version() > 0) {
@@ -67,6 +77,12 @@ final class TableChanges {
                     ErrorCode.UNSUPPORTED,
                     "partitions by hash, and tables that were split, need format level 7; run"
                             + " 'terrane upgrade'");
+        }
+        if (change.partitions().isByBatch()
+                && !catalog.formatLevel.isAtLeast(FormatLevel.BATCHES)) {
+            return refused(
+                    ErrorCode.UNSUPPORTED,
+                    "partitions by batch need format level 9; run 'terrane upgrade'");
         }
         if (catalog.walPartitions.isEmpty()) {
             return refused(ErrorCode.WAL_UNFIT, "no wal partition is configured");
@@ -122,6 +138,18 @@ final class TableChanges {
                 placement.procedure(),
                 plan,
                 new MigrationState.Reclaiming(claimant, FIRST));
+    }
+
+    /// The regions of a table that begin on one datanode share a partition, so that the records of
+    /// a write share a request to Kafka and its fsync. Metasrvs of earlier levels choose otherwise.
+    ///
+    /// @param ofNode the partitions of the table's other regions on that datanode; gets this one
+    private static WalPartition chooseWal(Catalog catalog, List<WalPartition> ofNode) {
+        boolean isShared =
+                catalog.formatLevel.isAtLeast(FormatLevel.BATCHES)
+                        && ofNode.size() % REGIONS_PER_WAL_MAX != 0;
+        ofNode.add(isShared ? ofNode.getLast() : nextWal(catalog));
+        return ofNode.getLast();
     }
 
     /// Round robin over the configured partitions. A region never changes its partition later.

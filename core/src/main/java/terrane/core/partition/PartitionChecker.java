@@ -10,6 +10,7 @@ import terrane.core.table.IntegerRange;
 import terrane.core.table.Literal.Real;
 import terrane.core.table.Literal.Whole;
 import terrane.core.table.LiteralComparator;
+import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 
 import java.util.LinkedHashSet;
@@ -46,8 +47,15 @@ public final class PartitionChecker {
     }
 
     private static void checkRanges(PartitionRule rule, PartitionHash hash, TableSchema schema) {
-        if (schema.tags().isEmpty()) {
-            throw rejected("partitions by hash need a primary key, because they divide the series");
+        if (hash.isOfBatches() && schema.mergeMode() != MergeMode.APPEND) {
+            throw rejected(
+                    "partitions by batch need append_mode = 'true', because two versions of a row"
+                            + " may lie in two regions; or write PARTITION BY HASH");
+        }
+        if (!hash.isOfBatches() && schema.tags().isEmpty()) {
+            throw rejected(
+                    "partitions by hash need a primary key, because they divide the series; a table"
+                            + " in append mode can have PARTITION BY BATCH");
         }
         if (hash.leadId() != PartitionHash.NO_LEAD
                 && schema.tags().stream().noneMatch(tag -> tag.id() == hash.leadId())) {

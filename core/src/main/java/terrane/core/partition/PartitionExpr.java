@@ -17,7 +17,8 @@ public sealed interface PartitionExpr {
     /// A column compared with a constant. A null compares as smaller than every constant.
     record Comparison(String column, Operator operator, Literal value) implements PartitionExpr {}
 
-    /// The series whose [PartitionHash] lies in a range. It is never a part of another expression.
+    /// The series or batches whose [PartitionHash] lies in a range. It is never a part of another
+    /// expression.
     ///
     /// @param first unsigned, as is `last`; both belong to the range
     record HashRange(PartitionHash hash, long first, long last) implements PartitionExpr {
@@ -41,13 +42,21 @@ public sealed interface PartitionExpr {
             return Long.compareUnsigned(from, last) <= 0 && Long.compareUnsigned(first, to) <= 0;
         }
 
+        /// The first point of the upper half. The range has at least two points.
+        public long middle() {
+            long middle = first + ((last - first) >>> 1) + 1;
+            long coarse = middle & ~PartitionHash.SERIES_BITS;
+            return Long.compareUnsigned(coarse, first) > 0 ? coarse : middle;
+        }
+
         /// For people, as in `hash(host) 80000000..bfffffff`.
         public String describe(TableSchema schema) {
             boolean isCoarse = (int) first == 0 && (int) last == -1;
             int digits = isCoarse ? 8 : 16;
-            return "hash(%s) %s..%s"
+            String lead = schema.column(hash.leadId()).map(Column::name).orElse("");
+            return "%s %s..%s"
                     .formatted(
-                            schema.column(hash.leadId()).map(Column::name).orElse(""),
+                            hash.isOfBatches() ? "batches" : "hash(" + lead + ")",
                             HexFormat.of().toHexDigits(first).substring(0, digits),
                             HexFormat.of().toHexDigits(last).substring(0, digits));
         }

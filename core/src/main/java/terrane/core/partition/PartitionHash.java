@@ -14,11 +14,15 @@ import java.util.HexFormat;
 ///
 /// @param leadId the lead tag; [#NO_LEAD] if both halves hash all tags
 /// @param isLeadHex whether the lead's values begin with their hash, as ids of logical tables do
-public record PartitionHash(int leadId, boolean isLeadHex) {
+/// @param isOfBatches whether batches have points, by their idempotency keys, and series have none
+public record PartitionHash(int leadId, boolean isLeadHex, boolean isOfBatches) {
     /// No column has this id.
     public static final int NO_LEAD = 0;
 
     public static final PartitionHash OF_ALL_TAGS = new PartitionHash(NO_LEAD, false);
+
+    /// For tables in append mode, in which a row may lie in any region.
+    public static final PartitionHash OF_BATCHES = new PartitionHash(NO_LEAD, false, true);
 
     /// The lower half of a point.
     public static final long SERIES_BITS = 0xffff_ffffL;
@@ -27,6 +31,11 @@ public record PartitionHash(int leadId, boolean isLeadHex) {
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    /// A hash of series.
+    public PartitionHash(int leadId, boolean isLeadHex) {
+        this(leadId, isLeadHex, false);
+    }
 
     /// The hash of one tag of a series. [#point] takes the sum of these.
     ///
@@ -77,5 +86,14 @@ public record PartitionHash(int leadId, boolean isLeadHex) {
     /// The point of a series if there is no lead.
     public static long point(long sumOfTags) {
         return mix(sumOfTags);
+    }
+
+    /// The point of a batch, from the numbers of its idempotency key.
+    public static long ofBatch(long... key) {
+        long point = 0;
+        for (long number : key) {
+            point = mix(point + GOLDEN + number);
+        }
+        return point;
     }
 }

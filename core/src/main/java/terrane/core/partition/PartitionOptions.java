@@ -3,6 +3,7 @@ package terrane.core.partition;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.ColumnType;
+import terrane.core.table.MergeMode;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Durations;
@@ -71,10 +72,15 @@ public record PartitionOptions(int regionsMax, double splitLoad, Duration mergeA
     /// The rule of a new table for which nobody has given one.
     ///
     /// @param database its options
+    /// @param hasBatches whether the cluster can have partitions by batch
     public static PartitionRule defaultRule(
-            Map<String, String> database, TableSchema schema, boolean isPhysical) {
+            Map<String, String> database,
+            TableSchema schema,
+            boolean isPhysical,
+            boolean hasBatches) {
         int count = count(PARTITIONS, database.getOrDefault(PARTITIONS, "1"));
-        if (count == 1 || schema.tags().isEmpty()) {
+        boolean isByBatch = hasBatches && !isPhysical && schema.mergeMode() == MergeMode.APPEND;
+        if (count == 1 || (schema.tags().isEmpty() && !isByBatch)) {
             return PartitionRule.SINGLE;
         }
         var hash =
@@ -83,7 +89,7 @@ public record PartitionOptions(int regionsMax, double splitLoad, Duration mergeA
                         .filter(tag -> tag.type().physical() != ColumnType.Physical.DOUBLE)
                         .findFirst()
                         .map(tag -> new PartitionHash(tag.id(), false))
-                        .orElse(PartitionHash.OF_ALL_TAGS);
+                        .orElse(isByBatch ? PartitionHash.OF_BATCHES : PartitionHash.OF_ALL_TAGS);
         return PartitionRule.hashed(isPhysical ? MetricTables.HASH : hash, count);
     }
 

@@ -71,6 +71,21 @@ public record PartitionRule(
                 : Optional.empty();
     }
 
+    /// Whether each batch goes whole to the region of its key's point. A series may then have rows
+    /// in all regions, and a region may have rows of batches that went to its ancestors.
+    public boolean isByBatch() {
+        return !regions.isEmpty() && Shares.isOfBatches(regions.getFirst());
+    }
+
+    /// The place of the range that has a point.
+    public int placeOf(long point) {
+        int place = 0;
+        while (!((HashRange) regions.get(place)).contains(point)) {
+            place++;
+        }
+        return place;
+    }
+
     /// Whether only format level 7 can store this rule.
     public boolean needsRepartitionLevel() {
         return version > 0 || hash().isPresent();

@@ -53,6 +53,11 @@ public final class Shares {
         return false;
     }
 
+    /// Whether a share says which batches a region takes, and nothing about the rows that it has.
+    public static boolean isOfBatches(PartitionExpr share) {
+        return share instanceof HashRange range && range.hash().isOfBatches();
+    }
+
     /// False only if no series is in both.
     public static boolean mayOverlap(PartitionExpr one, PartitionExpr other) {
         return !(one instanceof HashRange first

@@ -45,6 +45,11 @@ public record Ancestry(
         return children.contains(region) || parentIds().contains(region);
     }
 
+    /// The children that get rows of the parents. With partitions by batch the first gets all.
+    public List<RegionId> heirs() {
+        return rule.isByBatch() ? children.subList(0, 1) : children;
+    }
+
     public PartitionExpr share(RegionId child) {
         return rule.share(rule.place(child.number()).orElseThrow());
     }

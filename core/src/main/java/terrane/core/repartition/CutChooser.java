@@ -6,6 +6,7 @@ import terrane.core.rows.PackedBatch;
 import terrane.core.rows.SeriesPoints;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.core.table.MergeMode;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
 
@@ -28,6 +29,9 @@ public final class CutChooser {
     /// A cut between two values of the lead is taken if the smaller side gets this part.
     public static final double EVEN_SHARE = 0.25;
 
+    /// A table with fewer series would soon have a region that cannot be divided.
+    private static final int SERIES_MIN = 8;
+
     /// Of each source; the median of so many is off by a few percent.
     private static final int SAMPLES_MAX = 4_096;
 
@@ -41,7 +45,33 @@ public final class CutChooser {
     /// @param point the first of the second child
     /// @param smallerShare the part of the rows that the smaller child would have got; 0 if the
     ///   rows cannot be divided, and then the point is the middle of the range
-    public record Cut(PartitionHash hash, long point, double smallerShare) {}
+    public record Cut(PartitionHash hash, long point, double smallerShare) {
+        /// Keys are spread evenly over a range of batches.
+        public static Cut ofBatches(HashRange range) {
+            return new Cut(range.hash(), range.middle(), 0.5);
+        }
+    }
+
+    /// Whether the first split of a table may give it partitions by batch.
+    public static boolean allowsBatches(TableSchema schema) {
+        return schema.mergeMode() == MergeMode.APPEND
+                && !schema.options().containsKey(MetricTables.PHYSICAL)
+                && schema.tags().stream()
+                        .noneMatch(tag -> tag.attributes().containsKey(Column.PARTITION));
+    }
+
+    /// Whether a table has rows, and too few series or too unequal ones to spread by them.
+    ///
+    /// @param cut the best between its series
+    public static boolean needsBatches(List<Source> sources, Cut cut) {
+        long series =
+                sources.stream()
+                        .mapToLong(source ->
+                                Arrays.stream(source.rows()).filter(rows -> rows > 0).count())
+                        .max()
+                        .orElse(0);
+        return series > 0 && (series < SERIES_MIN || cut.smallerShare() < EVEN_SHARE);
+    }
 
     /// The hash for the first split of a table.
     ///
@@ -89,13 +119,7 @@ public final class CutChooser {
         var best =
                 between.filter(cut -> cut.smallerShare() >= EVEN_SHARE)
                         .or(() -> median(range.hash(), rows, -1));
-        long middle = range.first() + ((range.last() - range.first()) >>> 1) + 1;
-        long coarse = middle & ~PartitionHash.SERIES_BITS;
-        return best.orElse(
-                new Cut(
-                        range.hash(),
-                        Long.compareUnsigned(coarse, range.first()) > 0 ? coarse : middle,
-                        0));
+        return best.orElse(new Cut(range.hash(), range.middle(), 0));
     }
 
     /// The rows at each point. It takes every so many rows, so that a series with many is not

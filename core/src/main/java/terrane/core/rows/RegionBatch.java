@@ -31,6 +31,11 @@ public record RegionBatch(
         return new RegionBatch(region, table, newNumber, rowCount, schemaVersion, bytes, isUncut);
     }
 
+    /// The same rows, all for one region.
+    public RegionBatch to(RegionId other) {
+        return new RegionBatch(other, table, number, rowCount, schemaVersion, bytes);
+    }
+
     /// Larger batches are split. This size is efficient, and a write of one client does not delay
     /// another's for long.
     public static final int BYTES_MAX = 1 << 20;

@@ -20,7 +20,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /// Which region each row belongs to, for one table's rule. Made once for each version of a table,
-/// then asked for every batch: a dictionary's entry is looked up once, not once for each row.
+/// then asked for every batch: a dictionary's entry is looked up once, not once for each row. With
+/// partitions by batch, all rows get the first place, because their key is not known yet.
 /// Immutable, for many threads.
 public final class RegionLocator {
     private final PartitionGrid grid;
@@ -31,7 +32,7 @@ public final class RegionLocator {
     public RegionLocator(PartitionRule rule, TableSchema schema) {
         boolean single = rule.regions().isEmpty() || rule.hash().isPresent();
         hashes =
-                rule.hash().isPresent() && rule.regionCount() > 1
+                rule.hash().isPresent() && rule.regionCount() > 1 && !rule.isByBatch()
                         ? new HashLocator(rule, schema)
                         : null;
         grid = new PartitionGrid(single ? PartitionRule.SINGLE : rule, schema);

@@ -27,6 +27,8 @@ public final class ShareFilter {
             case PartitionExpr.Or(var lhs, var rhs) ->
                     of(lhs, schema, tags).or(of(rhs, schema, tags));
             case PartitionExpr.Comparison comparison -> comparing(comparison, schema, tags);
+            // A region that has taken a batch has taken all of its series.
+            case PartitionExpr.HashRange range when range.hash().isOfBatches() -> _ -> true;
             case PartitionExpr.HashRange range -> {
                 var points = new SeriesPoints(range.hash(), tags);
                 yield series -> range.isAll() || points.isIn(range, series);

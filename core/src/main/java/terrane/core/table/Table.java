@@ -87,6 +87,9 @@ public record Table(
         if (partitions.regionCount() == 1) {
             return true;
         }
+        if (partitions.isByBatch()) {
+            return false;
+        }
         if (partitions.hash().isEmpty()) {
             return partitions.columns().stream()
                     .allMatch(name -> schema.column(name).filter(isAmongThem).isPresent());

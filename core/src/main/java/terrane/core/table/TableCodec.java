@@ -29,6 +29,9 @@ public final class TableCodec {
 
     private static final int WITH_LOOSE_CUTS = 6;
 
+    /// The kind of a hash.
+    private static final int OF_BATCHES = 2;
+
     private TableCodec() {}
 
     public static void table(ByteWriter out, Table table) {
@@ -109,11 +112,19 @@ public final class TableCodec {
     }
 
     public static void hash(ByteWriter out, PartitionHash hash) {
-        out.varint(hash.leadId()).bool(hash.isLeadHex());
+        out.varint(hash.leadId()).u8(hash.isOfBatches() ? OF_BATCHES : hash.isLeadHex() ? 1 : 0);
     }
 
     public static PartitionHash hash(ByteReader in) {
-        return new PartitionHash(in.varint32(), in.bool());
+        int lead = in.varint32();
+        int kind = in.u8();
+        if (kind == OF_BATCHES && lead == PartitionHash.NO_LEAD) {
+            return PartitionHash.OF_BATCHES;
+        }
+        if (kind >= OF_BATCHES) {
+            throw in.corrupt("unknown kind of hash " + kind);
+        }
+        return new PartitionHash(lead, kind == 1);
     }
 
     public static void expr(ByteWriter out, PartitionExpr expr) {

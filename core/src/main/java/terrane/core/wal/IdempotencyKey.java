@@ -1,6 +1,7 @@
 package terrane.core.wal;
 
 import terrane.core.Incarnation;
+import terrane.core.partition.PartitionHash;
 
 /// The idempotency key of one write to one region: it is applied once, also when it is sent again
 /// to the next leader.
@@ -17,5 +18,10 @@ public record IdempotencyKey(Incarnation writer, long sequence, int part) {
     /// say "this request was carried out", which stays true.
     public boolean isOfContent() {
         return writer.equals(CONTENT);
+    }
+
+    /// Decides the region of the batch in a table with partitions by batch.
+    public long point() {
+        return PartitionHash.ofBatch(writer.high(), writer.low(), sequence, part);
     }
 }

@@ -97,6 +97,20 @@ public final class InheritedKeys {
         return shares;
     }
 
+    /// The shares of the ancestors that are younger than all that have a key.
+    public List<PartitionExpr> sharesAfter(IdempotencyKey key) {
+        int youngest =
+                windows.stream()
+                        .filter(window -> window.keys.find(key).isPresent())
+                        .mapToInt(window -> window.ancestor.region().number())
+                        .max()
+                        .orElse(-1);
+        return windows.stream()
+                .filter(window -> window.ancestor.region().number() > youngest)
+                .map(window -> window.ancestor.share())
+                .toList();
+    }
+
     /// Whether [#sharesWith] tells for certain what became of an attempt.
     public boolean knows(IdempotencyKey key, Attempt attempt) {
         return windows.stream()

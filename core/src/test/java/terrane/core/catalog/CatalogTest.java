@@ -15,6 +15,7 @@ import static terrane.core.catalog.CatalogTown.save;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.Epoch;
+import terrane.core.FormatLevel;
 import terrane.core.TableId;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
@@ -30,6 +31,7 @@ import terrane.core.table.TableName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Makes changes one by one and looks at what they imply.
 class CatalogTest {
@@ -60,6 +62,33 @@ class CatalogTest {
                 .extracting(RegionRecord::wal)
                 .containsExactly(new WalPartition("wal-0", 0), new WalPartition("wal-1", 0));
         assertThat(fresh.region().procedure()).contains(procedure(1));
+    }
+
+    @Test
+    void regionsOnOneDatanodeShareAPartitionFromLevelNineOn() {
+        var older = CatalogTown.settled();
+        var newer = CatalogTown.settled();
+        newer.catalog.formatLevel = FormatLevel.BATCHES;
+        var placements =
+                List.of(
+                        new Change.Placement(procedure(1), ALICE),
+                        new Change.Placement(procedure(2), ALICE));
+        var create =
+                new Change.CreateTable(
+                        CPU,
+                        CatalogTown.schema(1),
+                        CatalogTown.halves(),
+                        new TreeMap<>(),
+                        placements,
+                        CatalogTown.NOW);
+        older.apply(create);
+        newer.apply(create);
+        assertThat(older.catalog.regions(TableId.FIRST))
+                .extracting(region -> region.wal().topic())
+                .containsExactly("wal-0", "wal-1");
+        assertThat(newer.catalog.regions(TableId.FIRST))
+                .extracting(region -> region.wal().topic())
+                .containsExactly("wal-0", "wal-0");
     }
 
     @Test

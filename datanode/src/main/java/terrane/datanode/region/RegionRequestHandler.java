@@ -21,6 +21,8 @@ import terrane.datanode.read.ReadFiles;
 import terrane.datanode.read.RegionRead;
 import terrane.datanode.replica.RegionMap;
 import terrane.datanode.replica.RegionReplica;
+import terrane.datanode.write.BundledWrites;
+import terrane.datanode.write.ReplicaWriter;
 import terrane.datanode.write.WriteBufferManager;
 import terrane.engine.fetch.FileFetcher;
 import terrane.engine.fetch.QueryFiles;
@@ -124,6 +126,7 @@ public final class RegionRequestHandler implements RequestHandler {
         return switch (request) {
             case RegionRequest.Write write -> write(write, List.of());
             case RegionRequest.WriteRerouted(var write, var attempts) -> write(write, attempts);
+            case RegionRequest.WriteAll(var writes) -> writeAll(writes);
             case RegionRequest.ListChanges(var region, var epoch, var since) -> {
                 var view = regionMap.get(region).read(epoch);
                 yield new RegionRequest.ChangedTimes(view.timesSince(since), view.applied());
@@ -163,6 +166,27 @@ public final class RegionRequestHandler implements RequestHandler {
     private RegionRequest.Written write(
             RegionRequest.Write write, List<InheritedKeys.Attempt> attempts)
             throws InterruptedException {
+        var writer = writerOf(write);
+        writeBuffers.checkMemory();
+        var written = writer.write(write, attempts, WRITE_TIMEOUT);
+        load.countWrite(write.batch().length);
+        return written;
+    }
+
+    private RegionRequest.WrittenAll writeAll(List<RegionRequest.Write> writes)
+            throws InterruptedException {
+        var writers = writes.stream().map(this::writerOf).toList();
+        writeBuffers.checkMemory();
+        var outcomes = BundledWrites.write(writers, writes, WRITE_TIMEOUT, clock);
+        for (int i = 0; i < writes.size(); i++) {
+            if (outcomes.get(i).written().isPresent()) {
+                load.countWrite(writes.get(i).batch().length);
+            }
+        }
+        return new RegionRequest.WrittenAll(outcomes);
+    }
+
+    private ReplicaWriter writerOf(RegionRequest.Write write) {
         if (write.batch().length > Wal.Producer.RECORD_BYTES_MAX - RECORD_OVERHEAD_BYTES) {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
@@ -173,10 +197,7 @@ public final class RegionRequestHandler implements RequestHandler {
         }
         var replica = regionMap.get(write.region());
         checkIncarnation(replica, write.leader());
-        writeBuffers.checkMemory();
-        var written = replica.writer().write(write, attempts, WRITE_TIMEOUT);
-        load.countWrite(write.batch().length);
-        return written;
+        return replica.writer();
     }
 
     /// @param incarnation of the datanode that the frontend wants to reach

@@ -330,7 +330,7 @@ public final class RegionServer
                         regionOpener,
                         flushScheduler,
                         compactionScheduler.rewrites(),
-                        new CutProposer(engine.engine(), engine.cache()),
+                        new CutProposer(engine.engine(), engine.cache(), level::hasNow),
                         cleanup.gracePeriod()));
     }
 

@@ -1,11 +1,15 @@
 package terrane.datanode.repartition;
 
 import terrane.core.Epoch;
+import terrane.core.FormatLevel;
 import terrane.core.bytes.ByteReader;
 import terrane.core.partition.PartitionExpr;
 import terrane.core.partition.PartitionExpr.HashRange;
+import terrane.core.partition.PartitionHash;
 import terrane.core.repartition.CutChooser;
 import terrane.core.scan.Predicate;
+import terrane.core.table.TableSchema;
+import terrane.datanode.maintenance.FlushScheduler;
 import terrane.datanode.replica.RegionReplica;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.RegionPaths;
@@ -30,8 +34,10 @@ public final class CutProposer {
 
     private final RegionEngine engine;
     private final FileCache cache;
+    private final FlushScheduler.LevelCheck levels;
 
-    public CutProposer(RegionEngine engine, FileCache cache) {
+    public CutProposer(RegionEngine engine, FileCache cache, FlushScheduler.LevelCheck levels) {
+        this.levels = levels;
         this.engine = engine;
         this.cache = cache;
     }
@@ -61,12 +67,21 @@ public final class CutProposer {
                 sources.add(engine.series(new SourceFile(local.path(), file), view.schema()));
             }
         }
-        return CutChooser.choose(
-                range.orElseGet(() ->
-                        HashRange.of(
-                                CutChooser.chooseHash(
-                                        view.schema(), sources, comparedColumns(replica)))),
-                sources);
+        return range.isPresent()
+                ? CutChooser.choose(range.get(), sources)
+                : firstCut(view.schema(), sources, comparedColumns(replica));
+    }
+
+    private CutChooser.Cut firstCut(
+            TableSchema schema, List<CutChooser.Source> sources, List<Integer> compared)
+            throws InterruptedException {
+        var hash = CutChooser.chooseHash(schema, sources, compared);
+        var cut = CutChooser.choose(HashRange.of(hash), sources);
+        return CutChooser.allowsBatches(schema)
+                        && CutChooser.needsBatches(sources, cut)
+                        && levels.has(FormatLevel.BATCHES)
+                ? CutChooser.Cut.ofBatches(HashRange.of(PartitionHash.OF_BATCHES))
+                : cut;
     }
 
     private static List<Integer> comparedColumns(RegionReplica replica) {

@@ -22,6 +22,7 @@ import terrane.wire.message.Instruction;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -142,10 +143,9 @@ public final class RepartitionHandler {
         for (var parent : parents) {
             ended.add(parent.awaitFinal(epochs.getOrDefault(parent.region(), Epoch.NONE), TIMEOUT));
         }
-        var memory = new ParentMemory(ancestry, ended);
         for (var child : children) {
             if (child.isForEpoch(epochs.getOrDefault(child.region(), Epoch.NONE))) {
-                child.data().continueFrom(memory);
+                child.data().continueFrom(new ParentMemory(ancestry, child.region(), ended));
                 child.state().onInherited();
             }
         }
@@ -175,7 +175,10 @@ public final class RepartitionHandler {
             sealed.add(sealedManifest(parent));
         }
         boolean agrees = child.data().agreesWith(sealed);
-        var files = InheritedFiles.of(ancestry, sealed.stream().map(Manifest::files).toList());
+        List<Manifest.DataFile> files =
+                ancestry.heirs().contains(child.region())
+                        ? InheritedFiles.of(ancestry, sealed.stream().map(Manifest::files).toList())
+                        : List.of();
         var keys =
                 ParentMemory.keys(
                         ancestry,

@@ -67,16 +67,31 @@ public final class PartitionProducer {
         }
     }
 
-    /// Appends a record. The outcomes come in order, on the producer's thread.
+    /// Appends a record. The outcomes come in order.
     ///
     /// @throws TerraneException.Unavailable if nothing was sent
     public void send(byte[] record, Wal.Producer.Outcome outcome) {
+        beginUse();
+        producer.send(record, new FailingOutcome(outcome));
+        sentBytes.add(record.length);
+    }
+
+    /// As [#send]. The caller must call [#flush] soon.
+    public void enqueue(byte[] record, Wal.Producer.Outcome outcome) {
+        beginUse();
+        producer.enqueue(record, new FailingOutcome(outcome));
+        sentBytes.add(record.length);
+    }
+
+    public void flush() {
+        producer.flush();
+    }
+
+    private void beginUse() {
         if (hasFailed) {
             throw unusable();
         }
         isUsed = true;
-        producer.send(record, new FailingOutcome(outcome));
-        sentBytes.add(record.length);
     }
 
     private TerraneException.Unavailable unusable() {

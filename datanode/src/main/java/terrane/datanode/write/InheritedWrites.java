@@ -6,10 +6,12 @@ import terrane.core.partition.PartitionExpr;
 import terrane.core.partition.Shares;
 import terrane.core.rows.PackedBatch;
 import terrane.core.rows.ShareFilter;
+import terrane.core.wal.IdempotencyKey;
 import terrane.engine.region.RegionData;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Finds out what the ancestors of a region have applied of a write.
 final class InheritedWrites {
@@ -26,7 +28,7 @@ final class InheritedWrites {
             return Optional.of(batch);
         }
         var shares = inherited.sharesWith(key);
-        var unwritten = shares.isEmpty() ? Optional.of(batch) : outside(shares, batch, data);
+        var unwritten = shares.isEmpty() ? Optional.of(batch) : outside(shares, key, batch, data);
         for (var attempt : write.attempts()) {
             if (unwritten.isPresent() && !inherited.knows(key, attempt)) {
                 throw TerraneException.rejected(
@@ -42,12 +44,17 @@ final class InheritedWrites {
     }
 
     private static Optional<PackedBatch> outside(
-            List<PartitionExpr> shares, PackedBatch batch, RegionData data) {
+            List<PartitionExpr> shares, IdempotencyKey key, PackedBatch batch, RegionData data) {
         if (!batch.isTruncate()) {
             return ShareFilter.outside(shares, batch, data.schema());
         }
         var manifest = data.manifest();
         var own = manifest.lineage().ancestry().orElseThrow().share(manifest.region());
-        return Shares.cover(shares, own, data.schema()) ? Optional.empty() : Optional.of(batch);
+        // Rows of any share of batches may have come here through a later merge.
+        var merged = data.inheritedKeys().sharesAfter(key).stream().filter(Shares::isOfBatches);
+        boolean isDone =
+                Stream.concat(Stream.of(own), merged)
+                        .allMatch(share -> Shares.cover(shares, share, data.schema()));
+        return isDone ? Optional.empty() : Optional.of(batch);
     }
 }

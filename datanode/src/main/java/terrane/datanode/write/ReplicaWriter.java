@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 /// The write path of a region's leader, from the request to the acknowledgement. The methods stand
@@ -129,14 +130,16 @@ public final class ReplicaWriter {
     ///
     /// @param isStalled such a write keeps its tags, because a TRUNCATE may be stalled behind it,
     ///   and that cannot wait for the end of a dictionary
+    /// @param isBundled whether its record waits for a flush of the producer
     /// @param attempts as in [RegionRequest.WriteRerouted]
     record DecodedWrite(
             RegionRequest.Write request,
             PackedBatch batch,
             boolean isStalled,
+            boolean isBundled,
             List<InheritedKeys.Attempt> attempts) {
         DecodedWrite with(PackedBatch rows, boolean stalled) {
-            return new DecodedWrite(request, rows, stalled, attempts);
+            return new DecodedWrite(request, rows, stalled, isBundled, attempts);
         }
 
         long sizeBytes() {
@@ -164,14 +167,47 @@ public final class ReplicaWriter {
     public Written write(
             RegionRequest.Write request, List<InheritedKeys.Attempt> attempts, Duration timeout)
             throws InterruptedException {
-        var write = new DecodedWrite(request, PackedBatch.read(request.batch()), false, attempts);
-        return switch (admitOrStall(write)) {
+        var write =
+                new DecodedWrite(
+                        request, PackedBatch.read(request.batch()), false, false, attempts);
+        return await(write, admitOrStall(write), timeout);
+    }
+
+    Written await(DecodedWrite write, Admission admission, Duration timeout)
+            throws InterruptedException {
+        return switch (admission) {
             case Admission.Sent sent -> {
                 traffic.countWritten(write.batch().rowCount(), write.sizeBytes());
                 yield sent.append().await(clock, timeout);
             }
             case Admission.AlreadyWritten already -> already.written();
         };
+    }
+
+    /// For [BundledWrites], which stalls no write.
+    ///
+    /// @throws TerraneException unless this replica takes such a write now
+    DecodedWrite decodeForBundle(RegionRequest.Write request) {
+        try (var _ = state.lock()) {
+            state.checkServing(request.epoch());
+        }
+        var batch = PackedBatch.read(request.batch());
+        if (batch.isTruncate()) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED, "a TRUNCATE needs its own request: region=%s", region);
+        }
+        return new DecodedWrite(request, batch, false, true, List.of());
+    }
+
+    /// @param toFlush gets the producer in which the record waits
+    /// @return empty if the write is refused
+    Optional<Admission> tryAdmit(DecodedWrite write, Set<PartitionProducer> toFlush) {
+        try (var _ = state.lock()) {
+            toFlush.add(Objects.requireNonNull(producer));
+            return Optional.of(admit(write));
+        } catch (TerraneException e) {
+            return Optional.empty();
+        }
     }
 
     public RegionTraffic traffic() {
@@ -289,7 +325,8 @@ public final class ReplicaWriter {
                 new WalRecord.Rows(nextHeader(), request.schemaVersion(), request.key(), batch);
         var append =
                 sendWithinLimit(
-                        new PendingAppend(record, Optional.of(write.batch()), clock.nanos()));
+                        new PendingAppend(record, Optional.of(write.batch()), clock.nanos()),
+                        write.isBundled());
         numbered.ifPresent(numberer::onSent);
         request.key().ifPresent(key -> keysInFlight.put(key, append));
         unflushed = unflushed.plus(UnflushedSum.of(record, write.batch().rowCount()));
@@ -302,12 +339,12 @@ public final class ReplicaWriter {
 
     /// The producer limits only what Kafka has not acknowledged. With [AckMode#READBACK] a record
     /// also waits to be read, which has a limit of its own.
-    private PendingAppend sendWithinLimit(PendingAppend append) {
+    private PendingAppend sendWithinLimit(PendingAppend append, boolean isBundled) {
         if (dependencies.readsBack()) {
             dependencies.readBacks().acquire(batchBytes(append));
         }
         try {
-            return send(append);
+            return send(append, isBundled);
         } catch (RuntimeException e) {
             releaseLimit(append);
             throw e;
@@ -324,21 +361,25 @@ public final class ReplicaWriter {
         return append.record() instanceof WalRecord.Rows rows ? rows.batch().length : 0;
     }
 
-    private PendingAppend send(PendingAppend append) {
-        Objects.requireNonNull(producer)
-                .send(
-                        WalRecordCodec.encode(identity.cluster(), append.record()),
-                        new Wal.Producer.Outcome() {
-                            @Override
-                            public void landed(WalOffset offset) {
-                                worker.tell(new RegionWorker.Event.Acknowledged(append, offset));
-                            }
+    private PendingAppend send(PendingAppend append, boolean isBundled) {
+        byte[] record = WalRecordCodec.encode(identity.cluster(), append.record());
+        var outcome =
+                new Wal.Producer.Outcome() {
+                    @Override
+                    public void landed(WalOffset offset) {
+                        worker.tell(new RegionWorker.Event.Acknowledged(append, offset));
+                    }
 
-                            @Override
-                            public void unknown(Exception cause) {
-                                worker.tell(RegionWorker.Event.AppendFailed.of(cause));
-                            }
-                        });
+                    @Override
+                    public void unknown(Exception cause) {
+                        worker.tell(RegionWorker.Event.AppendFailed.of(cause));
+                    }
+                };
+        if (isBundled) {
+            Objects.requireNonNull(producer).enqueue(record, outcome);
+        } else {
+            Objects.requireNonNull(producer).send(record, outcome);
+        }
         lastNumber++;
         inFlight.put(append.record().header(), append);
         return append;
@@ -519,7 +560,7 @@ public final class ReplicaWriter {
     /// Sends a new schema of the table.
     public PendingAppend appendSchema(TableSchema schema) {
         var record = new WalRecord.Schema(nextHeader(), schema);
-        return send(new PendingAppend(record, Optional.empty(), clock.nanos()));
+        return send(new PendingAppend(record, Optional.empty(), clock.nanos()), false);
     }
 
     /// Sends the fence of the successor's epoch, behind everything that was sent before.
@@ -528,7 +569,7 @@ public final class ReplicaWriter {
         var record =
                 new WalRecord.Fence(
                         header, successor.leader(), manifestVersion, Optional.of(unflushed));
-        send(new PendingAppend(record, Optional.empty(), clock.nanos()));
+        send(new PendingAppend(record, Optional.empty(), clock.nanos()), false);
     }
 
     /// Reports an unknown outcome to every write in flight.

@@ -164,7 +164,7 @@ class InstructionHandlerTest {
                         repartitions(
                                 flushScheduler,
                                 compactionScheduler,
-                                new CutProposer(engine, cache)));
+                                new CutProposer(engine, cache, _ -> true)));
     }
 
     private RepartitionHandler repartitions(

@@ -40,6 +40,12 @@ public final class AncestorChanges {
             Map<RegionId, WalOffset> since,
             Manifests manifests)
             throws InterruptedException {
+        if (region.lineage()
+                .ancestry()
+                .filter(made -> !made.heirs().contains(region.region()))
+                .isPresent()) {
+            return Optional.of(List.of()); // its sibling answers for the ancestors
+        }
         if (mayBeTruncated(files, firstOwn(region))) {
             return Optional.empty();
         }

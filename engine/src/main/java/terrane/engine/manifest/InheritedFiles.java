@@ -28,6 +28,8 @@ public final class InheritedFiles {
 
     private InheritedFiles() {}
 
+    /// The files of one of the heirs.
+    ///
     /// @param ofParents the files of each parent, in the order of the ancestry
     /// @throws TerraneException.Unavailable if too many files overlap
     public static List<DataFile> of(Ancestry ancestry, List<List<DataFile>> ofParents) {
@@ -42,8 +44,7 @@ public final class InheritedFiles {
                         parent);
                 long parts =
                         Math.min(
-                                (long) before.parts() * ancestry.children().size(),
-                                Integer.MAX_VALUE);
+                                (long) before.parts() * ancestry.heirs().size(), Integer.MAX_VALUE);
                 all.add(
                         file.inherited(
                                 new Manifest.Inheritance(before.folder(), (int) parts),

@@ -69,6 +69,16 @@ public final class GenerationWal implements Wal {
         }
 
         @Override
+        public void enqueue(byte[] record, Outcome outcome) {
+            kafka.enqueue(record, new ShiftedOutcome(outcome, first));
+        }
+
+        @Override
+        public void flush() {
+            kafka.flush();
+        }
+
+        @Override
         public void close() {
             kafka.close();
         }

@@ -2,6 +2,7 @@ package terrane.engine.region;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.RegionId;
 import terrane.core.repartition.Ancestry;
 import terrane.core.wal.IdempotencyWindow;
 import terrane.core.wal.InheritedKeys;
@@ -18,6 +19,9 @@ public final class ParentMemory {
     private final Ancestry ancestry;
     private final List<Parent> parents;
 
+    /// Those of them whose rows the child has.
+    private final List<Parent> withRows;
+
     /// Made for the first scan, so that no write waits for it.
     private @Nullable List<Manifest.DataFile> files;
 
@@ -26,9 +30,10 @@ public final class ParentMemory {
     public record Parent(RegionData.View view, IdempotencyWindow keys, InheritedKeys older) {}
 
     /// @param parents in the order of the ancestry
-    public ParentMemory(Ancestry ancestry, List<Parent> parents) {
+    public ParentMemory(Ancestry ancestry, RegionId child, List<Parent> parents) {
         this.ancestry = ancestry;
         this.parents = List.copyOf(parents);
+        this.withRows = ancestry.heirs().contains(child) ? this.parents : List.of();
     }
 
     InheritedKeys keys() {
@@ -56,13 +61,13 @@ public final class ParentMemory {
             files =
                     InheritedFiles.of(
                             ancestry,
-                            parents.stream().map(parent -> parent.view().files()).toList());
+                            withRows.stream().map(parent -> parent.view().files()).toList());
         }
         return files;
     }
 
     List<MemtableSnapshot> memtables() {
-        return parents.stream().flatMap(parent -> parent.view().memtables().stream()).toList();
+        return withRows.stream().flatMap(parent -> parent.view().memtables().stream()).toList();
     }
 
     /// Whether the final manifests of the parents have the same writes.

@@ -512,7 +512,7 @@ public final class RegionData implements AutoCloseable {
             if (parents == null || !truncated.equals(WalOffset.ZERO)) {
                 return new View(schema, files(), snapshots, deleted, applied, share, false);
             }
-            boolean hasSiblings = manifest.lineage().ancestry().orElseThrow().children().size() > 1;
+            boolean hasSiblings = manifest.lineage().ancestry().orElseThrow().heirs().size() > 1;
             var all = Stream.concat(parents.memtables().stream(), snapshots.stream()).toList();
             return new View(schema, parents.files(), all, deleted, applied, share, hasSiblings);
         } finally {

@@ -14,6 +14,8 @@ import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,11 +28,11 @@ import java.util.concurrent.locks.ReentrantLock;
  * first failure: it reports `unknown` for every pending record, in order, whatever Kafka reports
  * later, and refuses every later send before it reaches Kafka.
  *
- * Kafka has one thread for callbacks. Only that thread reports outcomes, so they come in order and
- * never twice: `pending` is filled under `sendLock`, in the order of Kafka's own queue, and only
- * that thread empties it. There is one exception: if Kafka refuses a record at once (no metadata,
- * no memory), it runs the callback on the sender's thread. Such a record was not sent. It is
- * removed from `pending` again, and does not count as a failure.
+ * Outcomes come in order and never twice: `pending` is filled under `sendLock`, in the order of
+ * Kafka's own queue, and emptied under `reportLock`. There is one exception: if Kafka refuses a
+ * record at once (no metadata, no memory), it runs the callback on the sender's thread. Such a record
+ * was not sent. After `send` it is removed from `pending` again, and does not count as a failure.
+ * After `enqueue` it does, because the caller has gone on as if it were sent.
  *
  * After close() Kafka fails all records in flight, on the same thread, which reports them all.
  */
@@ -55,6 +57,11 @@ final class KafkaWalProducer implements Wal.Producer {
     private final MemoryLimiter nodeLimiter;
     private final KafkaFailures failures;
     private final ReentrantLock sendLock = new ReentrantLock();
+    private final ReentrantLock reportLock = new ReentrantLock();
+
+    /// The last of `pending`, which Kafka does not have yet. Guarded by `sendLock`.
+    private final Queue<WaitingRecord> waiting = new ArrayDeque<>();
+
     private final ConcurrentLinkedQueue<PendingRecord> pending = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private volatile @Nullable Exception firstFailure;
@@ -74,8 +81,10 @@ final class KafkaWalProducer implements Wal.Producer {
     private static final class PendingRecord {
         private final Outcome outcome;
         private final long bytes;
-        private final Thread sender = Thread.currentThread();
-        private volatile boolean isHandedOver;
+
+        /// The thread that is giving it to Kafka.
+        private volatile @Nullable Thread sender;
+
         private @Nullable Exception refusal; // seen by the sender only
 
         PendingRecord(Outcome outcome, long bytes) {
@@ -84,8 +93,56 @@ final class KafkaWalProducer implements Wal.Producer {
         }
     }
 
+    private record WaitingRecord(byte[] record, PendingRecord pending) {}
+
     @Override
     public void send(byte[] record, Outcome outcome) {
+        var pendingRecord = reserve(record, outcome);
+        sendLock.lock();
+        try {
+            flush();
+            checkUsable(pendingRecord);
+            pending.add(pendingRecord);
+            var refusal = handOver(record, pendingRecord);
+            if (refusal != null && pending.remove(pendingRecord)) {
+                releaseMemory(pendingRecord);
+                throw notSent(refusal);
+            }
+        } finally {
+            sendLock.unlock();
+        }
+    }
+
+    @Override
+    public void enqueue(byte[] record, Outcome outcome) {
+        var pendingRecord = reserve(record, outcome);
+        sendLock.lock();
+        try {
+            checkUsable(pendingRecord);
+            pending.add(pendingRecord);
+            waiting.add(new WaitingRecord(record, pendingRecord));
+        } finally {
+            sendLock.unlock();
+        }
+    }
+
+    @Override
+    public void flush() {
+        sendLock.lock();
+        try {
+            for (var next = waiting.poll(); next != null; next = waiting.poll()) {
+                var earlier = firstFailure;
+                var failure = earlier == null ? handOver(next.record(), next.pending()) : earlier;
+                if (failure != null) {
+                    fail(failure);
+                }
+            }
+        } finally {
+            sendLock.unlock();
+        }
+    }
+
+    private PendingRecord reserve(byte[] record, Outcome outcome) {
         if (record.length > RECORD_BYTES_MAX) {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
@@ -95,14 +152,7 @@ final class KafkaWalProducer implements Wal.Producer {
         }
         var pendingRecord = new PendingRecord(outcome, record.length + RECORD_OVERHEAD_BYTES);
         acquireMemory(pendingRecord.bytes);
-        sendLock.lock();
-        try {
-            checkUsable(pendingRecord);
-            pending.add(pendingRecord);
-            sendToKafka(record, pendingRecord);
-        } finally {
-            sendLock.unlock();
-        }
+        return pendingRecord;
     }
 
     private void acquireMemory(long bytes) {
@@ -129,24 +179,22 @@ final class KafkaWalProducer implements Wal.Producer {
         }
     }
 
-    private void sendToKafka(byte[] record, PendingRecord pendingRecord) {
+    /// @return why Kafka has refused the record at once; null if it has taken it
+    private @Nullable Exception handOver(byte[] record, PendingRecord pendingRecord) {
         var message =
                 new ProducerRecord<byte[], byte[]>(
                         partition.topic(), partition.partition(), null, record);
-        Exception refused;
+        pendingRecord.sender = Thread.currentThread();
         try {
             var _ =
                     kafka.send(
                             message,
                             (metadata, failure) -> onCompletion(pendingRecord, metadata, failure));
-            pendingRecord.isHandedOver = true;
-            refused = pendingRecord.refusal;
+            return pendingRecord.refusal;
         } catch (KafkaException | IllegalStateException e) {
-            refused = e; // closed in the meantime, or interrupted while waiting for memory
-        }
-        if (refused != null && pending.remove(pendingRecord)) {
-            releaseMemory(pendingRecord);
-            throw notSent(refused);
+            return e; // closed in the meantime, or interrupted while waiting for memory
+        } finally {
+            pendingRecord.sender = null;
         }
     }
 
@@ -161,28 +209,41 @@ final class KafkaWalProducer implements Wal.Producer {
             PendingRecord pendingRecord,
             @Nullable RecordMetadata metadata,
             @Nullable Exception failure) {
-        if (failure != null
-                && !pendingRecord.isHandedOver
-                && Thread.currentThread() == pendingRecord.sender) {
+        if (failure != null && Thread.currentThread() == pendingRecord.sender) {
             pendingRecord.refusal = failure; // Kafka refused it at once and sent nothing
             return;
         }
-        if (failure == null
-                && metadata != null
-                && firstFailure == null
-                && pending.peek() == pendingRecord) {
-            pending.remove();
-            releaseMemory(pendingRecord);
-            pendingRecord.outcome.landed(new WalOffset(metadata.offset()));
-            return;
+        reportLock.lock();
+        try {
+            if (failure == null
+                    && metadata != null
+                    && firstFailure == null
+                    && pending.peek() == pendingRecord) {
+                pending.remove();
+                releaseMemory(pendingRecord);
+                pendingRecord.outcome.landed(new WalOffset(metadata.offset()));
+            } else {
+                fail(
+                        failure == null
+                                ? new KafkaException("Kafka reported outcomes out of order")
+                                : failure);
+            }
+        } finally {
+            reportLock.unlock();
         }
-        fail(
-                failure == null
-                        ? new KafkaException("Kafka reported outcomes out of order")
-                        : failure);
     }
 
     private void fail(Exception failure) {
+        reportLock.lock();
+        try {
+            reportUnknown(failure);
+        } finally {
+            reportLock.unlock();
+        }
+        close(); // so that Kafka stops retrying; records already sent may still be appended
+    }
+
+    private void reportUnknown(Exception failure) {
         var denial = failures.denial(failure, "Write", partition.topic());
         Exception reason = denial.isPresent() ? denial.get() : failure;
         if (firstFailure == null) {
@@ -200,7 +261,6 @@ final class KafkaWalProducer implements Wal.Producer {
             releaseMemory(pendingRecord);
             pendingRecord.outcome.unknown(reason);
         }
-        close(); // so that Kafka stops retrying; records already sent may still be appended
     }
 
     private void releaseMemory(PendingRecord pendingRecord) {

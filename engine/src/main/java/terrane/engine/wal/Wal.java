@@ -49,8 +49,17 @@ public interface Wal extends AutoCloseable {
         ///   bytes are in flight, or the producer is closed or has failed
         void send(byte[] record, Outcome outcome);
 
-        /// The producer's thread calls one of the methods once for each record, in order. They must
-        /// be quick and must not throw.
+        /// As [#send], but the record may wait for the next [#send] or [#flush], so that several
+        /// share a request.
+        default void enqueue(byte[] record, Outcome outcome) {
+            send(record, outcome);
+        }
+
+        /// Starts to append the records that wait. Does not throw: each gets its outcome.
+        default void flush() {}
+
+        /// The producer calls one of the methods once for each record, in order. They must be quick
+        /// and must not throw.
         interface Outcome {
             /// The record is in the log.
             void landed(WalOffset offset);

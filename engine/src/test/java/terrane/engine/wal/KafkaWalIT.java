@@ -161,6 +161,37 @@ class KafkaWalIT implements WalContract {
     }
 
     @Test
+    void waitingRecordsKeepTheirOrderWithThoseThatAreSent() throws Exception {
+        var partition = newPartition();
+        var outcomes = new OutcomeRecorder();
+        try (var producer = wal.producer(partition);
+                var reader = wal.reader(partition, WalOffset.ZERO)) {
+            outcomes.enqueue(producer, 3);
+            outcomes.send(producer, 1);
+            outcomes.enqueue(producer, 2);
+            outcomes.awaitOutcomes(4);
+            assertThat(wal.end(partition).value()).isEqualTo(4);
+            producer.flush();
+            outcomes.awaitOutcomes(6);
+            assertThat(WalContract.read(reader, 6))
+                    .map(entry -> OutcomeRecorder.number(entry.record()))
+                    .containsExactly(0, 1, 2, 3, 4, 5);
+        }
+    }
+
+    @Test
+    void waitingRecordsOfAClosedProducerGetTheirOutcomes() throws Exception {
+        var outcomes = new OutcomeRecorder();
+        var producer = wal.producer(newPartition());
+        outcomes.enqueue(producer, 3);
+        producer.close();
+        producer.flush();
+        outcomes.awaitOutcomes(3);
+        assertThat(outcomes.isUnknownOnlyAtTheEnd()).isTrue();
+        assertThat(outcomes.count()).isEqualTo(3);
+    }
+
+    @Test
     void failedProducerRefusesForEverAndANewOneWorks() throws Exception {
         var partition = newPartition();
         var outcomes = new OutcomeRecorder();

@@ -24,6 +24,13 @@ final class OutcomeRecorder implements Wal.Producer.Outcome {
         }
     }
 
+    /// As [#send], for records that wait.
+    void enqueue(Wal.Producer producer, int count) {
+        for (int i = 0; i < count; i++) {
+            producer.enqueue(ByteBuffer.allocate(100).putInt(nextNumber++).array(), this);
+        }
+    }
+
     static int number(byte[] record) {
         return ByteBuffer.wrap(record).getInt();
     }

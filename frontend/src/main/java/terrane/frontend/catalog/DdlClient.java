@@ -90,6 +90,9 @@ public final class DdlClient {
             return;
         }
         thinning.checkCreate(request);
+        if (request.partitions().isByBatch()) {
+            level().require(FormatLevel.BATCHES, "PARTITION BY BATCH");
+        }
         if (request.partitions().needsRepartitionLevel()) {
             level().require(FormatLevel.REPARTITION, "PARTITION BY HASH");
         }
@@ -196,7 +199,8 @@ public final class DdlClient {
                         PartitionOptions.defaultRule(
                                 database.options(),
                                 request.schema(),
-                                options.containsKey(MetricTables.PHYSICAL));
+                                options.containsKey(MetricTables.PHYSICAL),
+                                level().has(FormatLevel.BATCHES));
             }
         }
         var schema = request.schema();

@@ -1,6 +1,8 @@
 package terrane.frontend.catalog;
 
+import terrane.core.ErrorCode;
 import terrane.core.RegionId;
+import terrane.core.TerraneException;
 import terrane.core.partition.PartitionExpr;
 import terrane.core.partition.Shares;
 import terrane.core.scan.Predicate;
@@ -25,7 +27,14 @@ public record RegionPart(RegionId region, PartitionExpr share, ScanRequest rows)
 
     /// Where the same rows are after a split or a merge has replaced the region. A region that has
     /// other series too leaves them out, because other parts of the query read these.
+    ///
+    /// @throws TerraneException.Unavailable as [#replaced], if nothing tells these rows from others
     public List<RegionPart> successors(Table now) {
+        if (share instanceof PartitionExpr.HashRange range
+                && range.hash().isOfBatches()
+                && !range.isAll()) {
+            throw replaced();
+        }
         return of(now, rows).stream()
                 .filter(part -> Shares.mayOverlap(share, part.share))
                 .map(part ->
@@ -39,5 +48,11 @@ public record RegionPart(RegionId region, PartitionExpr share, ScanRequest rows)
                                                         now.schema().tags().getFirst().id(),
                                                         share))))
                 .toList();
+    }
+
+    /// The error after which a query is planned again, with the table's new regions.
+    public TerraneException.Unavailable replaced() {
+        return TerraneException.unavailable(
+                ErrorCode.REGION_NOT_FOUND, "the region was split or merged: region=%s", region);
     }
 }

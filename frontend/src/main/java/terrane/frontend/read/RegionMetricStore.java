@@ -163,6 +163,22 @@ public final class RegionMetricStore implements MetricStore {
     @Override
     public List<RawSeries> read(List<LabelMatcher> matchers, Fragment.Task task, QueryMemory memory)
             throws InterruptedException {
+        while (true) {
+            long version = sources.cache().version();
+            try {
+                return readOnce(matchers, task, memory);
+            } catch (TerraneException.Unavailable e) {
+                if (e.code() != ErrorCode.REGION_NOT_FOUND
+                        || sources.cache().version() == version) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private List<RawSeries> readOnce(
+            List<LabelMatcher> matchers, Fragment.Task task, QueryMemory memory)
+            throws InterruptedException {
         var reads = plan(matchers, task);
         if (reads.size() == 1) {
             return read(reads.getFirst(), memory);
@@ -197,11 +213,14 @@ public final class RegionMetricStore implements MetricStore {
         return cardinality;
     }
 
-    /// Whether a null tag and an empty one, which are the same label, can lie in two regions. Null
-    /// is less than every text, so only a comparison with the empty text tells them apart.
+    /// Whether a series can lie in two regions: with partitions by batch, or because a null tag and
+    /// an empty one are the same label. Null is less than every text, so only a comparison with the
+    /// empty text tells these apart.
     private static boolean splitsSeries(Table table) {
+        var rule = table.partitions();
         return !table.isLogical()
-                && table.partitions().regions().stream().anyMatch(RegionMetricStore::hasEmptyText);
+                && (rule.isByBatch()
+                        || rule.regions().stream().anyMatch(RegionMetricStore::hasEmptyText));
     }
 
     private static boolean hasEmptyText(PartitionExpr condition) {
@@ -255,6 +274,9 @@ public final class RegionMetricStore implements MetricStore {
                             .replacedIn(read.region())
                             .filter(_ -> e.code() == ErrorCode.REGION_NOT_FOUND)
                             .orElseThrow(() -> e);
+            if (splitsSeries(now)) {
+                throw read.part().replaced();
+            }
             return read(
                     read.part().successors(now).stream()
                             .map(part -> new RegionRead(read.table(), part, read.fragment()))

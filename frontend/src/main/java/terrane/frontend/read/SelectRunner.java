@@ -232,7 +232,8 @@ final class SelectRunner {
                 repeat(
                         session,
                         atMost -> {
-                            try (var parts = regions(atMost).scan(table, spec)) {
+                            var now = sources.cache().table(table.id()).orElse(table);
+                            try (var parts = regions(atMost).scan(now, spec)) {
                                 for (var part = parts.next();
                                         part.isPresent();
                                         part = parts.next()) {

@@ -205,6 +205,9 @@ final class AdminFunctions {
         if (MetricTables.hasHistograms(table)) {
             metasrv.level().require(FormatLevel.METRICS, "a table with native histograms");
         }
+        if (table.partitions().isByBatch()) {
+            metasrv.level().require(FormatLevel.BATCHES, "a table with partitions by batch");
+        }
         if (table.partitions().needsRepartitionLevel()) {
             metasrv.level()
                     .require(

@@ -14,6 +14,7 @@ import terrane.frontend.write.RegionBatchSender.Replaced;
 import terrane.frontend.write.WriteResult.Acknowledged;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -104,6 +105,9 @@ final class BatchRerouter {
 
     private List<Piece> cut(Table table) {
         int[] places = dependencies.pruners().apply(table).locate(rows);
+        if (table.partitions().isByBatch()) {
+            Arrays.fill(places, table.partitions().placeOf(keys.part(batch.number()).point()));
+        }
         var byPlace = new TreeMap<Integer, BitSet>();
         pending.stream()
                 .forEach(row -> byPlace.computeIfAbsent(places[row], _ -> new BitSet()).set(row));

@@ -17,6 +17,7 @@ import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.write.PartialWriteReport.RegionReport;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -299,9 +300,46 @@ public final class Inserter {
         return sendKeyed(keyed, deadline);
     }
 
-    private List<RegionReport> sendKeyed(List<List<KeyedBatch>> regions, long deadline)
+    private List<RegionReport> sendKeyed(List<List<KeyedBatch>> given, long deadline)
             throws InterruptedException {
-        return atOnce(regions, batches -> send(batches, deadline));
+        var regions = new ArrayList<List<KeyedBatch>>(given.size());
+        given.forEach(batches -> regions.add(placed(batches)));
+        var bundles = WriteBundle.of(regions, dependencies);
+        return bundles.isEmpty()
+                ? atOnce(regions, batches -> send(batches, deadline))
+                : sendBundled(regions, bundles, deadline);
+    }
+
+    private interface Task {
+        void run() throws InterruptedException;
+    }
+
+    private List<RegionReport> sendBundled(
+            List<List<KeyedBatch>> regions, List<WriteBundle> bundles, long deadline)
+            throws InterruptedException {
+        var reports = new RegionReport[regions.size()];
+        Sending<Integer, RegionReport> alone =
+                place -> reports[place] = send(regions.get(place), deadline);
+        var tasks = new ArrayList<Task>();
+        var bundled = new BitSet();
+        for (var bundle : bundles) {
+            bundle.places().forEach(bundled::set);
+            tasks.add(() -> {
+                if (!bundle.trySend(reports, deadline)) {
+                    var _ = atOnce(bundle.places(), alone);
+                }
+            });
+        }
+        bundled.flip(0, regions.size());
+        bundled.stream().forEach(place -> tasks.add(() -> alone.send(place)));
+        var _ =
+                atOnce(
+                        tasks,
+                        task -> {
+                            task.run();
+                            return true;
+                        });
+        return List.of(reports);
     }
 
     /// Sends something to one region.
@@ -357,7 +395,12 @@ public final class Inserter {
                 var batch = keyed.batch();
                 report.trying(batch.rowCount());
                 var under =
-                        new RegionBatchSender(dependencies, batch, keyed.keys(), ofRegion, deadline)
+                        new RegionBatchSender(
+                                        dependencies,
+                                        batch,
+                                        keyed.keys(),
+                                        trafficOf(batch.region()),
+                                        deadline)
                                 .send();
                 report.written(batch.rowCount(), under);
             }
@@ -365,6 +408,23 @@ public final class Inserter {
             report.failed(e);
         }
         return report;
+    }
+
+    /// With partitions by batch, gives each batch the region of its key. A TRUNCATE has no rows,
+    /// and is for the region that it names.
+    private List<KeyedBatch> placed(List<KeyedBatch> batches) {
+        var first = batches.getFirst().batch();
+        var table = dependencies.cache().table(first.region().table()).orElse(null);
+        if (table == null || !table.partitions().isByBatch() || first.rowCount() == 0) {
+            return batches;
+        }
+        var placed = new ArrayList<KeyedBatch>(batches.size());
+        for (var each : batches) {
+            long point = each.keys().part(each.batch().number()).point();
+            var region = table.regionAt(table.partitions().placeOf(point));
+            placed.add(new KeyedBatch(each.batch().to(region), each.keys()));
+        }
+        return placed;
     }
 
     private RegionBatchSender.RegionTraffic trafficOf(RegionId region) {

@@ -19,6 +19,7 @@ import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.session.AuditLog;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.cardinality.SeriesAdmission;
+import terrane.frontend.write.refused.RefusedRows;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
 import terrane.query.sql.system.InformationSchemaTable;

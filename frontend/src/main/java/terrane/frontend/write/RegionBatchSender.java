@@ -19,6 +19,7 @@ import terrane.core.time.Clock;
 import terrane.core.wal.IdempotencyKey;
 import terrane.core.wal.InheritedKeys;
 import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.catalog.RegionLeader;
 import terrane.frontend.catalog.RegionPruner;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.write.WriteResult.Acknowledged;
@@ -30,6 +31,7 @@ import terrane.wire.message.UnreadableRecordReport;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -45,7 +47,7 @@ final class RegionBatchSender {
 
     /// How long to wait for a leader's reply before the request is sent again: long compared with
     /// an append, short compared with the deadline.
-    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
+    static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
 
     /// No further attempt starts with less time left than this, or than a sixteenth of all the
     /// time: it would end before the reply comes, and a write that was only ever refused would get
@@ -147,6 +149,13 @@ final class RegionBatchSender {
     /// Whether the deadline has passed.
     private boolean isOver;
 
+    /// Set if the first attempt went in a [WriteBundle].
+    private @Nullable Bundled bundled;
+
+    private boolean isWrittenInBundle;
+
+    private record Bundled(long beganNanos, WriteGapMeter.Sent sent, Epoch epoch) {}
+
     RegionBatchSender(
             Dependencies dependencies,
             RegionBatch batch,
@@ -163,6 +172,47 @@ final class RegionBatchSender {
         this.room = share.compareTo(ATTEMPT_TIME_MIN) < 0 ? share : ATTEMPT_TIME_MIN;
     }
 
+    /// Makes the first attempt, for a [WriteBundle] to send. [#send] goes on from its outcome.
+    ///
+    /// @return empty if the leader must first be asked for the region's offset
+    Optional<Write> beginInBundle(RegionLeader known) {
+        since = keys.ofClient() ? Optional.empty() : traffic.end();
+        if (since.isEmpty() && !keys.ofClient()) {
+            return Optional.empty();
+        }
+        long began = dependencies.clock().nanos();
+        bundled = new Bundled(began, traffic.gaps.sent(began), known.epoch());
+        firstEpoch = known.epoch();
+        return Optional.of(request(known.epoch(), known.leader().orElseThrow()));
+    }
+
+    void endInBundle(RegionRequest.WriteOutcome outcome) {
+        outcome.written().ifPresent(this::learn);
+        isWrittenInBundle = outcome.written().isPresent();
+        if (outcome.isUnknown()) {
+            loseInBundle(
+                    TerraneException.uncertain(
+                            ErrorCode.OUTCOME_UNKNOWN, "an append has an unknown outcome"));
+        }
+    }
+
+    /// The attempt may have been written.
+    void loseInBundle(TerraneException cause) {
+        unknown = true;
+        last = cause;
+        attempts++;
+    }
+
+    /// In place of [#send].
+    void abandonBundle() {
+        measure(Objects.requireNonNull(bundled).sent(), List.of());
+        dependencies.meters().failed();
+    }
+
+    boolean isWrittenInBundle() {
+        return isWrittenInBundle;
+    }
+
     /// Blocks until the batch is in the log.
     ///
     /// @return the regions that acknowledged its rows
@@ -170,7 +220,7 @@ final class RegionBatchSender {
     /// @throws Unavailable if it was not written in time
     /// @throws Uncertain if it may have been written
     List<Acknowledged> send() throws InterruptedException {
-        long began = dependencies.clock().nanos();
+        long began = bundled == null ? dependencies.clock().nanos() : bundled.beganNanos();
         boolean done = false;
         try {
             var acknowledged =
@@ -186,13 +236,17 @@ final class RegionBatchSender {
     }
 
     private List<Acknowledged> sendMeasured(long began) throws InterruptedException {
-        var sent = traffic.gaps.sent(began);
+        var first = bundled;
+        var sent = first == null ? traffic.gaps.sent(began) : first.sent();
         List<Acknowledged> acknowledged = List.of();
         try {
-            acknowledged =
-                    keys.isFresh() && WriteCoalescer.isSmall(batch)
-                            ? writeInGroup()
-                            : writeOrReroute();
+            if (first != null && isWrittenInBundle) {
+                acknowledged = List.of(new Acknowledged(batch.region(), first.epoch()));
+            } else if (!unknown && keys.isFresh() && WriteCoalescer.isSmall(batch)) {
+                acknowledged = writeInGroup(); // perhaps under another key
+            } else {
+                acknowledged = writeOrReroute();
+            }
             return acknowledged;
         } finally {
             measure(sent, acknowledged);
@@ -375,20 +429,26 @@ final class RegionBatchSender {
             dependencies.meters().repeated();
         }
         attempts++;
-        var request =
-                new Write(
-                        batch.region(),
-                        epoch,
-                        leader.node().incarnation(),
-                        Optional.of(key),
-                        since,
-                        batch.schemaVersion(),
-                        batch.bytes());
+        var request = request(epoch, leader);
         RegionRequest<Written> asked =
                 earlierAttempts.isEmpty()
                         ? request
                         : new RegionRequest.WriteRerouted(request, earlierAttempts);
-        Written written = dependencies.rpcClient().call(leader.address(), asked, left);
+        learn(dependencies.rpcClient().call(leader.address(), asked, left));
+    }
+
+    private Write request(Epoch epoch, TableRoute.Leader leader) {
+        return new Write(
+                batch.region(),
+                epoch,
+                leader.node().incarnation(),
+                Optional.of(key),
+                since,
+                batch.schemaVersion(),
+                batch.bytes());
+    }
+
+    private void learn(Written written) {
         traffic.advance(written.end());
         written.successor().ifPresent(dependencies.cache()::learn);
     }

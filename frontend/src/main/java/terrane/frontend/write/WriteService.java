@@ -13,6 +13,7 @@ import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.session.AuditLog;
 import terrane.frontend.session.Session;
+import terrane.frontend.write.refused.RefusedRows;
 import terrane.wire.message.FrontendRequest;
 
 import java.util.List;

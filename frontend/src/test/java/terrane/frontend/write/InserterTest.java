@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 import terrane.core.Epoch;
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.Incarnation;
 import terrane.core.MemoryLimiter;
 import terrane.core.PeerId;
@@ -50,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /// Lets datanodes answer a write in every way there is, and shows what becomes of the rows: once in
 /// the log, or an error that says where they are.
@@ -136,6 +138,51 @@ class InserterTest {
         assertThat(write("a", "z", "b")).isEqualTo(3);
         assertThat(cluster.log(first).getFirst().rows().rowCount()).isEqualTo(2);
         assertThat(cluster.log(second).getFirst().rows().rowCount()).isEqualTo(1);
+    }
+
+    /// A writer that knows the level and the offsets of both regions, which have one record each.
+    private Inserter writerOfBundles() throws InterruptedException {
+        assertThat(metasrv.level().has(FormatLevel.BATCHES)).isTrue();
+        var writer = writer(Duration.ofSeconds(10));
+        writer.write(rows("a", "z"), keys.fresh());
+        return writer;
+    }
+
+    private List<TableRows> manyRows() {
+        return rows(
+                IntStream.range(0, 40)
+                        .mapToObj(i -> (i < 20 ? "a" : "z") + i)
+                        .toArray(String[]::new));
+    }
+
+    @Test
+    void regionsOfOneLeaderShareAMessage() throws InterruptedException {
+        assertThat(writerOfBundles().write(manyRows(), keys.fresh()).rows()).isEqualTo(40);
+        assertThat(cluster.bundles()).containsExactly(2);
+        assertThat(cluster.attempts()).hasSize(4);
+    }
+
+    @Test
+    void aBundledWriteWithoutAnOutcomeIsRepeatedUnderItsKey() throws InterruptedException {
+        var writer = writerOfBundles();
+        cluster.next(request -> {
+            cluster.append(request);
+            throw FakeCluster.lost();
+        });
+        assertThat(writer.write(manyRows(), keys.fresh()).rows()).isEqualTo(40);
+        assertThat(cluster.attempts()).hasSize(5);
+        assertThat(cluster.log(first)).hasSize(2);
+        assertThat(cluster.log(second)).hasSize(2);
+    }
+
+    @Test
+    void aBundledWriteFollowsItsRegion() throws InterruptedException {
+        var writer = writerOfBundles();
+        cluster.lead(FakeCluster.hint(second, 2, 2), false);
+        assertThat(writer.write(manyRows(), keys.fresh()).rows()).isEqualTo(40);
+        assertThat(cluster.bundles()).containsExactly(2);
+        assertThat(cluster.log(first)).hasSize(2);
+        assertThat(cluster.log(second).getLast().request().epoch().value()).isEqualTo(2);
     }
 
     @Test

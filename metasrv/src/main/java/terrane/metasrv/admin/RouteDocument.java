@@ -80,7 +80,7 @@ final class RouteDocument {
             case PartitionExpr.HashRange range -> {
                 inner.putObject("lhs")
                         .put(
-                                "Hash",
+                                range.hash().isOfBatches() ? "Batch" : "Hash",
                                 table.schema()
                                         .column(range.hash().leadId())
                                         .map(Column::name)

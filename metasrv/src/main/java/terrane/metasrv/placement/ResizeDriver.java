@@ -120,7 +120,9 @@ public final class ResizeDriver {
             for (var region : candidate.table().regions()) {
                 if (loads.region(region).isPresent()
                         && Resizer.isQuiet(
-                                candidate.options(), part(candidate, region), size(region))) {
+                                candidate.options(),
+                                part(candidate, region),
+                                size(candidate.table(), region))) {
                     quiet.put(region, quietSinceNanos.getOrDefault(region, clock.nanos()));
                 }
             }
@@ -178,7 +180,11 @@ public final class ResizeDriver {
         return recent(region) / Math.max(1, candidate.processors().getOrDefault(region, 1));
     }
 
-    private synchronized TableView.Size size(RegionId region) {
+    /// No split by batch makes a region smaller, so only its load counts.
+    private synchronized TableView.Size size(Table table, RegionId region) {
+        if (table.partitions().isByBatch()) {
+            return TableView.Size.UNKNOWN;
+        }
         long inMemory = series.getOrDefault(region, 0L);
         return loads.region(region)
                 .map(load ->
@@ -197,7 +203,8 @@ public final class ResizeDriver {
                         !table.partitions().loose().isEmpty()
                                 || table.regions().stream()
                                         .anyMatch(region ->
-                                                Resizer.isNotable(recent(region), size(region))));
+                                                Resizer.isNotable(
+                                                        recent(region), size(table, region))));
         boolean isBusy =
                 !plan.moves().isEmpty()
                         || view.runningMoves() > 0
@@ -217,7 +224,7 @@ public final class ResizeDriver {
                         .map(region ->
                                 new TableView.Part(
                                         region,
-                                        size(region),
+                                        size(table, region),
                                         table.partitions().loose().contains(region.number()),
                                         Duration.ofNanos(
                                                 clock.nanos()
@@ -229,7 +236,7 @@ public final class ResizeDriver {
         return new TableView(
                 candidate.options(),
                 RuleEdit.isHashed(table),
-                !table.schema().tags().isEmpty(),
+                repartitions.isDivisible(table),
                 parts);
     }
 

@@ -15,7 +15,9 @@ import terrane.core.catalog.RegionRecord;
 import terrane.core.catalog.TableRecord;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.migration.WriteGapWait;
-import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionExpr.HashRange;
+import terrane.core.partition.PartitionHash;
+import terrane.core.partition.Shares;
 import terrane.core.repartition.CutChooser;
 import terrane.core.repartition.RepartitionMetrics;
 import terrane.core.repartition.RepartitionOrder;
@@ -155,18 +157,7 @@ public final class RepartitionManager {
 
     private RuleEdit split(Table table, RegionId region, boolean mustBeEven)
             throws InterruptedException {
-        if (table.schema().tags().isEmpty()) {
-            throw TerraneException.rejected(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "table '%s' has no primary key, so it is one series, which cannot be divided",
-                    table.name().table());
-        }
-        int place = RuleEdit.place(table, region);
-        var range =
-                RuleEdit.asHashed(table).map(rule -> (PartitionExpr.HashRange) rule.share(place));
-        var cut =
-                leaders.send(region, epoch -> new Instruction.ProposeCut(region, epoch, range))
-                        .cut();
+        var cut = chooseCut(table, region);
         if (mustBeEven && cut.smallerShare() < CutChooser.EVEN_SHARE) {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_ARGUMENT,
@@ -174,6 +165,34 @@ public final class RepartitionManager {
                     Math.round(100 * cut.smallerShare()));
         }
         return RuleEdit.split(table, region, cut.hash(), cut.point());
+    }
+
+    private CutChooser.Cut chooseCut(Table table, RegionId region) throws InterruptedException {
+        int place = RuleEdit.place(table, region);
+        var range = RuleEdit.asHashed(table).map(rule -> (HashRange) rule.share(place));
+        if (range.filter(Shares::isOfBatches).isPresent()) {
+            return CutChooser.Cut.ofBatches(range.orElseThrow());
+        }
+        if (!table.schema().tags().isEmpty()) {
+            return leaders.send(region, epoch -> new Instruction.ProposeCut(region, epoch, range))
+                    .cut();
+        }
+        if (!isDivisible(table)) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "table '%s' has no primary key, so it is one series, which can be divided only"
+                            + " with append_mode = 'true' and from format level %s on",
+                    table.name().table(),
+                    FormatLevel.BATCHES);
+        }
+        return CutChooser.Cut.ofBatches(HashRange.of(PartitionHash.OF_BATCHES));
+    }
+
+    /// Whether a table can have several series, or partitions by batch.
+    public boolean isDivisible(Table table) {
+        return !table.schema().tags().isEmpty()
+                || (CutChooser.allowsBatches(table.schema())
+                        && store.read(Catalog::formatLevel).isAtLeast(FormatLevel.BATCHES));
     }
 
     private static WalPartition chooseWal(Catalog catalog, RepartitionOrder.ChangeWal change) {

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import terrane.e2e.cluster.Admin;
 import terrane.e2e.cluster.Cli;
@@ -141,6 +143,52 @@ class RepartitionE2E {
                 merge("keyed", 0);
             }
         }
+    }
+
+    /// Its rows get their time on arrival, so only the key tells a repetition.
+    @ParameterizedTest
+    @CsvSource({"untagged,''", "one_job,PRIMARY KEY"})
+    void aLogOfOneSeriesSpreadsByBatch(String table, String key) throws Exception {
+        cluster.sql(
+                ("CREATE TABLE %1$s (job STRING %2$s, ts TIMESTAMP DEFAULT now() TIME INDEX, v INT)"
+                                + " WITH (append_mode = true); CREATE FLOW %1$s_flow SINK TO"
+                                + " %1$s_sums EVAL INTERVAL '1h' AS SELECT date_bin('1 day', ts) AS"
+                                + " day, sum(v) AS total FROM %1$s GROUP BY day")
+                        .formatted(table, key));
+        for (int step = 0; step < 5; step++) {
+            int requests = 20 * (step + 1);
+            for (int request = 0; request < requests; request++) {
+                var reply =
+                        cluster.calls()
+                                .sql(
+                                        cluster.frontendHttp(),
+                                        "INSERT INTO %s (job, v) VALUES ('a', 1), ('a', 2)"
+                                                .formatted(table),
+                                        Map.of("Idempotency-Key", table + request));
+                assertThat(reply.isSuccess()).as(reply.body()).isTrue();
+            }
+            assertTotals(table, 2 * requests, 3 * requests);
+            assertThat(
+                            rows(
+                                    "ADMIN flush_flow('%1$s_flow'); SELECT sum(total)::BIGINT FROM %1$s_sums"
+                                            .formatted(table)))
+                    .isEqualTo("[[%d]]".formatted(3 * requests));
+            if (step == 1) {
+                awaitRows(
+                        ("SELECT count(*) FROM information_schema.region_statistics WHERE"
+                                        + " region_rows > 0 AND region_id IN (%s, %s)")
+                                .formatted(region(table, 0), region(table, 1)),
+                        "[[2]]");
+            }
+            if (step == 2) {
+                merge(table, 0);
+            } else if (step < 4) {
+                split(table, step == 1 ? 1 : 0);
+            }
+        }
+        assertThat(rows("SHOW CREATE TABLE " + table)).contains("PARTITION BY BATCH PARTITIONS 3");
+        cluster.sql("DROP FLOW %1$s_flow; CREATE TABLE %1$s_copy CLONE %1$s".formatted(table));
+        assertTotals(table + "_copy", 200, 300);
     }
 
     @Test
@@ -281,12 +329,13 @@ class RepartitionE2E {
                 "CREATE TABLE spread.own"
                         + COLUMNS
                         + " PARTITION BY HASH PARTITIONS 2; CREATE TABLE spread.plain (ts TIMESTAMP"
-                        + " TIME INDEX)");
+                        + " TIME INDEX); CREATE TABLE spread.log (ts TIMESTAMP TIME INDEX) WITH"
+                        + " (append_mode = true)");
         assertThat(
                         rows(
                                 "SELECT table_name, count(*) FROM information_schema.partitions"
                                         + " WHERE table_schema = 'spread' GROUP BY 1 ORDER BY 1"))
-                .isEqualTo("[[\"own\",2],[\"plain\",1],[\"written\",3]]");
+                .isEqualTo("[[\"log\",3],[\"own\",2],[\"plain\",1],[\"written\",3]]");
         assertThat(rows("SHOW CREATE TABLE spread.written")).containsPattern("HASH \\(\\W*host");
         assertThat(rows("SELECT v FROM spread.written WHERE host = 'b'")).isEqualTo("[[2.0]]");
         assertRefused("ALTER DATABASE spread SET partitions = 0", "from 1 to 1024");

@@ -207,6 +207,19 @@ public final class Scenarios {
                 usual.name() + REPARTITIONING, kinds, usual.faults(), usual.shape().cleaningSoon());
     }
 
+    /// As [#repartitioning(long)], with a log that has partitions by batch.
+    public static Scenario byBatch(long seed) {
+        return byBatch(repartitioning(seed));
+    }
+
+    private static Scenario byBatch(Scenario usual) {
+        return new Scenario(
+                usual.name() + SimulationRun.BY_BATCH,
+                usual.kinds(),
+                usual.faults(),
+                usual.shape());
+    }
+
     /// Returns the scenario of a seed, in which clients also read from followers. Under every other
     /// seed, regions split and merge.
     public static Scenario readingFollowers(long seed) {
@@ -224,6 +237,12 @@ public final class Scenarios {
     }
 
     public static Scenario named(String name, long seed) {
+        if (name.endsWith(SimulationRun.BY_BATCH)) {
+            return byBatch(
+                    named(
+                            name.substring(0, name.length() - SimulationRun.BY_BATCH.length()),
+                            seed));
+        }
         if (name.endsWith(SimulationRun.READING_FOLLOWERS)) {
             int usual = name.length() - SimulationRun.READING_FOLLOWERS.length();
             return readingFollowers(named(name.substring(0, usual), seed));

@@ -48,6 +48,17 @@ class RepartitionSimulationTest {
         assertThat(bad).as("replay with -Dterrane.seed=N").isEmpty();
     }
 
+    @Test
+    void partitionsByBatchKeepThemToo() {
+        var bad =
+                LongStream.range(FIRST, FIRST + SEEDS / 2)
+                        .mapToObj(
+                                seed -> new SimulationRun(Scenarios.byBatch(seed), seed).execute())
+                        .filter(report -> !report.isGood())
+                        .map(report -> report.text());
+        assertThat(bad).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

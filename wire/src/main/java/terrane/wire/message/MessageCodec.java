@@ -62,6 +62,10 @@ public final class MessageCodec {
         int rowBytes =
                 switch (message) {
                     case RegionRequest.Write write -> write.batch().length;
+                    case RegionRequest.WriteAll(var writes) ->
+                            writes.stream()
+                                    .mapToInt(write -> write.batch().length + HEADER_BYTES)
+                                    .sum();
                     case RegionRequest.ScanChunk chunk -> chunk.arrow().length;
                     default -> 0;
                 };

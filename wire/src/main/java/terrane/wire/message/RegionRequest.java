@@ -55,6 +55,22 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
         }
     }
 
+    /// Writes batches of several regions that one datanode leads. A failure that is not `Uncertain`
+    /// means that none was written. From format level 9 on.
+    record WriteAll(List<Write> writes) implements RegionRequest<WrittenAll> {
+        @Override
+        public RegionId region() {
+            return writes.getFirst().region();
+        }
+    }
+
+    /// @param outcomes one for each write
+    record WrittenAll(List<WriteOutcome> outcomes) implements Reply {}
+
+    /// @param written empty if the write has failed; its repetition tells why
+    /// @param isUnknown whether it may be in the log all the same
+    record WriteOutcome(Optional<Written> written, boolean isUnknown) {}
+
     /// Asks the leader which of some series the limits let in, before their samples are written.
     /// From format level 6 on. Repeating it is harmless.
     ///

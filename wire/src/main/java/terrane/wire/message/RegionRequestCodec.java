@@ -13,7 +13,6 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TextFormat;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableCodec;
-import terrane.core.wal.IdempotencyKey;
 
 import java.util.Arrays;
 import java.util.stream.Stream;
@@ -24,23 +23,13 @@ final class RegionRequestCodec {
 
     static Stream<MessageType<?>> all() {
         return Stream.of(
-                        writes(),
+                        WriteCodec.all(),
                         scans(),
                         textsAndSeries(),
                         queries(),
                         ChangesCodec.all(),
                         replies())
                 .flatMap(types -> types);
-    }
-
-    private static Stream<MessageType<?>> writes() {
-        return Stream.of(
-                MessageType.request(
-                        40,
-                        RegionRequest.Write.class,
-                        RegionRequest.Written.class,
-                        RegionRequestCodec::write,
-                        in -> write(in)));
     }
 
     private static Stream<MessageType<?>> scans() {
@@ -180,19 +169,6 @@ final class RegionRequestCodec {
     private static Stream<MessageType<?>> replies() {
         return Stream.of(
                 MessageType.reply(
-                        50,
-                        RegionRequest.Written.class,
-                        (out, m) -> {
-                            CoreTypeCodec.offset(out, m.offset());
-                            CoreTypeCodec.offset(out, m.end());
-                            out.optional(m.successor(), CoreTypeCodec::hint);
-                        },
-                        in ->
-                                new RegionRequest.Written(
-                                        CoreTypeCodec.offset(in),
-                                        CoreTypeCodec.offset(in),
-                                        in.optional(CoreTypeCodec::hint))),
-                MessageType.reply(
                         51,
                         RegionRequest.ScanChunk.class,
                         (out, m) -> out.varint(m.rowCount()).bytes(m.arrow()),
@@ -243,25 +219,6 @@ final class RegionRequestCodec {
                 in -> new RegionRequest.FetchStatistics(in.varint(), in.varint()));
     }
 
-    static void write(ByteWriter out, RegionRequest.Write m) {
-        CoreTypeCodec.region(out, m.region());
-        CoreTypeCodec.epoch(out, m.epoch());
-        CoreTypeCodec.incarnation(out, m.leader());
-        out.optional(m.key(), RegionRequestCodec::key).optional(m.since(), CoreTypeCodec::offset);
-        out.varint(m.schemaVersion()).bytes(m.batch());
-    }
-
-    static RegionRequest.Write write(ByteReader in) {
-        return new RegionRequest.Write(
-                CoreTypeCodec.region(in),
-                CoreTypeCodec.epoch(in),
-                CoreTypeCodec.incarnation(in),
-                in.optional(RegionRequestCodec::key),
-                in.optional(CoreTypeCodec::offset),
-                in.varint32(),
-                in.bytes());
-    }
-
     private static void query(ByteWriter out, RegionRequest.Query m) {
         CoreTypeCodec.incarnation(out, m.leader());
         out.string(m.sql());
@@ -308,15 +265,6 @@ final class RegionRequestCodec {
     private static RegionRequest.RegionStatistics statistics(ByteReader in) {
         return new RegionRequest.RegionStatistics(
                 CoreTypeCodec.region(in), in.varint32(), in.varint32(), in.varint(), in.varint());
-    }
-
-    private static void key(ByteWriter out, IdempotencyKey key) {
-        CoreTypeCodec.incarnation(out, key.writer());
-        out.i64(key.sequence()).varint(key.part());
-    }
-
-    private static IdempotencyKey key(ByteReader in) {
-        return new IdempotencyKey(CoreTypeCodec.incarnation(in), in.i64(), in.varint32());
     }
 
     static void spec(ByteWriter out, ScanRequest spec) {

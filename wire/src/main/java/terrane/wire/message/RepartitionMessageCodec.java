@@ -172,7 +172,7 @@ final class RepartitionMessageCodec {
                         RegionRequest.WriteRerouted.class,
                         RegionRequest.Written.class,
                         (out, m) -> {
-                            RegionRequestCodec.write(out, m.write());
+                            WriteCodec.write(out, m.write());
                             out.list(
                                     m.attempts(),
                                     (o, attempt) -> {
@@ -182,7 +182,7 @@ final class RepartitionMessageCodec {
                         },
                         in ->
                                 new RegionRequest.WriteRerouted(
-                                        RegionRequestCodec.write(in),
+                                        WriteCodec.write(in),
                                         in.list(each ->
                                                 new InheritedKeys.Attempt(
                                                         CoreTypeCodec.region(each),

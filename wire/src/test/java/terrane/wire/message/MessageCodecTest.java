@@ -40,7 +40,8 @@ class MessageCodecTest {
                     "messages-repartition.golden",
                     "messages-follower-reads.golden",
                     "messages-region-sizes.golden",
-                    "messages-inherited-changes.golden");
+                    "messages-inherited-changes.golden",
+                    "messages-bundled-writes.golden");
 
     /// The golden file's labels of messages whose classes have other names now. Names are not sent.
     private static final Map<Class<?>, String> LABELS =

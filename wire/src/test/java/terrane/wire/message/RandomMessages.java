@@ -159,6 +159,10 @@ final class RandomMessages {
     }
 
     private Object record(Class<?> type, int depth) {
+        if (type == PartitionHash.class) { // of series, as the golden files have it
+            return new PartitionHash(
+                    (int) value(int.class, depth + 1), (boolean) value(boolean.class, depth + 1));
+        }
         var components = type.getRecordComponents();
         var types = Arrays.stream(components).map(RecordComponent::getType).toArray(Class[]::new);
         var values =

@@ -11,10 +11,10 @@ import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.protocol.http.HttpError;
 import terrane.frontend.protocol.logs.LogBodies;
 import terrane.frontend.protocol.logs.LogText;
-import terrane.frontend.write.RefusedRows;
 import terrane.frontend.write.log.LogRow;
 import terrane.frontend.write.log.LogValues;
 import terrane.frontend.write.log.LogWriter;
+import terrane.frontend.write.refused.RefusedRows;
 import terrane.query.value.IsoTimeParser;
 
 import tools.jackson.databind.JsonNode;

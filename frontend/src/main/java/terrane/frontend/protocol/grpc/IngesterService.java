@@ -20,9 +20,9 @@ import terrane.core.table.TableName;
 import terrane.frontend.protocol.tcp.PortContext;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.ProtoMessage;
-import terrane.frontend.write.RefusedRows;
 import terrane.frontend.write.TableRows;
 import terrane.frontend.write.WriteDeadline;
+import terrane.frontend.write.refused.RefusedRows;
 import terrane.query.sql.parse.TableOptions;
 import terrane.wire.message.FrontendRequest;
 

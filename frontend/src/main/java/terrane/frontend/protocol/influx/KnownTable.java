@@ -369,12 +369,14 @@ final class KnownTable {
     /// @return false if a row is too large
     boolean encode(PackedBatchWriter out, Map<RegionId, List<RegionBatch>> into) {
         boolean fits = true;
-        if (batchesOfRegion.length == 1) {
+        if (batchesOfRegion.length == 1 || table.partitions().isByBatch()) {
             fits = encode(out, RowSelection.first(rowCount), 0, into);
         } else {
-            for (int region = 0; region < batchesOfRegion.length; region++) {
-                var rows = RowSelection.ofRegion(region, rowCount, seriesOfRow, regionOfSeries);
-                fits &= encode(out, rows, region, into);
+            var rows =
+                    RowSelection.byRegion(
+                            batchesOfRegion.length, rowCount, seriesOfRow, regionOfSeries);
+            for (int region = 0; region < rows.length; region++) {
+                fits &= encode(out, rows[region], region, into);
             }
         }
         rowCount = 0;

@@ -5,7 +5,7 @@ import terrane.core.TerraneException;
 import terrane.core.bytes.Utf8;
 import terrane.core.table.Table;
 import terrane.frontend.protocol.influx.RefusedLines.Reason;
-import terrane.frontend.write.RefusedRows;
+import terrane.frontend.write.refused.RefusedRows;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -9,10 +9,10 @@ import terrane.core.table.Column;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.frontend.session.Session;
-import terrane.frontend.write.RefusedRows;
 import terrane.frontend.write.SchemalessRows;
 import terrane.frontend.write.WriteDeadline;
 import terrane.frontend.write.WriteService;
+import terrane.frontend.write.refused.RefusedRows;
 
 import java.util.HashMap;
 import java.util.HashSet;

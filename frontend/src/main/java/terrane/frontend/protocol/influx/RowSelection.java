@@ -26,16 +26,22 @@ record RowSelection(int[] rows, int count) {
         return selected;
     }
 
-    /// The rows of one region.
-    static RowSelection ofRegion(int region, int count, int[] seriesOfRow, int[] regionOfSeries) {
-        int[] rows = new int[count];
-        int size = 0;
+    /// The rows of each region.
+    static RowSelection[] byRegion(
+            int regions, int count, int[] seriesOfRow, int[] regionOfSeries) {
+        int[] sizes = new int[regions];
         for (int row = 0; row < count; row++) {
-            if (regionOfSeries[seriesOfRow[row]] == region) {
-                rows[size++] = row;
-            }
+            sizes[regionOfSeries[seriesOfRow[row]]]++;
         }
-        return size == count ? first(count) : new RowSelection(rows, size);
+        var selections = new RowSelection[regions];
+        for (int region = 0; region < regions; region++) {
+            selections[region] = new RowSelection(new int[sizes[region]], sizes[region]);
+        }
+        for (int row = count - 1; row >= 0; row--) {
+            int region = regionOfSeries[seriesOfRow[row]];
+            selections[region].rows[--sizes[region]] = row;
+        }
+        return selections;
     }
 
     RowSelection part(int from, int to) {

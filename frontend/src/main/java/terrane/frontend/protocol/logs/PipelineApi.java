@@ -12,11 +12,11 @@ import terrane.frontend.pipeline.PipelineStore;
 import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.statement.StatementExecutor;
-import terrane.frontend.write.RefusedRows;
 import terrane.frontend.write.log.LogBatch;
 import terrane.frontend.write.log.LogRow;
 import terrane.frontend.write.log.LogValues;
 import terrane.frontend.write.log.LogWriter;
+import terrane.frontend.write.refused.RefusedRows;
 import terrane.query.value.IsoTimeParser;
 import terrane.query.value.TypedValue;
 

@@ -13,10 +13,10 @@ import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.protocol.logs.LogText;
 import terrane.frontend.write.ProtoMessage;
-import terrane.frontend.write.RefusedRows;
 import terrane.frontend.write.log.LogRow;
 import terrane.frontend.write.log.LogValues;
 import terrane.frontend.write.log.LogWriter;
+import terrane.frontend.write.refused.RefusedRows;
 import terrane.query.promql.Labels;
 import terrane.query.promql.parse.PromParser;
 

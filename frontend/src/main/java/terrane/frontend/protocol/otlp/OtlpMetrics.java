@@ -15,7 +15,7 @@ import io.opentelemetry.proto.metrics.v1.SummaryDataPoint;
 import terrane.core.TerraneException;
 import terrane.core.scan.SampleSink;
 import terrane.frontend.write.MetricSamples;
-import terrane.frontend.write.RefusedRows;
+import terrane.frontend.write.refused.RefusedRows;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
 

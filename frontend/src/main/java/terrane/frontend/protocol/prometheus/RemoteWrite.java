@@ -10,7 +10,7 @@ import terrane.core.TerraneException;
 import terrane.core.bytes.ByteWriter;
 import terrane.frontend.write.MetricSamples;
 import terrane.frontend.write.ProtoMessage;
-import terrane.frontend.write.RefusedRows;
+import terrane.frontend.write.refused.RefusedRows;
 import terrane.query.promql.RawSeries;
 
 import java.io.IOException;

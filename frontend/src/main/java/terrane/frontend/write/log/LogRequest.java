@@ -5,9 +5,9 @@ import terrane.core.TerraneException;
 import terrane.core.TerraneException.Rejected;
 import terrane.core.table.TableName;
 import terrane.frontend.session.Session;
-import terrane.frontend.write.RefusedRows;
 import terrane.frontend.write.WriteDeadline;
 import terrane.frontend.write.WriteService;
+import terrane.frontend.write.refused.RefusedRows;
 
 import java.time.Instant;
 import java.util.ArrayList;

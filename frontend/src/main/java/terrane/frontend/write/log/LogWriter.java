@@ -3,8 +3,8 @@ package terrane.frontend.write.log;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.frontend.session.Session;
-import terrane.frontend.write.RefusedRows;
 import terrane.frontend.write.WriteService;
+import terrane.frontend.write.refused.RefusedRows;
 import terrane.query.sql.parse.TableOptions;
 
 import java.time.Instant;

@@ -1,4 +1,4 @@
-package terrane.frontend.write;
+package terrane.frontend.write.refused;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -46,7 +46,7 @@ public final class RefusedRows {
     static final int ENTRIES_MAX = 1_000;
 
     /// In one [#RATE_INTERVAL]. Further rows are only counted, so an entry stays for 10 s at least.
-    static final int NEW_ENTRIES_MAX = 100;
+    public static final int NEW_ENTRIES_MAX = 100;
 
     /// Of a reason, and of the excerpt of a row. Callers need to make no more of it than this.
     public static final int TEXT_CHARS_MAX = 500;

@@ -1,4 +1,4 @@
-package terrane.frontend.write;
+package terrane.frontend.write.refused;
 
 import terrane.core.Address;
 import terrane.core.TerraneException;

@@ -1,4 +1,4 @@
-package terrane.frontend.write;
+package terrane.frontend.write.refused;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

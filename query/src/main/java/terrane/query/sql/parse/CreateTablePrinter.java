@@ -58,6 +58,9 @@ public final class CreateTablePrinter {
     /// @param gap between two lines
     private static String partitions(Table table, String gap) {
         var rule = table.partitions();
+        if (rule.isByBatch()) {
+            return "PARTITION BY BATCH PARTITIONS " + rule.regionCount();
+        }
         if (rule.hash().isPresent()) {
             var lead =
                     table.schema()

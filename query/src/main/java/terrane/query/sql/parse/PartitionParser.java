@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Parses `ON COLUMNS (c, …) (expression, …)`, with one expression for each region, and `BY HASH
-/// (c) PARTITIONS n`.
+/// (c) PARTITIONS n` or `BY BATCH PARTITIONS n`.
 final class PartitionParser {
     static final int REGIONS_MAX = PartitionOptions.REGIONS_MAX;
 
@@ -52,7 +52,7 @@ final class PartitionParser {
     static PartitionRule parse(Cursor cursor, TableSchema schema) {
         var parser = new PartitionParser(cursor, schema);
         if (cursor.accept("BY")) {
-            return parser.hashed();
+            return parser.ranges(cursor.accept("BATCH") ? PartitionHash.OF_BATCHES : parser.hash());
         }
         cursor.expect("ON");
         cursor.expect("COLUMNS");
@@ -83,7 +83,7 @@ final class PartitionParser {
         return cursor.list(parser::region);
     }
 
-    private PartitionRule hashed() {
+    private PartitionHash hash() {
         cursor.expect("HASH");
         var hash = PartitionHash.OF_ALL_TAGS;
         if (cursor.acceptSymbol("(")) {
@@ -94,6 +94,10 @@ final class PartitionParser {
             }
             cursor.expectSymbol(")");
         }
+        return hash;
+    }
+
+    private PartitionRule ranges(PartitionHash hash) {
         cursor.expect("PARTITIONS");
         var count = cursor.advance();
         if (!count.text().matches("[1-9][0-9]{0,3}")

@@ -218,7 +218,10 @@ public final class InformationSchemaRows {
                         .map(hash ->
                                 table.schema().column(hash.leadId()).map(Column::name).orElse(""))
                         .orElseGet(() -> String.join(", ", table.partitionColumns()));
-        String method = rule.hash().isPresent() ? "HASH" : columns.isEmpty() ? null : "RANGE";
+        String method =
+                rule.hash()
+                        .map(hash -> hash.isOfBatches() ? "BATCH" : "HASH")
+                        .orElse(columns.isEmpty() ? null : "RANGE");
         return IntStream.range(0, rule.regionCount())
                 .mapToObj(number ->
                         new VirtualRow.OfCatalog(

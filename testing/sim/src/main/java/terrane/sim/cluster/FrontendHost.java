@@ -112,6 +112,15 @@ public final class FrontendHost extends SimHost {
                     && answer instanceof RegionRequest.Written written) {
                 invariantChecker.acknowledged(write, written);
             }
+            if (request instanceof RegionRequest.WriteAll(var writes)
+                    && answer instanceof RegionRequest.WrittenAll(var outcomes)) {
+                for (int i = 0; i < writes.size(); i++) {
+                    var one = writes.get(i);
+                    outcomes.get(i)
+                            .written()
+                            .ifPresent(each -> invariantChecker.acknowledged(one, each));
+                }
+            }
             return answer;
         }
 

@@ -224,17 +224,14 @@ final class SimClient {
 
     /// Creates the tables, and retries until they exist.
     ///
-    /// @param withoutRule a table that begins with one region
-    void createTables(Optional<String> withoutRule) throws InterruptedException {
+    /// @param withoutRule a table that begins with `rule` in place of its comparisons
+    void createTables(Optional<String> withoutRule, PartitionRule rule)
+            throws InterruptedException {
         for (var usual : TestTables.ddl(cluster.followers())) {
             var request =
                     withoutRule.equals(Optional.of(usual.name().table()))
                             ? new FrontendRequest.CreateTable(
-                                    usual.name(),
-                                    usual.schema(),
-                                    PartitionRule.SINGLE,
-                                    usual.options(),
-                                    true)
+                                    usual.name(), usual.schema(), rule, usual.options(), true)
                             : usual;
             retryUntilDone(parts -> parts.changer().create(request));
         }

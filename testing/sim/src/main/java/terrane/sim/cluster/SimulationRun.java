@@ -29,6 +29,9 @@ public final class SimulationRun {
     /// In the names of the scenarios in which clients read from followers.
     public static final String READING_FOLLOWERS = "-reading-followers";
 
+    /// Ends the names of the scenarios in which the log has partitions by batch.
+    public static final String BY_BATCH = "-by-batch";
+
     private static final int LATE_LEVEL_EVERY = 5;
     private static final Duration LATE_LEVEL_DELAY = Duration.ofSeconds(4);
 
@@ -196,7 +199,9 @@ public final class SimulationRun {
         if (scenario.kinds().contains(FaultKind.UNREADABLE_RECORD)) {
             work.addOneRegionWriters();
         }
-        if (scenario.kinds().contains(FaultKind.REPARTITION)) {
+        if (scenario.name().endsWith(BY_BATCH)) {
+            work.prepareRepartitionsByBatch();
+        } else if (scenario.kinds().contains(FaultKind.REPARTITION)) {
             work.prepareRepartitions(seed / 4 % 2 == 0);
         }
         if (scenario.name().startsWith(COALESCING)) {

@@ -4,6 +4,8 @@ import terrane.core.FormatLevel;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.catalog.Catalog;
+import terrane.core.partition.PartitionHash;
+import terrane.core.partition.PartitionRule;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RegionLocator;
 import terrane.core.rows.RowBatch;
@@ -51,6 +53,10 @@ public final class Workload {
     private static final ReadPreference STALE =
             new ReadPreference(ReadPreference.Mode.FOLLOWER, Duration.ofSeconds(1));
 
+    /// So many rows of a region share a message with those of others, not a record with other
+    /// writes.
+    private static final int LARGE_BATCH_ROWS = 17;
+
     /// For so long these write one series: about two rows each.
     private static final Duration SHARED_SERIES_INTERVAL = Duration.ofMillis(300);
 
@@ -89,6 +95,7 @@ public final class Workload {
     private boolean sharesSeries;
     private boolean readsFollowers;
     private Optional<String> withoutRule = Optional.empty();
+    private PartitionRule firstRule = PartitionRule.SINGLE;
     private long tablesRemade;
     private long remadeSeen;
 
@@ -156,11 +163,21 @@ public final class Workload {
         withoutRule = Optional.of(isLog ? TestTables.LOG : TestTables.GAUGE);
     }
 
+    /// As [#prepareRepartitions], for a log with partitions by batch.
+    void prepareRepartitionsByBatch() {
+        prepareRepartitions(true);
+        firstRule = PartitionRule.hashed(PartitionHash.OF_BATCHES, 2);
+    }
+
     private void writeWithoutKey(SimClient client, int number) throws InterruptedException {
-        var rows =
-                TestTables.hosts(KEYLESS_WRITER).stream()
-                        .map(host -> TestTables.row(TestTables.LOG, host, number))
-                        .toList();
+        int count = number % 4 == 1 ? LARGE_BATCH_ROWS : 1;
+        var rows = new ArrayList<Row>();
+        for (var host : TestTables.hosts(KEYLESS_WRITER)) {
+            for (int i = 0; i < count; i++) {
+                rows.add(
+                        TestTables.row(TestTables.LOG, host, (long) number * LARGE_BATCH_ROWS + i));
+            }
+        }
         if (number % 16 == 15) {
             client.writeTwice(TestTables.LOG, rows, Duration.ofMillis(400));
         } else {
@@ -192,7 +209,7 @@ public final class Workload {
                         "ddl",
                         () -> {
                             try {
-                                client(0).createTables(withoutRule);
+                                client(0).createTables(withoutRule, firstRule);
                                 hasTables = true;
                             } catch (InterruptedException e) {
                                 Thread.currentThread().interrupt();
@@ -502,6 +519,10 @@ public final class Workload {
                 .ifPresent(ancestry -> {
                     ancestry.parentIds()
                             .forEach(parent -> rows.putAll(rowsInLog(table, parent, known)));
+                    if (ancestry.rule().isByBatch()) {
+                        rows.values().removeIf(_ -> !region.equals(ancestry.children().getFirst()));
+                        return;
+                    }
                     var locator = new RegionLocator(ancestry.rule(), table.schema());
                     rows.values()
                             .removeIf(row ->

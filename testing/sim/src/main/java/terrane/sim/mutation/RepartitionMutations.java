@@ -21,7 +21,9 @@ final class RepartitionMutations {
     private RepartitionMutations() {}
 
     static List<Mutation> list() {
-        return Stream.of(ofTheSwitch(), ofFiles(), ofRequests()).flatMap(List::stream).toList();
+        return Stream.of(ofTheSwitch(), ofFiles(), ofRequests(), ofBatches())
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static List<Mutation> ofTheSwitch() {
@@ -139,5 +141,30 @@ final class RepartitionMutations {
                                 "successors",
                                 "Shares.cover",
                                 new True())));
+    }
+
+    private static List<Mutation> ofBatches() {
+        return List.of(
+                Mutation.of(
+                        "batches-have-one-heir",
+                        cut(
+                                "terrane.core.repartition.Ancestry",
+                                "heirs",
+                                "PartitionRule.isByBatch",
+                                new False())),
+                Mutation.of(
+                        "batches-follow-their-key",
+                        cut(
+                                FRONTEND + "write.Inserter",
+                                "placed",
+                                "IdempotencyKey.point",
+                                "anyPoint")),
+                Mutation.of(
+                        "scans-of-batches-begin-again",
+                        cut(
+                                FRONTEND + "catalog.RegionPart",
+                                "successors",
+                                "PartitionHash.isOfBatches",
+                                new False())));
     }
 }

@@ -347,6 +347,11 @@ public final class Substitutes {
         return Optional.empty();
     }
 
+    /// Chooses the region of a batch by the time.
+    public static long anyPoint(Object key, Object inserter) {
+        return Long.reverse((long) call(call(inserter, "deadline"), "nanos"));
+    }
+
     /// Numbers the batches of each region from 0.
     public static Object sameBatch(Object batch, int number, Object inserter) {
         return batch;

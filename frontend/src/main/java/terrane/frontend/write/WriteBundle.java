@@ -1,0 +1,202 @@
+package terrane.frontend.write;
+
+import terrane.core.Address;
+import terrane.core.FormatLevel;
+import terrane.core.MemoryLimiter;
+import terrane.core.TerraneException;
+import terrane.core.rows.RegionBatch;
+import terrane.frontend.catalog.RegionLeader;
+import terrane.frontend.write.Inserter.KeyedBatch;
+import terrane.frontend.write.PartialWriteReport.RegionReport;
+import terrane.wire.message.RegionRequest.Write;
+import terrane.wire.message.RegionRequest.WriteAll;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+
+/// Sends the batches of one request whose regions have the same leader in one message. That is only
+/// their first attempt: each that fails goes on alone, under its key. Used once, by one thread.
+final class WriteBundle {
+    /// Half of the largest message.
+    private static final int BYTES_MAX = 4 << 20;
+
+    private static final int BATCHES_MAX = 256;
+
+    /// The small batches of a request with fewer regions gain more from a [WriteCoalescer].
+    private static final int SMALL_BATCHES_MIN = 8;
+
+    private final RegionBatchSender.Dependencies dependencies;
+    private final Address leader;
+    private final List<Member> members = new ArrayList<>();
+    private long bytes;
+
+    /// @param place of its region in the request
+    private record Member(int place, KeyedBatch keyed, RegionLeader route) {}
+
+    private record Begun(int place, RegionBatch batch, RegionBatchSender sender) {}
+
+    private WriteBundle(RegionBatchSender.Dependencies dependencies, Address leader) {
+        this.dependencies = dependencies;
+        this.leader = leader;
+    }
+
+    /// Finds the regions of a request that can share a message.
+    ///
+    /// @return bundles of at least two regions
+    static List<WriteBundle> of(
+            List<List<KeyedBatch>> regions, RegionBatchSender.Dependencies dependencies) {
+        if (regions.size() < 2
+                || !dependencies.cache().level().isKnownToHave(FormatLevel.BATCHES)) {
+            return List.of();
+        }
+        var all = new ArrayList<WriteBundle>();
+        var open = new HashMap<Address, WriteBundle>();
+        for (int place = 0; place < regions.size(); place++) {
+            var route = route(regions.get(place), regions.size(), dependencies).orElse(null);
+            if (route == null) {
+                continue;
+            }
+            var keyed = regions.get(place).getFirst();
+            var address = route.leader().orElseThrow().address();
+            var bundle = open.get(address);
+            if (bundle == null || !bundle.hasRoomFor(keyed.batch())) {
+                bundle = new WriteBundle(dependencies, address);
+                open.put(address, bundle);
+                all.add(bundle);
+            }
+            bundle.members.add(new Member(place, keyed, route));
+            bundle.bytes += keyed.batch().bytes().length;
+        }
+        all.removeIf(bundle -> bundle.members.size() < 2);
+        return all;
+    }
+
+    /// @return empty unless the region has one batch, for which nothing must be asked or awaited
+    private static Optional<RegionLeader> route(
+            List<KeyedBatch> batches,
+            int regionCount,
+            RegionBatchSender.Dependencies dependencies) {
+        var batch = batches.getFirst().batch();
+        if (batches.size() > 1
+                || batch.isUncut()
+                || batch.rowCount() == 0
+                || (regionCount < SMALL_BATCHES_MIN && WriteCoalescer.isSmall(batch))
+                || dependencies.traffic().apply(batch.region()).end().isEmpty()
+                || dependencies.cache().lostLog(batch.region()).isPresent()) {
+            return Optional.empty();
+        }
+        return dependencies
+                .cache()
+                .leader(batch.region())
+                .filter(known -> known.leader().isPresent() && !known.handingOver());
+    }
+
+    private boolean hasRoomFor(RegionBatch batch) {
+        return members.size() < BATCHES_MAX && bytes + batch.bytes().length <= BYTES_MAX;
+    }
+
+    /// The places of its regions in the request.
+    List<Integer> places() {
+        return members.stream().map(Member::place).toList();
+    }
+
+    /// Blocks until each batch is written or has failed.
+    ///
+    /// @param reports gets those of the regions at their places
+    /// @return false, without having sent anything, if a region has no room for its batch now
+    boolean trySend(RegionReport[] reports, long deadlineNanos) throws InterruptedException {
+        var reservations = new ArrayList<MemoryLimiter.Reservation>();
+        try {
+            if (dependencies.clock().passed(deadlineNanos) || !reserve(reservations)) {
+                return false;
+            }
+            send(reports, deadlineNanos);
+            return true;
+        } finally {
+            reservations.forEach(MemoryLimiter.Reservation::close);
+        }
+    }
+
+    /// Does not wait, because two requests could each hold what the other one waits for.
+    private boolean reserve(List<MemoryLimiter.Reservation> reservations) {
+        try {
+            for (var member : members) {
+                var batch = member.keyed().batch();
+                var traffic = dependencies.traffic().apply(batch.region());
+                reservations.add(traffic.budget.reserve(batch.bytes().length));
+                reservations.add(traffic.sent.reserve(batch.bytes().length));
+            }
+            return true;
+        } catch (TerraneException e) {
+            return false;
+        }
+    }
+
+    private void send(RegionReport[] reports, long deadlineNanos) throws InterruptedException {
+        var sent = new ArrayList<Begun>();
+        var writes = new ArrayList<Write>();
+        var unwritten = new ArrayList<Begun>();
+        for (var member : members) {
+            var batch = member.keyed().batch();
+            var traffic = dependencies.traffic().apply(batch.region());
+            var sender =
+                    new RegionBatchSender(
+                            dependencies, batch, member.keyed().keys(), traffic, deadlineNanos);
+            var write = sender.beginInBundle(member.route());
+            write.ifPresent(writes::add);
+            (write.isPresent() ? sent : unwritten).add(new Begun(member.place(), batch, sender));
+        }
+        if (!writes.isEmpty()) {
+            call(writes, sent, dependencies.clock().until(deadlineNanos));
+        }
+        for (var each : sent) {
+            if (each.sender().isWrittenInBundle()) {
+                reports[each.place()] = finish(each);
+            } else {
+                unwritten.add(each);
+            }
+        }
+        if (!unwritten.isEmpty()) {
+            var _ = Inserter.atOnce(unwritten, each -> reports[each.place()] = finish(each));
+        }
+    }
+
+    private void call(List<Write> writes, List<Begun> sent, Duration left)
+            throws InterruptedException {
+        var atMost =
+                left.compareTo(RegionBatchSender.ATTEMPT_TIMEOUT) < 0
+                        ? left
+                        : RegionBatchSender.ATTEMPT_TIMEOUT;
+        try {
+            var outcomes =
+                    dependencies.rpcClient().call(leader, new WriteAll(writes), atMost).outcomes();
+            for (int i = 0; i < sent.size(); i++) {
+                sent.get(i).sender().endInBundle(outcomes.get(i));
+            }
+        } catch (TerraneException.NotLeader
+                | TerraneException.Unavailable
+                | TerraneException.Rejected e) {
+            // Nothing was written. Each batch gets its own reason from its next attempt.
+        } catch (TerraneException e) {
+            sent.forEach(each -> each.sender().loseInBundle(e));
+        } catch (InterruptedException e) {
+            sent.forEach(each -> each.sender().abandonBundle());
+            throw e;
+        }
+    }
+
+    private static RegionReport finish(Begun begun) throws InterruptedException {
+        var batch = begun.batch();
+        var report = new RegionReport(batch.region(), batch.table(), batch.rowCount());
+        try {
+            report.trying(batch.rowCount());
+            report.written(batch.rowCount(), begun.sender().send());
+        } catch (TerraneException e) {
+            report.failed(e);
+        }
+        return report;
+    }
+}

@@ -1,0 +1,87 @@
+package terrane.wire.message;
+
+import terrane.core.bytes.ByteReader;
+import terrane.core.bytes.ByteWriter;
+import terrane.core.bytes.CoreTypeCodec;
+import terrane.core.wal.IdempotencyKey;
+import terrane.wire.message.RegionRequest.Write;
+import terrane.wire.message.RegionRequest.WriteAll;
+import terrane.wire.message.RegionRequest.WriteOutcome;
+import terrane.wire.message.RegionRequest.Written;
+import terrane.wire.message.RegionRequest.WrittenAll;
+
+import java.util.stream.Stream;
+
+/// Encodes and decodes writes and their replies: tags 40, 50, 245 and 246.
+final class WriteCodec {
+    private WriteCodec() {}
+
+    static Stream<MessageType<?>> all() {
+        return Stream.of(
+                MessageType.request(
+                        40, Write.class, Written.class, WriteCodec::write, in -> write(in)),
+                MessageType.reply(50, Written.class, WriteCodec::written, in -> written(in)),
+                MessageType.request(
+                        245,
+                        WriteAll.class,
+                        WrittenAll.class,
+                        (out, m) -> out.list(m.writes(), WriteCodec::write),
+                        in -> new WriteAll(in.list(WriteCodec::write))),
+                MessageType.reply(
+                        246,
+                        WrittenAll.class,
+                        (out, m) ->
+                                out.list(
+                                        m.outcomes(),
+                                        (to, each) ->
+                                                to.optional(each.written(), WriteCodec::written)
+                                                        .bool(each.isUnknown())),
+                        in ->
+                                new WrittenAll(
+                                        in.list(each ->
+                                                new WriteOutcome(
+                                                        each.optional(WriteCodec::written),
+                                                        each.bool())))));
+    }
+
+    static void write(ByteWriter out, Write m) {
+        CoreTypeCodec.region(out, m.region());
+        CoreTypeCodec.epoch(out, m.epoch());
+        CoreTypeCodec.incarnation(out, m.leader());
+        out.optional(m.key(), WriteCodec::key).optional(m.since(), CoreTypeCodec::offset);
+        out.varint(m.schemaVersion()).bytes(m.batch());
+    }
+
+    static Write write(ByteReader in) {
+        return new Write(
+                CoreTypeCodec.region(in),
+                CoreTypeCodec.epoch(in),
+                CoreTypeCodec.incarnation(in),
+                in.optional(WriteCodec::key),
+                in.optional(CoreTypeCodec::offset),
+                in.varint32(),
+                in.bytes());
+    }
+
+    private static void key(ByteWriter out, IdempotencyKey key) {
+        CoreTypeCodec.incarnation(out, key.writer());
+        out.i64(key.sequence()).varint(key.part());
+    }
+
+    private static IdempotencyKey key(ByteReader in) {
+        return new IdempotencyKey(CoreTypeCodec.incarnation(in), in.i64(), in.varint32());
+    }
+
+    private static void written(ByteWriter out, Written m) {
+        CoreTypeCodec.offset(out, m.offset());
+        CoreTypeCodec.offset(out, m.end());
+        out.optional(m.successor(), CoreTypeCodec::hint);
+    }
+
+    private static Written written(ByteReader in) {
+        return new Written(
+                CoreTypeCodec.offset(in),
+                CoreTypeCodec.offset(in),
+                in.optional(CoreTypeCodec::hint));
+    }
+}
