@@ -30,9 +30,9 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * Outcomes come in order and never twice: `pending` is filled under `sendLock`, in the order of
  * Kafka's own queue, and emptied under `reportLock`. There is one exception: if Kafka refuses a
- * record at once (no metadata, no memory), it runs the callback on the sender's thread. Such a record
- * was not sent. After `send` it is removed from `pending` again, and does not count as a failure.
- * After `enqueue` it does, because the caller has gone on as if it were sent.
+ * record at once (no metadata, no memory), it runs the callback on the sender's thread. Such a
+ * record was not sent. After `send` it is removed from `pending` again, and is no failure.
+ * After `enqueue` it is one, because the caller has gone on as if it were sent.
  *
  * After close() Kafka fails all records in flight, on the same thread, which reports them all.
  */
