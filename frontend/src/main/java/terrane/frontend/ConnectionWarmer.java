@@ -39,7 +39,7 @@ final class ConnectionWarmer implements AutoCloseable {
         try {
             while (true) {
                 connectAll();
-                clock.sleep(CONNECT_INTERVAL);
+                clock.sleepUntilTick(CONNECT_INTERVAL);
             }
         } catch (InterruptedException e) {
             // Only [#close] interrupts this thread, which ends here.

@@ -68,6 +68,10 @@ final class ElectionWait {
         return waiting;
     }
 
+    synchronized boolean isWaiting() {
+        return waiting != null;
+    }
+
     private void electIfLeaderHasEnded() {
         try {
             store.electIfLeaderHasEnded();

@@ -53,6 +53,9 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
 
     /// Raft reports most changes of leadership at once. A leader that has lost its majority without
     /// such a report notices it at most this late. No safety argument depends on it.
+    private static final Duration QUIET_INTERVAL = Duration.ofMillis(500);
+
+    /// For a lease after such a report, and while datanodes wait for an election.
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     /// Phi grows without limit while a datanode is silent; monitoring cannot draw infinity.
@@ -226,6 +229,7 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
         if (request instanceof DatanodeRequest.Register register
                 && leading().isEmpty()
                 && store.read(catalog -> catalog.fit(register.node()))) {
+            leadershipChanges.offer(true);
             var other = electionWait.await();
             if (other.isPresent()) {
                 throw notLeader(other);
@@ -286,9 +290,14 @@ public final class MetasrvServer implements MetasrvStatus, AutoCloseable {
 
     private void followLeadership() {
         try {
+            long quietNanos = clock.nanosAfter(config.leases().duration());
             while (true) {
                 updateLeaderOrLog();
-                clock.poll(leadershipChanges, CHECK_INTERVAL);
+                boolean isQuiet = clock.passed(quietNanos) && !electionWait.isWaiting();
+                var wait = isQuiet ? clock.untilTick(QUIET_INTERVAL) : CHECK_INTERVAL;
+                if (clock.poll(leadershipChanges, wait) != null) {
+                    quietNanos = clock.nanosAfter(config.leases().duration());
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

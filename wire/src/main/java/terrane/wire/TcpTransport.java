@@ -114,7 +114,7 @@ public final class TcpTransport implements Transport {
         var interval = keepaliveTimeout.dividedBy(3);
         try {
             while (true) {
-                clock.sleep(interval.dividedBy(2));
+                clock.sleepUntilTick(interval.dividedBy(2));
                 channels.forEach(channel -> channel.tick(interval, keepaliveTimeout));
             }
         } catch (InterruptedException e) {

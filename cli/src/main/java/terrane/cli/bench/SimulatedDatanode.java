@@ -60,11 +60,12 @@ final class SimulatedDatanode implements AutoCloseable, DatanodeHeartbeat.NodeRe
             Transport transport,
             List<Address> metasrvs,
             LeaseTerms terms,
-            Clock clock) {
+            Clock host) {
         this.node = node;
         this.regions = List.copyOf(regions);
         this.neverFlushed = neverFlushed;
-        this.clock = clock;
+        // A prime, so that the heartbeats of all spread over their interval.
+        this.clock = new OtherMachineClock(host, Duration.ofMillis(193 * node.peer().value()));
         leases = new LeaseTable(clock);
         regions.forEach(region -> leases.request(region, LargeCatalog.EPOCH));
         regions.forEach(region -> flushed.add(flushed(region, WalOffset.ZERO)));

@@ -13,7 +13,6 @@ import terrane.core.access.Authenticator;
 import terrane.core.access.Protection;
 import terrane.core.formation.FolderState;
 import terrane.core.recovery.CopyMode;
-import terrane.core.time.Clock;
 import terrane.engine.recovery.RecoveryStore;
 import terrane.engine.storage.ObjectStore;
 import terrane.metasrv.MetasrvServer;
@@ -115,7 +114,7 @@ public final class MetasrvRole implements ServerRole {
                 MetasrvServer.start(
                         config,
                         new MetasrvServer.Dependencies(
-                                opener(settings, clock),
+                                opener(shared),
                                 shared.transport(),
                                 guard,
                                 topics,
@@ -172,11 +171,16 @@ public final class MetasrvRole implements ServerRole {
         };
     }
 
-    private static CatalogStore.Opener opener(Settings settings, Clock clock) {
-        var tls = settings.clusterTls(clock);
-        return settings.flag(SettingKey.METASRV_JOIN)
-                ? (config, time, changed) -> RaftCatalogStore.join(config, tls, time, changed)
-                : (config, time, changed) -> RaftCatalogStore.start(config, tls, time, changed);
+    private static CatalogStore.Opener opener(SharedResources shared) {
+        var tls = shared.settings().clusterTls(shared.clock());
+        boolean joins = shared.settings().flag(SettingKey.METASRV_JOIN);
+        return (config, time, changed) -> {
+            var store =
+                    joins
+                            ? RaftCatalogStore.join(config, tls, time, changed)
+                            : RaftCatalogStore.start(config, tls, time, changed);
+            return store.among(shared.metasrvs());
+        };
     }
 
     private static Member self(Settings settings) {

@@ -15,6 +15,7 @@ import terrane.engine.storage.StorageConfig;
 import terrane.engine.wal.KafkaWal;
 import terrane.engine.wal.KafkaWalConfig;
 import terrane.engine.wal.Wal;
+import terrane.metasrv.raft.LocalMembers;
 import terrane.wire.LocalTransport;
 import terrane.wire.TcpTransport;
 import terrane.wire.Transport;
@@ -31,6 +32,7 @@ public record SharedResources(
         Randomness randomness,
         Transport transport,
         JvmWarmUp warmUp,
+        LocalMembers metasrvs,
         UnaryOperator<ObjectStore> storeWrapper)
         implements AutoCloseable {
     public static SharedResources open(Settings settings) {
@@ -39,16 +41,19 @@ public record SharedResources(
                 new LocalTransport(new TcpTransport(clock, settings.clusterTls(clock)), clock);
         var randomness = Randomness.system();
         var warmUp = new JvmWarmUp(HostPlatform.system(clock), clock, randomness);
-        return new SharedResources(settings, clock, randomness, transport, warmUp, store -> store);
+        return new SharedResources(
+                settings, clock, randomness, transport, warmUp, new LocalMembers(), store -> store);
     }
 
     /// Returns the same resources for a role with other settings.
     public SharedResources with(Settings other) {
-        return new SharedResources(other, clock, randomness, transport, warmUp, storeWrapper);
+        return new SharedResources(
+                other, clock, randomness, transport, warmUp, metasrvs, storeWrapper);
     }
 
     public SharedResources withStoreWrapper(UnaryOperator<ObjectStore> wrapper) {
-        return new SharedResources(settings, clock, randomness, transport, warmUp, wrapper);
+        return new SharedResources(
+                settings, clock, randomness, transport, warmUp, metasrvs, wrapper);
     }
 
     /// Opens the log that `kafka.*` names.

@@ -81,7 +81,7 @@ final class StorageGuard implements StorageProbe {
                 marked = facts.map(Facts::level);
                 owned.countDown();
             }
-            clock.sleep(marked.isPresent() ? RETRY_DELAY : CHECK_INTERVAL);
+            clock.sleepUntilTick(marked.isPresent() ? RETRY_DELAY : CHECK_INTERVAL);
         }
     }
 

@@ -44,6 +44,17 @@ public interface Clock {
         return Duration.ofNanos(Math.max(0, deadlineNanos - nanos()));
     }
 
+    /// The time until [#nanos] is the next multiple of `interval`. Loops that wait for it wake the
+    /// processor together, also those of several processes on one machine. Each wake-up costs more
+    /// than the checks of an idle node do.
+    default Duration untilTick(Duration interval) {
+        return interval.minusNanos(Math.floorMod(nanos(), interval.toNanos()));
+    }
+
+    default void sleepUntilTick(Duration interval) throws InterruptedException {
+        sleep(untilTick(interval));
+    }
+
     default boolean passed(long deadlineNanos) {
         return nanos() - deadlineNanos >= 0;
     }

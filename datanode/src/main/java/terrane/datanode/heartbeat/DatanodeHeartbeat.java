@@ -124,7 +124,7 @@ public final class DatanodeHeartbeat implements AutoCloseable {
             lastLogged = null;
             retryDelay = RETRY_DELAY;
             var left = clock.until(latest);
-            var interval = terms.heartbeatInterval();
+            var interval = clock.untilTick(terms.heartbeatInterval());
             clock.poll(nudges, left.compareTo(interval) < 0 ? left : interval);
         } catch (TerraneException.Rejected e) {
             session.disconnect();

@@ -204,7 +204,7 @@ public final class CompactionScheduler implements AutoCloseable {
     private void run() {
         try {
             while (!isClosed) {
-                clock.sleep(CHECK_INTERVAL);
+                clock.sleepUntilTick(CHECK_INTERVAL);
                 compactDue();
             }
         } catch (InterruptedException e) {

@@ -64,7 +64,7 @@ public final class DeadlineFlusher implements AutoCloseable {
     private void run() {
         try {
             while (!isClosed) {
-                clock.sleep(CHECK_INTERVAL);
+                clock.sleepUntilTick(CHECK_INTERVAL);
                 flushDue();
             }
         } catch (InterruptedException e) {

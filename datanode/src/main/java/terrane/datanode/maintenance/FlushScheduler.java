@@ -123,10 +123,9 @@ public final class FlushScheduler implements AutoCloseable {
         try {
             while (!isClosed) {
                 boolean isDone = flushDue();
-                clock.sleep(isDone ? PAUSE : CHECK_INTERVAL);
-                if (isDone) {
-                    var _ = writeBuffers.awaitShortage(clock, CHECK_INTERVAL);
-                }
+                long earliestNanos = clock.nanosAfter(isDone ? PAUSE : CHECK_INTERVAL);
+                var _ = writeBuffers.awaitShortage(clock, clock.untilTick(CHECK_INTERVAL));
+                clock.sleep(clock.until(earliestNanos));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -156,7 +156,7 @@ public final class FollowerManager implements AutoCloseable {
     private void run() {
         try {
             while (!isClosed) {
-                clock.poll(signal, CHECK_INTERVAL);
+                clock.poll(signal, clock.untilTick(CHECK_INTERVAL));
                 runOnce();
             }
         } catch (InterruptedException e) {

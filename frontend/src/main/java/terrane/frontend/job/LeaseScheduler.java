@@ -27,7 +27,7 @@ public final class LeaseScheduler {
     public void run() {
         try {
             while (true) {
-                clock.sleep(CHECK_INTERVAL);
+                clock.sleepUntilTick(CHECK_INTERVAL);
                 startDue();
             }
         } catch (InterruptedException e) {

@@ -16,12 +16,12 @@ import java.util.TreeMap;
 ///
 /// It does not blame datanodes for the time in which this metasrv could not receive heartbeats,
 /// because the process was stopped or the machine slept. Every call shows that the process runs,
-/// and [RegionSupervisor] calls [#tick] every 100 ms; a longer gap between two calls is such a
-/// time.
+/// and [RegionSupervisor] calls [#tick] every 250 ms at least; a much longer gap between two calls
+/// is such a time.
 ///
 /// Thread-safe. Each leadership has a detector of its own.
 public final class FailureDetector {
-    /// Five ticks: longer than a thread may have to wait for a processor, shorter than any lease.
+    /// Two ticks: longer than a thread may have to wait for a processor, shorter than any lease.
     private static final Duration PAUSE_MIN = Duration.ofMillis(500);
 
     private final PhiAccrualFailureDetector.Parameters parameters;

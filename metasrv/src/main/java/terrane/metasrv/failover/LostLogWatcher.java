@@ -86,8 +86,10 @@ public final class LostLogWatcher {
 
     private void check() throws InterruptedException {
         var nowMissing = new TreeSet<WalPartition>();
-        for (var partition : store.read(LostLogWatcher::partitions)) {
-            var id = topics.topicId(partition.topic());
+        var partitions = store.read(LostLogWatcher::partitions);
+        var ids = topics.topicIds(partitions.stream().map(WalPartition::topic).distinct().toList());
+        for (var partition : partitions) {
+            var id = Optional.ofNullable(ids.get(partition.topic()));
             if (id.isEmpty()) {
                 nowMissing.add(partition);
             }

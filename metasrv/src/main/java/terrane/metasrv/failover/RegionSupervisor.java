@@ -43,9 +43,9 @@ import java.util.concurrent.Future;
 ///
 /// 1. [FailureDetector] suspects it after a while.
 /// 2. Once all its leases have expired too, [NodeHealth] counts it as lost.
-/// 3. The next check of this class, at most 100 ms later, submits a migration for each region that
-///    the datanode led. It chooses a datanode that follows the region, or else spreads the regions
-///    evenly ([ClaimantAllocator]).
+/// 3. The next check of this class, which is due at that moment, submits a migration for each
+///    region that the datanode led. It chooses a datanode that follows the region, or else spreads
+///    the regions evenly ([ClaimantAllocator]).
 /// 4. `MigrationProcedure` makes the chosen datanode the leader.
 ///
 /// Safety does not depend on this class: the migration waits until no lease of the old leader can
@@ -63,6 +63,9 @@ public final class RegionSupervisor implements DatanodeListener {
     private static final int BATCH_MAX = 64;
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+    /// While every region has a leader whose leases last.
+    private static final Duration QUIET_INTERVAL = Duration.ofMillis(250);
 
     /// With more, checks take a noticeable part of a processor, so there is a pause after each.
     private static final int MANY_NODES = 200;
@@ -162,17 +165,18 @@ public final class RegionSupervisor implements DatanodeListener {
     }
 
     /// If the leases of a silent leader expire before the next regular check, the next check is at
-    /// that moment: the failover starts up to 100 ms earlier.
+    /// that moment.
     private Duration untilNextCheck() {
         if (leaders.size() > MANY_NODES) {
             return CHECK_INTERVAL;
         }
-        return leaders.stream()
-                .map(nodeHealth::untilLeasesExpire)
-                .filter(Duration::isPositive)
-                .filter(until -> until.compareTo(CHECK_INTERVAL) < 0)
-                .min(Duration::compareTo)
-                .orElse(CHECK_INTERVAL);
+        var next = seen.isPresent() ? clock.untilTick(QUIET_INTERVAL) : CHECK_INTERVAL;
+        for (var leader : leaders) {
+            var left = nodeHealth.untilLeasesExpire(leader);
+            var due = left.isPositive() ? left : CHECK_INTERVAL;
+            next = due.compareTo(next) < 0 ? due : next;
+        }
+        return next;
     }
 
     /// A region whose leader is lost, and for which no procedure runs.

@@ -109,7 +109,7 @@ public final class RegionStats {
     /// @throws terrane.core.TerraneException if a commit fails; call this method again to continue
     public void run() throws InterruptedException {
         while (true) {
-            clock.sleep(COMMIT_INTERVAL);
+            clock.sleepUntilTick(COMMIT_INTERVAL);
             commit();
         }
     }

@@ -72,7 +72,7 @@ public final class LiveFeed implements AutoCloseable {
         try {
             boolean hasLed = false;
             while (true) {
-                clock.sleep(ClusterMetrics.READ_INTERVAL);
+                clock.sleepUntilTick(ClusterMetrics.READ_INTERVAL);
                 try {
                     hasLed = readOnce(hasLed);
                 } catch (RuntimeException e) {

@@ -121,7 +121,7 @@ public final class BalanceDriver {
         var nodes = knownNodes();
         long due = clock.nanosAfter(ROUND_INTERVAL);
         while (true) {
-            clock.sleep(CHECK_INTERVAL);
+            clock.sleepUntilTick(CHECK_INTERVAL);
             var nodesNow = reportingNodes();
             if (clock.passed(due) || !nodes.containsAll(nodesNow)) {
                 runRound();

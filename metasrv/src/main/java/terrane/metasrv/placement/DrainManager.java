@@ -245,7 +245,7 @@ public final class DrainManager implements DrainService {
                     goneSinceNanos.remove(record.node());
                 }
             }
-            clock.sleep(CHECK_INTERVAL);
+            clock.sleepUntilTick(CHECK_INTERVAL);
         }
     }
 

@@ -77,7 +77,7 @@ public final class FollowerAllocator {
     public void run() throws InterruptedException {
         while (true) {
             checkOnce();
-            clock.sleep(CHECK_INTERVAL);
+            clock.sleepUntilTick(CHECK_INTERVAL);
         }
     }
 

@@ -173,7 +173,7 @@ public final class MaintenanceManager {
             if (isDue) {
                 saveAt = clock.nanosAfter(SAVE_INTERVAL);
             }
-            clock.sleep(CHECK_INTERVAL);
+            clock.sleepUntilTick(CHECK_INTERVAL);
         }
     }
 

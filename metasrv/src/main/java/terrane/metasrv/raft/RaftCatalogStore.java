@@ -71,12 +71,15 @@ public final class RaftCatalogStore implements CatalogStore {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final GroupCommit groupCommit;
+    private final Address bind;
+    private volatile LocalMembers localMembers = new LocalMembers();
 
     private RaftCatalogStore(
-            RaftServer server, CatalogStateMachine stateMachine, Path folder, Clock clock) {
+            RaftServer server, CatalogStateMachine stateMachine, Config config, Clock clock) {
         this.server = server;
         this.stateMachine = stateMachine;
-        this.folder = folder;
+        this.folder = config.directory();
+        this.bind = config.bind();
         this.clock = clock;
         this.groupCommit = new GroupCommit(this::append, clock, COMMIT_TIMEOUT);
     }
@@ -157,7 +160,7 @@ public final class RaftCatalogStore implements CatalogStore {
                             .setOption(RaftStorage.StartupOption.RECOVER)
                             .build();
             start(server, config.directory());
-            return new RaftCatalogStore(server, stateMachine, config.directory(), clock);
+            return new RaftCatalogStore(server, stateMachine, config, clock);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start Raft: bind=" + config.bind(), e);
         }
@@ -187,6 +190,33 @@ public final class RaftCatalogStore implements CatalogStore {
                             + " by one with an empty folder and another id:"
                             + " metasrv.folder=%s cause=%s".formatted(folder, e.getCause()),
                     e);
+        }
+    }
+
+    /// Makes this member known to the others of its process, until it is closed.
+    public RaftCatalogStore among(LocalMembers members) {
+        localMembers = members;
+        members.add(bind, division()::getCurrentTerm);
+        return this;
+    }
+
+    /// A lone member writes an entry, too: that is how it notices a failed disk.
+    @Override
+    public void quorumRound() throws InterruptedException {
+        long term = leadingTerm().orElseThrow(this::notLeader);
+        var voters = voters();
+        if (voters.size() < 2 || !localMembers.areInTerm(voters, term)) {
+            CatalogStore.super.quorumRound();
+        }
+    }
+
+    /// During a change of members, the old and the new ones.
+    private List<Address> voters() {
+        try {
+            var all = server.getDivision(GROUP).getRaftConf().getAllPeers();
+            return all.stream().map(peer -> Address.parse("peer", peer.getAddress())).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException("the Raft server has no group", e);
         }
     }
 
@@ -399,6 +429,7 @@ public final class RaftCatalogStore implements CatalogStore {
 
     @Override
     public void close() {
+        localMembers.remove(bind);
         groupCommit.close();
         try {
             server.close();

@@ -18,6 +18,7 @@ import terrane.core.wal.WalErrors;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,6 +127,13 @@ public final class KafkaWalTopics implements WalTopics {
     public Optional<String> topicId(String topic) throws InterruptedException {
         return Optional.ofNullable(admin.describe(List.of(topic)).get(topic))
                 .map(description -> description.topicId().toString());
+    }
+
+    @Override
+    public Map<String, String> topicIds(List<String> topics) throws InterruptedException {
+        var ids = new HashMap<String, String>();
+        admin.describe(topics).forEach((name, topic) -> ids.put(name, topic.topicId().toString()));
+        return ids;
     }
 
     private void take(ClusterId cluster, String topic, int replicas) throws InterruptedException {

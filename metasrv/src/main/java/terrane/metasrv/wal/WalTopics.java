@@ -6,7 +6,9 @@ import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -37,6 +39,15 @@ public interface WalTopics extends AutoCloseable {
     ///
     /// @throws terrane.core.TerraneException.Unavailable if the log does not reply, or denies it
     Optional<String> topicId(String topic) throws InterruptedException;
+
+    /// As [#topicId] for each; leaves out the topics that do not exist.
+    default Map<String, String> topicIds(List<String> topics) throws InterruptedException {
+        var ids = new HashMap<String, String>();
+        for (var topic : topics) {
+            topicId(topic).ifPresent(id -> ids.put(topic, id));
+        }
+        return ids;
+    }
 
     /// Checks that the log replies, and that the cluster's topics still exist and are fit. Changes
     /// nothing. The default is for a log that cannot lose topics.

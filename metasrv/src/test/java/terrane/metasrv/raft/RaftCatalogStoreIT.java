@@ -119,6 +119,28 @@ class RaftCatalogStoreIT {
     }
 
     @Test
+    void membersOfOneProcessNeedNoEntryForAQuorumRoundWhileAllAreInTheTerm() throws Exception {
+        try (var cluster = new RaftCluster(3, directory)) {
+            var local = new LocalMembers();
+            cluster.all().forEach(store -> store.among(local));
+            var leader = cluster.leader();
+            var all = cluster.members().stream().map(member -> member.raft()).toList();
+            long term = leader.leadingTerm().orElseThrow();
+            await().until(() -> local.areInTerm(all, term));
+            assertThat(local.areInTerm(all, term - 1)).isFalse();
+            leader.quorumRound();
+
+            var alone = cluster.leadingMember();
+            cluster.members().stream()
+                    .filter(member -> !member.equals(alone))
+                    .forEach(cluster::stop);
+            assertThatThrownBy(leader::quorumRound)
+                    .isInstanceOfAny(
+                            TerraneException.Uncertain.class, TerraneException.NotLeader.class);
+        }
+    }
+
+    @Test
     void quorumRoundFailsWithoutAMajority() throws Exception {
         try (var cluster = new RaftCluster(3, directory)) {
             var leader = cluster.leader();

@@ -36,7 +36,7 @@ public record RefusedRowsExchange(
         try {
             long seen = 0;
             while (true) {
-                clock.sleep(REPORT_INTERVAL);
+                clock.sleepUntilTick(REPORT_INTERVAL);
                 seen = report(seen);
             }
         } catch (InterruptedException e) {
