@@ -43,6 +43,7 @@ public final class RegionAggregation {
     private final boolean isCount;
 
     private final MergedRowCounter counter;
+    private final SourceSeparation separation;
 
     /// Rows that nobody has counted yet.
     private final List<SeriesSlice> uncounted = new ArrayList<>();
@@ -80,6 +81,7 @@ public final class RegionAggregation {
         this.states = new GroupStates(request, times, isDouble);
         this.tasks = new AggregationTasks(states, isCancelled);
         this.isCount = isCount(request, schema);
+        this.separation = new SourceSeparation(schema, files.pages(), wanted.selector());
         this.counter = new MergedRowCounter(schema, files);
     }
 
@@ -96,7 +98,8 @@ public final class RegionAggregation {
     /// A data file.
     ///
     /// @param name by which its index is remembered
-    public record LocalFile(String name, Path path) {}
+    /// @param times of all its rows
+    public record LocalFile(String name, Path path, TimeRange times) {}
 
     private DataFileIndex index(LocalFile dataFile) throws IOException {
         return wanted.selector().index(dataFile.name(), dataFile.path());
@@ -105,7 +108,7 @@ public final class RegionAggregation {
     /// Whether the aggregated columns stand in the file as they are now. A column may have come
     /// later, with a value for older rows, or may have changed its type.
     public boolean canRead(LocalFile dataFile) throws IOException {
-        var footer = index(dataFile).footer();
+        var footer = files.footer(dataFile.name(), dataFile.path());
         for (var aggregate : request.aggregates()) {
             var column = schema.column(aggregate.columnId()).orElseThrow();
             if (!DataFileRows.hasAsItIs(footer, column)) {
@@ -120,8 +123,7 @@ public final class RegionAggregation {
     /// @param memtables none has two versions of a row itself; the older first
     public boolean isSeparate(List<LocalFile> dataFiles, List<MemtableSnapshot> memtables)
             throws IOException {
-        return new SourceSeparation(schema, files.pages())
-                .holds(dataFiles, memtables, wanted.selector());
+        return separation.holds(dataFiles, memtables);
     }
 
     private SeriesGroups groups(SeriesTable.View series) {
@@ -130,10 +132,8 @@ public final class RegionAggregation {
     }
 
     /// Adds rows of a data file. No other part may have versions of them.
-    ///
-    /// @param fileTimes those of all its rows
-    public void addFile(LocalFile dataFile, TimeRange times, TimeRange fileTimes, long rowCount)
-            throws IOException {
+    public void addFile(LocalFile dataFile, TimeRange times, long rowCount) throws IOException {
+        var fileTimes = dataFile.times();
         if (addAll(times, fileTimes, rowCount)) {
             return;
         }
@@ -257,6 +257,7 @@ public final class RegionAggregation {
     /// @param threads may run what it is given late or never
     /// @return the groups in parts of about a megabyte
     public List<AggregateGroups> result(Executor threads) throws IOException, InterruptedException {
+        separation.end();
         for (var slice : uncounted) {
             var count = counter.count(slice, isCancelled);
             addCount(count.times(), count.rows());

@@ -15,38 +15,31 @@ import java.util.Arrays;
 final class SeriesSpans implements ScanCache.Entry {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
-    /// Hashes with their times; 0 at a free place. At most half full.
-    private final long[] hashes;
+    private static final int FIRST = 1;
+    private static final int LAST = 2;
+    private static final int WIDTH = 3;
 
-    private final long[] first;
-    private final long[] last;
+    /// Each hash with its two times; 0 at a free place. At most two thirds full.
+    private final long[] table;
 
-    /// @param first by series
-    /// @param last before `first` if the source has no row of a series
-    SeriesSpans(SeriesTable.View series, long[] first, long[] last) {
-        int places = Integer.highestOneBit(Math.max(1, series.count())) * 4;
-        this.hashes = new long[places];
-        this.first = new long[places];
-        this.last = new long[places];
-        for (int number = 0; number < series.count(); number++) {
-            if (first[number] <= last[number]) {
-                add(hash(series, number), first[number], last[number]);
-            }
-        }
+    /// Has no spans until they are added.
+    SeriesSpans(int seriesCount) {
+        this.table = new long[Math.multiplyExact(WIDTH, seriesCount + seriesCount / 2 + 1)];
     }
 
-    private void add(long hash, long from, long to) {
+    /// Only before others see this object, and once for each series at most.
+    void add(long hash, long from, long to) {
         int place = place(hash);
-        boolean isNew = hashes[place] == 0;
-        hashes[place] = hash;
-        first[place] = isNew ? from : Math.min(first[place], from);
-        last[place] = isNew ? to : Math.max(last[place], to);
+        boolean isNew = table[place] == 0;
+        table[place] = hash;
+        table[place + FIRST] = isNew ? from : Math.min(table[place + FIRST], from);
+        table[place + LAST] = isNew ? to : Math.max(table[place + LAST], to);
     }
 
     private int place(long hash) {
-        int place = (int) (hash >>> 32) & (hashes.length - 1);
-        while (hashes[place] != 0 && hashes[place] != hash) {
-            place = (place + 1) & (hashes.length - 1);
+        int place = WIDTH * (int) (((hash >>> 32) * (table.length / WIDTH)) >>> 32);
+        while (table[place] != 0 && table[place] != hash) {
+            place = place + WIDTH == table.length ? 0 : place + WIDTH;
         }
         return place;
     }
@@ -54,13 +47,14 @@ final class SeriesSpans implements ScanCache.Entry {
     /// Whether no row of a series can be of one of these times.
     boolean isOutside(long hash, long from, long to) {
         int place = place(hash);
-        return hashes[place] == 0 || to < first[place] || from > last[place];
+        return table[place] == 0 || to < table[place + FIRST] || from > table[place + LAST];
     }
 
     /// Whether the sources share no row.
     boolean isSeparateFrom(SeriesSpans other) {
-        for (int place = 0; place < hashes.length; place++) {
-            if (hashes[place] != 0 && !other.isOutside(hashes[place], first[place], last[place])) {
+        for (int place = 0; place < table.length; place += WIDTH) {
+            if (table[place] != 0
+                    && !other.isOutside(table[place], table[place + FIRST], table[place + LAST])) {
                 return false;
             }
         }
@@ -74,16 +68,35 @@ final class SeriesSpans implements ScanCache.Entry {
         for (var tag : series.tags()) {
             int code = tag.codes()[number];
             if (code > 0 && tag.type().equals(ColumnType.STRING)) {
-                long value = Arrays.hashCode(tag.values()[code - 1]);
-                long own = (value * 31 + tag.columnId()) * MULTIPLIER;
-                hash += (own ^ (own >>> 32)) * MULTIPLIER;
+                hash += hash(tag, code);
             }
         }
         return hash == 0 ? 1 : hash;
     }
 
+    /// The same for all series. Looks at each distinct value once.
+    static long[] hashes(SeriesTable.View series) {
+        long[] hashes = new long[series.count()];
+        Arrays.fill(hashes, 1);
+        for (var tag : series.tags()) {
+            if (tag.type().equals(ColumnType.STRING)) {
+                long[] ofCode = new long[tag.valueCount() + 1];
+                Arrays.setAll(ofCode, code -> code == 0 ? 0 : hash(tag, code));
+                Arrays.setAll(hashes, number -> hashes[number] + ofCode[tag.codes()[number]]);
+            }
+        }
+        Arrays.setAll(hashes, number -> hashes[number] == 0 ? 1 : hashes[number]);
+        return hashes;
+    }
+
+    private static long hash(SeriesTable.TagView tag, int code) {
+        long value = Arrays.hashCode(tag.values()[code - 1]);
+        long own = (value * 31 + tag.columnId()) * MULTIPLIER;
+        return (own ^ (own >>> 32)) * MULTIPLIER;
+    }
+
     @Override
     public long sizeBytes() {
-        return 24L * hashes.length;
+        return 8L * table.length;
     }
 }

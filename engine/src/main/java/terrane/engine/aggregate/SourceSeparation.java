@@ -1,23 +1,37 @@
 package terrane.engine.aggregate;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableSchema;
 import terrane.engine.aggregate.RegionAggregation.LocalFile;
 import terrane.engine.memtable.MemtableSnapshot;
-import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 import terrane.engine.series.DataFileRows;
 import terrane.engine.series.ScanCache;
 import terrane.engine.series.SeriesSelector;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// Finds out whether two sources share rows, from the first and the last time of each series.
 /// Remembers the answer, because it takes a millisecond or more and most queries need it.
+///
+/// Not thread-safe.
 public final class SourceSeparation {
     private final TableSchema schema;
     private final ScanCache cache;
+    private final SeriesSelector selector;
+
+    /// Those of this query: the spans of millions of series push them out of the cache.
+    private final Map<ScanCache.Key, Answer> answers = new HashMap<>();
+
+    /// By the name of a file, the two that were used last, whatever the cache has room for.
+    private final LinkedHashMap<String, SeriesSpans> recent = new LinkedHashMap<>(4, 0.75f, true);
 
     /// @param seriesCount how many series of the later source were compared: a memtable gets more
     private record Answer(boolean isSeparate, int seriesCount) implements ScanCache.Entry {
@@ -27,30 +41,34 @@ public final class SourceSeparation {
         }
     }
 
-    public SourceSeparation(TableSchema schema, ScanCache cache) {
+    public SourceSeparation(TableSchema schema, ScanCache cache, SeriesSelector selector) {
         this.schema = schema;
         this.cache = cache;
+        this.selector = selector;
     }
 
-    /// Whether no row has versions in two of these files and memtables.
+    /// Whether no row has versions in two of these files and memtables. It holds the tags of one
+    /// file at a time, and reads none for an answer that is known.
     ///
     /// @param memtables none has two versions of a row itself; the older first
-    public boolean holds(
-            List<LocalFile> dataFiles, List<MemtableSnapshot> memtables, SeriesSelector selector)
+    public boolean holds(List<LocalFile> dataFiles, List<MemtableSnapshot> memtables)
             throws IOException {
-        for (int i = 0; i < dataFiles.size(); i++) {
-            var file = dataFiles.get(i);
-            var index = selector.index(file.name(), file.path());
-            if (index.series().isSelection()) {
+        var byTime =
+                dataFiles.stream()
+                        .sorted(Comparator.comparingLong(file -> file.times().from()))
+                        .toList();
+        for (int i = 0; i < byTime.size(); i++) {
+            var file = byTime.get(i);
+            if (selector.selects(file.name(), file.path())) {
                 return false; // to merge its few series takes less than to compare all
             }
-            for (var other : dataFiles.subList(0, i)) {
-                if (!holds(other, selector.index(other.name(), other.path()), file, index)) {
+            for (var other : byTime.subList(0, i).reversed()) {
+                if (overlap(other.times(), file.times()) && !holds(other, file)) {
                     return false;
                 }
             }
             for (var memtable : memtables) {
-                if (!holds(file, index, memtable)) {
+                if (overlap(file.times(), memtable.times()) && !holds(file, memtable)) {
                     return false;
                 }
             }
@@ -65,24 +83,31 @@ public final class SourceSeparation {
         return true;
     }
 
-    boolean holds(LocalFile one, DataFileIndex index, LocalFile other, DataFileIndex otherIndex)
-            throws IOException {
+    /// Gives back the memory of the spans, when a query has asked its last question.
+    public void end() {
+        recent.clear();
+    }
+
+    private static boolean overlap(TimeRange one, TimeRange other) {
+        return one.from() <= other.to() && other.from() <= one.to();
+    }
+
+    private boolean holds(LocalFile one, LocalFile other) throws IOException {
         var key = new ScanCache.Key(one.name(), other.name(), 0);
-        if (cache.find(key) instanceof Answer known) {
+        if (answer(key) instanceof Answer known) {
             return known.isSeparate;
         }
-        boolean isSeparate = spans(one, index).isSeparateFrom(spans(other, otherIndex));
-        cache.put(key, new Answer(isSeparate, 0));
+        boolean isSeparate = spans(one).isSeparateFrom(spans(other));
+        remember(key, new Answer(isSeparate, 0));
         return isSeparate;
     }
 
     /// @param memtable whose rows came after the file, without two versions of a row
-    boolean holds(LocalFile file, DataFileIndex index, MemtableSnapshot memtable)
-            throws IOException {
+    private boolean holds(LocalFile file, MemtableSnapshot memtable) throws IOException {
         var key = new ScanCache.Key(memtable.identity(), file.name(), 0);
         int compared = compared(key);
         if (compared < memtable.series().count()) {
-            compared = compare(key, spans(file, index), memtable, compared);
+            compared = compare(key, spans(file), memtable, compared);
         }
         return compared >= 0;
     }
@@ -98,10 +123,20 @@ public final class SourceSeparation {
         return compared >= 0;
     }
 
+    private ScanCache.@Nullable Entry answer(ScanCache.Key key) {
+        var own = answers.get(key);
+        return own == null ? cache.find(key) : own;
+    }
+
+    private void remember(ScanCache.Key key, Answer answer) {
+        answers.put(key, answer);
+        cache.put(key, answer);
+    }
+
     /// @return how many series of a memtable are known to be separate; a negative number if one is
     ///   not
     private int compared(ScanCache.Key key) {
-        if (cache.find(key) instanceof Answer known) {
+        if (answer(key) instanceof Answer known) {
             return known.isSeparate ? known.seriesCount : -1;
         }
         return 0;
@@ -120,29 +155,42 @@ public final class SourceSeparation {
             long hash = SeriesSpans.hash(memtable.series(), series);
             isSeparate = earlier.isOutside(hash, memtable.firstTime(series), Long.MAX_VALUE);
         }
-        cache.put(key, new Answer(isSeparate, count));
+        remember(key, new Answer(isSeparate, count));
         return isSeparate ? count : -1;
     }
 
-    private SeriesSpans spans(LocalFile file, DataFileIndex index) throws IOException {
+    private SeriesSpans spans(LocalFile file) throws IOException {
+        var spans = recent.get(file.name());
+        if (spans == null) {
+            if (recent.size() == 2) {
+                recent.pollFirstEntry();
+            }
+            spans = findOrRead(file);
+            recent.put(file.name(), spans);
+        }
+        return spans;
+    }
+
+    private SeriesSpans findOrRead(LocalFile file) throws IOException {
         var key = new ScanCache.Key(file.name(), "spans", 0);
         if (cache.find(key) instanceof SeriesSpans known) {
             return known;
         }
+        var index = selector.index(file.name(), file.path());
         int count = index.series().count();
-        long[] first = new long[count];
-        long[] last = new long[count];
+        long[] hashes = SeriesSpans.hashes(index.series());
+        var spans = new SeriesSpans(count);
         int timeId = schema.timeIndex().id();
         try (var rows = new DataFileRows(file.name(), file.path(), index, timeId, cache)) {
             for (int series = 0; series < count; series++) {
                 int row = rows.firstRow(series);
                 int end = rows.endRow(series) - 1;
-                first[series] = rows.times(row).time(row);
-                last[series] = rows.times(end).time(end);
+                long first = rows.times(row).time(row);
+                long last = rows.times(end).time(end);
+                spans.add(hashes[series], first, last);
             }
         }
-        var spans = new SeriesSpans(index.series(), first, last);
-        cache.put(key, spans);
+        cache.putUnlessHuge(key, spans);
         return spans;
     }
 
@@ -161,6 +209,12 @@ public final class SourceSeparation {
                         last[series[row]] = Math.max(last[series[row]], times[row]);
                     }
                 });
-        return new SeriesSpans(memtable.series(), first, last);
+        var spans = new SeriesSpans(count);
+        for (int series = 0; series < count; series++) {
+            if (first[series] <= last[series]) {
+                spans.add(SeriesSpans.hash(memtable.series(), series), first[series], last[series]);
+            }
+        }
+        return spans;
     }
 }

@@ -107,6 +107,17 @@ public final class SeriesTable {
             return new View(count, tags, null);
         }
 
+        /// About what the tags take in memory. Looks at every value.
+        public long tagBytes() {
+            long bytes = 4L * count * tags.size();
+            for (var tag : tags) {
+                for (int i = 0; i < tag.valueCount(); i++) {
+                    bytes += 24 + tag.values()[i].length;
+                }
+            }
+            return bytes;
+        }
+
         public boolean isSelection() {
             return postings == null;
         }

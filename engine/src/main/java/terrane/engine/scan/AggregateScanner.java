@@ -436,8 +436,7 @@ public final class AggregateScanner implements AutoCloseable {
             RegionAggregation aggregation, RegionEngine.RegionSources region) {
         return (source, times) -> {
             if (source instanceof SourceFile file) {
-                var all = new TimeRange(file.file().minTime(), file.file().maxTime());
-                aggregation.addFile(local(file), times, all, file.file().rowCount());
+                aggregation.addFile(local(file), times, file.file().rowCount());
             } else {
                 aggregation.addMemtable(region.memtables().get((int) source), times);
             }
@@ -455,7 +454,8 @@ public final class AggregateScanner implements AutoCloseable {
     }
 
     static RegionAggregation.LocalFile local(SourceFile file) {
-        return new RegionAggregation.LocalFile(file.file().name(), file.path());
+        return new RegionAggregation.LocalFile(
+                file.file().name(), file.path(), file.file().times());
     }
 
     /// Whether each row has one version.

@@ -15,6 +15,7 @@ import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
+import terrane.engine.series.DataFileIndexCache;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 import terrane.engine.series.DataFileRows;
 import terrane.engine.series.FileCaches;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Answers one [PieceRequest]: divides the region into tasks, which several threads take one by
@@ -47,6 +49,7 @@ final class PieceScan {
     private final List<Column> columns;
     private final SeriesRequest series;
     private final WantedSeries wanted;
+    private final SourceSeparation separation;
     private final List<Task> tasks = new ArrayList<>();
     private final AtomicInteger next = new AtomicInteger();
 
@@ -73,6 +76,7 @@ final class PieceScan {
         this.columns = RowScanner.columns(request.rows(), region.schema());
         this.series = SeriesRequest.of(read, region.schema());
         this.wanted = new WantedSeries(SeriesSelector.of(series, files));
+        this.separation = new SourceSeparation(region.schema(), files.pages(), wanted.selector());
     }
 
     /// Makes the tasks.
@@ -89,6 +93,7 @@ final class PieceScan {
                         .forEach(this::addMerged);
             }
         }
+        separation.end();
         direct.end();
         var shape =
                 request.shape() instanceof PieceRequest.Shape.TopOfGroups each
@@ -123,7 +128,7 @@ final class PieceScan {
             return false;
         }
         for (var file : part.files()) {
-            var footer = index(file).footer();
+            var footer = files.footer(file.file().name(), file.path());
             if (!series.columns().stream().allMatch(c -> DataFileRows.hasAsItIs(footer, c))) {
                 return false;
             }
@@ -131,8 +136,7 @@ final class PieceScan {
         var dataFiles = part.files().stream().map(AggregateScanner::local).toList();
         return region.schema().mergeMode() == MergeMode.APPEND
                 || part.isUnique(region.memtables())
-                || new SourceSeparation(region.schema(), files.pages())
-                        .holds(dataFiles, memtables, wanted.selector());
+                || separation.holds(dataFiles, memtables);
     }
 
     private DataFileIndex index(SourceFile file) throws IOException {
@@ -178,6 +182,10 @@ final class PieceScan {
         int timeId = region.schema().timeIndex().id();
         var all = file.file().times();
         var range = intersection(times, all).equals(all) ? TimeRange.ALL : times;
+        // The tasks of all files wait together, and must not keep the tags of millions of series.
+        var kept =
+                Optional.of(index)
+                        .filter(_ -> index.series().count() < DataFileIndexCache.MANY_SERIES);
         int from = 0;
         while (from < numbers.length) {
             int to = from;
@@ -194,7 +202,7 @@ final class PieceScan {
                                         new DataFileRows(
                                                 file.file().name(),
                                                 file.path(),
-                                                index,
+                                                kept.isPresent() ? kept.get() : index(file),
                                                 timeId,
                                                 files.pages())) {
                                     worker.read(source, some, range);

@@ -13,14 +13,17 @@ import terrane.engine.parquet.RangeReader;
 import terrane.engine.parquet.SeriesIndex;
 
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Remembers the footers and series of the data files that were read last: reading them takes some
 /// milliseconds for each file, most queries take less. Safe for many threads.
@@ -33,8 +36,8 @@ public final class DataFileIndexCache {
     /// About what the postings of a series take once queries have asked for them.
     private static final long POSTINGS_BYTES = 12;
 
-    /// What the value of a tag takes besides its bytes.
-    private static final long VALUE_BYTES = 24;
+    /// From so many series on, those of one file can take more memory than this cache has.
+    public static final int MANY_SERIES = 1 << 16;
 
     /// @param series as a memtable has them
     public record DataFileIndex(ParquetFooter footer, SeriesIndex index, SeriesTable.View series) {
@@ -54,18 +57,13 @@ public final class DataFileIndexCache {
         SharedSeries(SeriesTable.View series) {
             this.series = series;
             int mixed = series.count();
-            long bytes = POSTINGS_BYTES * series.count();
             for (var tag : series.tags()) {
                 mixed =
                         31 * (31 * mixed + Arrays.hashCode(tag.codes()))
                                 + Arrays.deepHashCode(tag.values());
-                bytes += 4L * series.count();
-                for (byte[] value : tag.values()) {
-                    bytes += VALUE_BYTES + value.length;
-                }
             }
             this.hash = mixed;
-            this.sizeBytes = bytes;
+            this.sizeBytes = POSTINGS_BYTES * series.count() + series.tagBytes();
         }
 
         @Override
@@ -101,17 +99,37 @@ public final class DataFileIndexCache {
     private final Map<SharedSeries, SharedSeries> distinctSeries = new HashMap<>();
     private long sizeBytes;
 
+    /// Large ones that have left the cache, so that queries share those that one of them still has.
+    private final Map<String, WeakReference<DataFileIndex>> evicted = new HashMap<>();
+
+    /// By the hash of a name, so that two threads do not read the same series.
+    private final List<ReentrantLock> reading =
+            Stream.generate(ReentrantLock::new).limit(64).toList();
+
     /// What is known of a file without reading it.
     public Optional<DataFileIndex> known(String name) {
         lock.lock();
         try {
-            return Optional.ofNullable(indexes.get(name)).map(Entry::index);
+            return Optional.ofNullable(indexes.get(name))
+                    .map(Entry::index)
+                    .or(() -> Optional.ofNullable(evicted.get(name)).map(WeakReference::get));
         } finally {
             lock.unlock();
         }
     }
 
     public DataFileIndex get(String name, RangeReader file, TableSchema schema) throws IOException {
+        var own = reading.get(Math.floorMod(name.hashCode(), reading.size()));
+        own.lock();
+        try {
+            return findOrRead(name, file, schema);
+        } finally {
+            own.unlock();
+        }
+    }
+
+    private DataFileIndex findOrRead(String name, RangeReader file, TableSchema schema)
+            throws IOException {
         var known = known(name);
         if (known.isPresent()) {
             return known.get();
@@ -130,6 +148,7 @@ public final class DataFileIndexCache {
         lock.lock();
         try {
             indexes.clear();
+            evicted.clear();
             distinctSeries.clear();
             sizeBytes = 0;
         } finally {
@@ -144,7 +163,12 @@ public final class DataFileIndexCache {
         indexes.put(name, new Entry(index, shared));
         sizeBytes += index.sizeBytes() + (shared.files++ == 0 ? shared.sizeBytes : 0);
         while (sizeBytes > BYTES_MAX && indexes.size() > 1) {
-            var oldest = indexes.pollFirstEntry().getValue();
+            var first = indexes.pollFirstEntry();
+            var oldest = first.getValue();
+            if (oldest.index.series().count() >= MANY_SERIES) {
+                evicted.values().removeIf(each -> each.refersTo(null));
+                evicted.put(first.getKey(), new WeakReference<>(oldest.index));
+            }
             sizeBytes -= oldest.index.sizeBytes();
             if (--oldest.series.files == 0) {
                 distinctSeries.remove(oldest.series);

@@ -84,6 +84,12 @@ public final class FileCaches {
         }
     }
 
+    /// Reads no series.
+    public ParquetFooter footer(String name, Path path) throws IOException {
+        var known = indexes.known(name);
+        return known.isPresent() ? known.get().footer() : head(name, path).footer();
+    }
+
     /// Reads what queries will probably need of a file's series.
     ///
     /// @return false if they will search its index, which loads no series beforehand

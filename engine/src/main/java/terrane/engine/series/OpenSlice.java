@@ -1,5 +1,8 @@
 package terrane.engine.series;
 
+import terrane.core.ErrorCode;
+import terrane.core.HeapLimit;
+import terrane.core.TerraneException;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.ColumnType.Physical;
 import terrane.core.table.MergeMode;
@@ -17,9 +20,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// The rows of a [SeriesSlice], by series. Only the rows of one series are compared, and only if
 /// several sources have some.
@@ -30,6 +35,9 @@ final class OpenSlice implements Closeable {
     /// Each block of a memtable has a number for each series. With fewer rows of each, a selection
     /// is read from the records.
     private static final long BLOCK_ROWS_MIN = 4;
+
+    /// For the tags of the files of one slice. To match their series takes as much again.
+    private static final long TAG_BYTES_MAX = HeapLimit.of(Long.MAX_VALUE, 4);
 
     private final SeriesRequest request;
     private final List<WordSearch> searches;
@@ -44,6 +52,9 @@ final class OpenSlice implements Closeable {
     private int[][] numbers = new int[0][];
 
     private int seriesCount;
+
+    /// The series of the files that have many; some files share theirs.
+    private final Set<SeriesTable.View> large = new HashSet<>();
 
     private OpenSlice(SeriesRequest request) {
         this.request = request;
@@ -184,6 +195,7 @@ final class OpenSlice implements Closeable {
         if (chosen.isEmpty()) {
             return;
         }
+        checkMemory(index.series());
         int timeId = request.columns().get(SeriesRequest.TIME).id();
         var rows = new DataFileRows(name, local.path(), index, timeId, files.pages());
         // A scan of many series adds no pages to the cache. A filter uses those that are there, and
@@ -211,6 +223,26 @@ final class OpenSlice implements Closeable {
                                 files.openFiles());
         wanted.add(chosen);
         sources.add(source);
+    }
+
+    /// @throws TerraneException.Rejected before the tags of several files would exhaust the heap
+    private void checkMemory(SeriesTable.View series) {
+        if (series.count() < DataFileIndexCache.MANY_SERIES
+                || !large.add(series)
+                || large.size() == 1) {
+            return;
+        }
+        long bytes = large.stream().mapToLong(SeriesTable.View::tagBytes).sum();
+        if (bytes > TAG_BYTES_MAX) {
+            throw TerraneException.rejected(
+                    ErrorCode.TOO_LARGE,
+                    "the query merges more series than fit into the heap of the datanode; add a"
+                            + " condition on a metric or a tag, or give the datanode more heap:"
+                            + " series=%d bytes=%d limit_bytes=%d",
+                    large.stream().mapToLong(SeriesTable.View::count).sum(),
+                    bytes,
+                    TAG_BYTES_MAX);
+        }
     }
 
     private static boolean hasFewSeries(DataFileIndex index, BitSet chosen) {

@@ -52,6 +52,13 @@ public final class ScanCache {
         }
     }
 
+    /// Leaves out an entry that would replace more than half of what the cache can hold.
+    public void putUnlessHuge(Key key, Entry entry) {
+        if (size(entry) <= bytesMax / 2) {
+            put(key, entry);
+        }
+    }
+
     /// Whether so many more bytes would replace nothing, and still leave a tenth for queries.
     public boolean hasRoom(long bytes) {
         lock.lock();

@@ -110,6 +110,11 @@ public final class SeriesSelector {
         return new DataFileIndex(all.footer(), rows, selection.get().series());
     }
 
+    /// Whether [#index] gives a selection.
+    public boolean selects(String name, Path path) throws IOException {
+        return !filter.isEmpty() && index(name, path).series().isSelection();
+    }
+
     /// Whether [#index] searches the file's index of series. Otherwise it needs all tags.
     public boolean searchesIndex(String name, Path path) throws IOException {
         return !filter.isEmpty() && searched(name, path).isPresent();
