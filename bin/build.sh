@@ -58,7 +58,7 @@ learn() {
         trap 'exit 130' INT
         if command -v flock >/dev/null 2>&1; then flock 9; fi
         [ ! -e "$learned.tried" ] || [ "$stamp" -nt "$learned.tried" ] || exit 0
-        echo "training the AOT cache, which takes a minute; TERRANE_LEARN=no skips it ..." >&2
+        echo "training the AOT cache, which takes two minutes; TERRANE_LEARN=no skips it ..." >&2
         rm -f "$learned"
         TERRANE_JAVA_OPTS="-XX:AOTCacheOutput=$learned.new"
         if (java bench all --port-offset=17000) \

@@ -7,6 +7,7 @@ import terrane.core.TableId;
 import terrane.core.WalOffset;
 import terrane.core.lease.LeaseTerms;
 import terrane.core.time.Clock;
+import terrane.core.time.ShiftedClock;
 import terrane.core.time.Threads;
 import terrane.datanode.heartbeat.DatanodeHeartbeat;
 import terrane.datanode.heartbeat.LeaseTable;
@@ -65,7 +66,7 @@ final class SimulatedDatanode implements AutoCloseable, DatanodeHeartbeat.NodeRe
         this.regions = List.copyOf(regions);
         this.neverFlushed = neverFlushed;
         // A prime, so that the heartbeats of all spread over their interval.
-        this.clock = new OtherMachineClock(host, Duration.ofMillis(193 * node.peer().value()));
+        this.clock = new ShiftedClock(host, Duration.ofMillis(193 * node.peer().value()));
         leases = new LeaseTable(clock);
         regions.forEach(region -> leases.request(region, LargeCatalog.EPOCH));
         regions.forEach(region -> flushed.add(flushed(region, WalOffset.ZERO)));

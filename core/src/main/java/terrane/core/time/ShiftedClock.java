@@ -1,8 +1,6 @@
-package terrane.cli.bench;
+package terrane.core.time;
 
 import org.jspecify.annotations.Nullable;
-
-import terrane.core.time.Clock;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -13,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 
 /// The clock of a machine that was booted at another time, and so has other ticks.
-record OtherMachineClock(Clock clock, Duration ahead) implements Clock {
+public record ShiftedClock(Clock clock, Duration ahead) implements Clock {
     @Override
     public long nanos() {
         return clock.nanosAfter(ahead);
