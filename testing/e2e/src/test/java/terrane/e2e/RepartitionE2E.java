@@ -168,8 +168,10 @@ class RepartitionE2E {
                 assertThat(reply.isSuccess()).as(reply.body()).isTrue();
             }
             assertTotals(table, 2 * requests, 3 * requests);
-            var sum = "ADMIN flush_flow('%1$s_flow'); SELECT sum(total)::BIGINT FROM %1$s_sums";
-            assertThat(rows(sum.formatted(table))).isEqualTo("[[%d]]".formatted(3 * requests));
+            var sum =
+                    "ADMIN flush_flow('%1$s_flow'); SELECT sum(total)::BIGINT FROM %1$s_sums"
+                            .formatted(table);
+            assertThat(rows(sum)).isEqualTo("[[%d]]".formatted(3 * requests));
             if (step == 1) {
                 awaitRows(
                         ("SELECT count(*) FROM information_schema.region_statistics WHERE"
