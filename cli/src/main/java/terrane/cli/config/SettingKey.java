@@ -208,8 +208,8 @@ public enum SettingKey {
     DATANODE_MEMTABLES(
             "datanode.memtable.size",
             "20%",
-            "for unflushed rows, in the Java heap, of which a percentage is a part; beyond it"
-                    + " writes wait"),
+            "for unflushed rows, in the Java heap, of which a percentage is a part and half is the"
+                    + " most; beyond it writes wait"),
     DATANODE_DUCKDB(
             "datanode.duckdb.memory",
             "20%",

@@ -25,6 +25,8 @@ import java.util.List;
 public record DatanodeRole(
         Datanode datanode, Wal wal, ObjectStore store, Duration drain, List<DependencyCheck> checks)
         implements ServerRole {
+    private static final System.Logger LOG = System.getLogger(DatanodeRole.class.getName());
+
     private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(1);
 
     /// Ten seconds less than a process has for an orderly end.
@@ -77,6 +79,19 @@ public record DatanodeRole(
         return drain;
     }
 
+    /// Rows beyond half of the heap would end this datanode, and then each that replays them.
+    static long memtableBytes(Settings settings, long heapBytes) {
+        long wanted = settings.size(SettingKey.DATANODE_MEMTABLES, heapBytes);
+        if (wanted > heapBytes / 2) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    ("%s is cut to half of the Java heap; give the datanode more memory:"
+                                    + " wanted_bytes=%d heap_bytes=%d")
+                            .formatted(SettingKey.DATANODE_MEMTABLES.key(), wanted, heapBytes));
+        }
+        return Math.min(wanted, heapBytes / 2);
+    }
+
     private static DatanodeConfig config(Settings settings) {
         var rpc =
                 settings.addressOr(
@@ -95,7 +110,7 @@ public record DatanodeRole(
                 settings.numberedTables(),
                 new DatanodeConfig.Limits(
                         settings.size(SettingKey.DATANODE_REGION_FLUSH),
-                        settings.size(SettingKey.DATANODE_MEMTABLES, memory.heapBytes()),
+                        memtableBytes(settings, memory.heapBytes()),
                         settings.size(SettingKey.DATANODE_DUCKDB, memory.totalBytes()),
                         settings.number(SettingKey.DATANODE_THREADS),
                         settings.size(SettingKey.DATANODE_CACHE),

@@ -20,6 +20,12 @@ import java.util.Locale;
 class ManyRegionsFailoverE2E {
     private static final long MIB = 1 << 20;
 
+    private static final int HEAP_MIB = 200;
+
+    /// A datanode flushes when its rows take a quarter of the heap, and the test needs them in the
+    /// log.
+    private static final int HEAP_FACTOR = 6;
+
     /// Limit for a busy machine in a build. The goal of the lease plus 3 s is for an idle one.
     private static final Duration BUSY_MAX = Duration.ofSeconds(60);
 
@@ -58,14 +64,15 @@ class ManyRegionsFailoverE2E {
         measure(256, 1, FOLLOWED_FAILOVER_MAX, FOLLOWED_READ_MAX);
     }
 
-    private static void measure(long unflushedMib, int followers, Duration atMost, double readMax)
+    private static void measure(int unflushedMib, int followers, Duration atMost, double readMax)
             throws Exception {
         var name = "many-regions-" + unflushedMib + (followers > 0 ? "-followed" : "");
         var plan =
                 ClusterPlan.usual(name, new StorageChoice.LocalFolder())
+                        .withHeap("datanode", HEAP_MIB + HEAP_FACTOR * unflushedMib)
                         .with(
                                 "datanode",
-                                "datanode.memtable.size=2GiB",
+                                "datanode.memtable.size=50%",
                                 "datanode.region.flush.size=1GiB");
         try (var cluster = TestCluster.start(plan)) {
             var regions = new ManyRegions(cluster, Path.of("target", "e2e", name), followers);
@@ -80,6 +87,9 @@ class ManyRegionsFailoverE2E {
             long read = regions.readBytes(1) + regions.readBytes(2) - readBefore;
             report(took, logBytes, read);
             assertThat(regions.rowCount()).isEqualTo(rows + ManyRegions.REGIONS);
+            if (followers == 0) {
+                assertThat(read).as("the rows were not flushed").isGreaterThan(logBytes / 2);
+            }
             assertThat(took.getLast()).isLessThan(atMost.toMillis());
             assertThat((double) read).isLessThanOrEqualTo(readMax * logBytes);
         }
