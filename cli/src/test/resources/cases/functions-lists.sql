@@ -31,3 +31,14 @@ SELECT string_agg(i::STRING, NULL ORDER BY i), approx_percentile_cont(i, 0.5, 10
 
 SELECT approx_median(i) AS m, approx_median(i::DOUBLE), approx_percentile_cont(0.5) WITHIN GROUP (ORDER BY i::DOUBLE) FROM range(4) t(i);
 | 1.5 | 1.5 | 1.5 |
+
+-- Unsigned integers keep their value inside other values.
+CREATE TABLE unsigned (ts TIMESTAMP TIME INDEX, a UINT8, b UINT16, c UINT32, d UINT64, j JSON);
+
+INSERT INTO unsigned (ts, a, b, c, d) VALUES (1, 200, 7, 4000000000, 18446744073709551615), (2, NULL, NULL, NULL, NULL);
+
+SELECT list(a ORDER BY ts), list(b ORDER BY ts), list(c ORDER BY ts), histogram(d) FROM unsigned;
+| [200,null] | [7,null] | [4000000000,null] | [{"key":18446744073709551615,"value":1}] |
+
+SELECT {'a': [a], 'b': {'c': c}, 'j': j}, [[b], []], [a, a]::UTINYINT[2], union_value(a := a) FROM unsigned WHERE ts = 1;
+| {"a":[200],"b":{"c":4000000000}} | [[7],[]] | [200,200] | 200 |

@@ -131,7 +131,7 @@ public final class ArrowCells {
             case DateDayVector days -> LocalDate.ofEpochDay(days.get(row)).toString();
             case DecimalVector decimals -> decimal(decimals.getObject(row));
             case VarBinaryVector binary -> HexFormat.of().formatHex(binary.get(row));
-            default -> other(vector.getObject(row));
+            default -> other(NestedValues.value(vector, row));
         };
     }
 
@@ -148,8 +148,9 @@ public final class ArrowCells {
         return value.scale() == 0 ? whole(value.toBigInteger()) : value.toPlainString();
     }
 
-    private static Object other(Object value) {
+    private static @Nullable Object other(@Nullable Object value) {
         return switch (value) {
+            case null -> null;
             case Byte number -> number.longValue();
             case Short number -> number.longValue();
             case Integer number -> number.longValue();
