@@ -104,6 +104,22 @@ SELECT 7.9::INT, '12'::INT, TRY_CAST('7.9' AS INT), TRY_CAST(s AS INT) FROM whol
 SELECT s::INT FROM whole;
 error: the text '8.6' is no integer
 
+SELECT TRY(coalesce(s::INT, 5)), TRY('7.5'::INT), TRY(replace(s, '.', '')::INT / 2) FROM whole WHERE k = 'a';
+| NULL | NULL | 43 |
+
+-- Calls whose operands must agree with each other, or have certain values, have types too.
+SELECT array_agg(DISTINCT r.i ORDER BY i DESC)[1] / 2, sum(DISTINCT i + 1 ORDER BY i + 1) / 4,
+  string_agg(DISTINCT (i % 2)::STRING, ',' ORDER BY (i % 2)::STRING) = '0,1', quantile_disc(i, 95 / 100.0) / 2 FROM range(4) r(i);
+| 1 | 2 | true | 1 |
+
+SELECT fill(v) OVER (ORDER BY i) / 2 FROM (VALUES (1, 1), (2, NULL), (3, 5)) t(i, v) ORDER BY i;
+| 0 |
+| 1 |
+| 2 |
+
+SELECT greatest(*COLUMNS(*)) / 2, coalesce(*COLUMNS(*)) / 2 FROM (SELECT NULL::INT AS a, 3 AS b, 7::BIGINT AS c);
+| 3 | 1 |
+
 SELECT 'a_b' LIKE p, 'axb' LIKE p, 'A_B' ILIKE p FROM (SELECT 'a\_b' AS p);
 | true | false | true |
 
@@ -123,6 +139,17 @@ SET time_zone = '-07:00';
 SELECT date_format(w.d, '%F %H'), date_format(coalesce(w.d, w.d) + 1, '%F'), date_format(f.d, '%F %H')
 FROM whole w JOIN fraction f ON w.k = f.k;
 | 2024-06-30 00 | 2024-07-01 | 2024-06-29 19 |
+
+-- Every function that writes a time as text goes by the session's zone.
+SELECT format('{} {}', t, 1), printf('%s', t) FROM (SELECT TIMESTAMP '2024-06-30 01:02:03.000000004' AS t);
+| 2024-06-30 01:02:03.000000004 1 | 2024-06-30 01:02:03.000000004 |
+
+SELECT string_agg(ts, ';' ORDER BY ts) = string_agg(ts::STRING, ';' ORDER BY ts),
+  group_concat(DISTINCT ts ORDER BY ts DESC) = string_agg(ts::STRING, ',' ORDER BY ts DESC) FROM whole;
+| true | true |
+
+SELECT listagg(ts) OVER (ORDER BY ts ROWS CURRENT ROW) = ts::STRING FROM whole WHERE k = 'a';
+| true |
 
 SELECT count(*) FROM (SELECT 1 AS a, 2::BIGINT AS b, 0.5 AS c) WHERE COLUMNS(*) > 0 AND COLUMNS('a|b') / 3 = 0;
 | 1 |

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -76,12 +77,18 @@ final class TypeResolver {
                             expression.text().isPresent()
                                     ? SqlType.TEXT
                                     : binder.type(constant(expression), List.of()));
-            case OPERATOR ->
-                    expression.isForm("GROUPING_FUNCTION")
-                            ? Typed.plain(SqlType.BIGINT)
-                            : computed(expression, scope);
+            case OPERATOR -> operator(expression, scope);
             case CASE, COLLATE, FUNCTION, LAMBDA, WINDOW -> computed(expression, scope);
         };
+    }
+
+    private Typed operator(Expr expression, NameScope scope) {
+        if (expression.isForm("OPERATOR_UNPACK")) {
+            return typed(expression.operands().getFirst(), scope);
+        }
+        return expression.isForm("GROUPING_FUNCTION")
+                ? Typed.plain(SqlType.BIGINT)
+                : computed(expression, scope);
     }
 
     private static Typed nth(List<Field> fields, int position) {
@@ -151,8 +158,12 @@ final class TypeResolver {
 
     private Typed computed(Expr expression, NameScope scope) {
         var operands = new ArrayList<Typed>();
-        var shape = expression.shape(operand -> standIn(operand, scope, operands));
-        var type = typeOver(shape, operands.stream().map(Typed::type).toList());
+        var type = bound(expression, scope, TypeResolver::constant, operands);
+        if (type.equals(SqlType.UNKNOWN)) {
+            // A function may check the value of a constant, as a quantile does with `95 / 100.0`.
+            operands.clear();
+            type = bound(expression, scope, TypeResolver::exact, operands);
+        }
         if (!type.isTimestamp()) {
             return Typed.plain(type);
         }
@@ -161,6 +172,19 @@ final class TypeResolver {
                         && operands.stream().anyMatch(TypeResolver::isOfOtherUnit);
         boolean isTime = operands.stream().anyMatch(Typed::isTime);
         return new Typed(type, isTime ? Role.DERIVED_TIME : Role.OTHER, isWidened, false);
+    }
+
+    /// @param constants gives what stands for a constant operand
+    /// @param operands gets the types of the others
+    private SqlType bound(
+            Expr expression, NameScope scope, UnaryOperator<Expr> constants, List<Typed> operands) {
+        var shape =
+                expression.shape(operand ->
+                        binder.isConstant(operand)
+                                ? constants.apply(operand)
+                                : standIn(operand, scope, operands));
+        // DISTINCT changes no type, but takes only an ORDER BY of the arguments themselves.
+        return typeOver(shape.withoutDistinct(), operands.stream().map(Typed::type).toList());
     }
 
     private static boolean isOfOtherUnit(Typed time) {
@@ -176,11 +200,7 @@ final class TypeResolver {
         return operands.contains(SqlType.UNKNOWN) ? SqlType.UNKNOWN : binder.type(shape, operands);
     }
 
-    /// A constant stays, because a type may depend on its value.
     private Expr standIn(Expr operand, NameScope scope, List<Typed> operands) {
-        if (binder.isConstant(operand)) {
-            return constant(operand);
-        }
         if (operand.isLambda()) {
             var inner = lambdaScopes.get(operand.node()).orElse(scope);
             return operand.withLambdaBody(column(typed(operand.lambdaBody(), inner), operands));
@@ -193,7 +213,12 @@ final class TypeResolver {
         return Expr.column(List.of("a" + (operands.size() - 1)));
     }
 
-    /// Dashboards send other numbers and times with each query. Those of one type are asked once.
+    private static Expr exact(Expr constant) {
+        return constant.shape(TypeResolver::exact);
+    }
+
+    /// A constant stays, because a type may depend on its value. But dashboards send other numbers
+    /// and times with each query, so those of one type are asked once.
     private static Expr constant(Expr constant) {
         if (constant.text().filter(text -> TIME.matcher(text).matches()).isPresent()) {
             return Expr.ofText("2000-01-01");

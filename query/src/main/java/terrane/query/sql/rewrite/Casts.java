@@ -67,6 +67,15 @@ final class Casts {
         return apply(cast, site).or(() -> Optional.of(cast));
     }
 
+    /// `TRY(…)` takes no function that raises an error, so text with a fraction fails in the cast.
+    static void failQuietly(Expr part, Site site) {
+        part.operands().forEach(operand -> failQuietly(operand, site));
+        if (part.function().equals("__whole")) {
+            var sql = "CASE WHEN __has_fraction($1) THEN '' ELSE $1 END";
+            site.replace(part, Template.fill(sql, part.arguments(), site));
+        }
+    }
+
     /// `to_timestamp_millis` and the like: of a number in their unit, of text, or of a time.
     static Rule toTimestamp(SqlType target) {
         return (call, site) -> {

@@ -82,7 +82,7 @@ final class FunctionTable {
                     new Row("date_format:2", TimeFormatting::dateFormat),
                     new Row("strftime:2", TimeFormatting::strftime),
                     new Row("to_char:2", TimeFormatting::toChar),
-                    new Row("concat:* concat_ws:* ||:2", LocalTimes::concatenation));
+                    new Row("concat:* concat_ws:* ||:2 printf:*", LocalTimes::concatenation));
 
     private static final List<Row> TEXT =
             List.of(
@@ -96,7 +96,7 @@ final class FunctionTable {
                     new Row("if:2", new Template("CASE WHEN $1 THEN $2 END")),
                     new Row("rand:0", renamed("random")),
                     new Row("octet_length:1", TextRules::octetLength),
-                    new Row("format:2", TextRules::format),
+                    new Row("format:*", TextRules::format),
                     new Row("upper:1", TextRules::upper),
                     new Row("matches:2", TextRules::matches),
                     new Row("string_to_array:2", TextRules::split),
@@ -248,7 +248,7 @@ final class FunctionTable {
                             new Template(
                                     "__json_path_of(list_sort(list(row($3, $1::DOUBLE,"
                                             + " $2::DOUBLE))))")),
-                    new Row("string_agg:2", TextRules::joined),
+                    new Row("string_agg:* group_concat:* listagg:*", TextRules::joined),
                     new Row("nth_value:2", ListRules::nthValue),
                     new Row("covar:*", renamed("covar_samp")),
                     new Row("std:*", renamed("stddev_pop")),

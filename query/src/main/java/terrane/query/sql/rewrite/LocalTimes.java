@@ -187,7 +187,7 @@ final class LocalTimes {
                 : Casts.apply(cast, site).or(() -> Optional.of(cast));
     }
 
-    /// `concat` and `||` write times as a cast to text does.
+    /// `concat`, `||` and `printf` write times as a cast to text does.
     static Optional<Expr> concatenation(Expr call, Site site) {
         var times = new Times(site);
         var arguments = call.arguments().stream().map(times::readable).toList();

@@ -34,6 +34,9 @@ public final class Rules implements Rewriter {
     @Override
     public void expression(Expr expression, Site site) {
         MixedOperands.convert(expression, site);
+        if (expression.isForm("OPERATOR_TRY")) {
+            Casts.failQuietly(expression, site);
+        }
         var replacement =
                 switch (expression.kind()) {
                     case FUNCTION, WINDOW -> call(expression, site);

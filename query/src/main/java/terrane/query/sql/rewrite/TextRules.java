@@ -22,10 +22,13 @@ final class TextRules {
 
     /// MySQL's `format(number, digits)`; that of text is DuckDB's.
     static Optional<Expr> format(Expr call, Site site) {
-        var type = site.type(call.argument(0));
-        return type.isInteger() || type.isFractional()
-                ? Optional.of(call.withCall("format_number", call.arguments()))
-                : Optional.empty();
+        if (call.arguments().size() == 2) {
+            var type = site.type(call.argument(0));
+            if (type.isInteger() || type.isFractional()) {
+                return Optional.of(call.withCall("format_number", call.arguments()));
+            }
+        }
+        return LocalTimes.concatenation(call, site);
     }
 
     /// Connector/J makes text of numbers by `UPPER(CASE …)`.
@@ -43,8 +46,19 @@ final class TextRules {
                 : Optional.of(call.withCall("__string_to_array", call.arguments()));
     }
 
-    /// A separator that is null joins without one; DuckDB would return null.
+    /// Writes times as a cast to text does. A separator that is null joins without one; DuckDB
+    /// would return null.
     static Optional<Expr> joined(Expr call, Site site) {
+        // With DISTINCT, the key of the order must be the argument itself.
+        var values =
+                call.isDistinct() && call.isOrdered()
+                        ? call.operands()
+                        : call.arguments().stream().limit(1).toList();
+        var times = new Times(site);
+        values.forEach(value -> site.replace(value, times.readable(value)));
+        if (call.arguments().size() != 2) {
+            return Optional.empty();
+        }
         var separator = call.argument(1);
         return separator.is(Kind.CONSTANT) && site.binder().value(separator).isEmpty()
                 ? Optional.of(call.withArguments(List.of(call.argument(0), Expr.ofText(""))))

@@ -174,7 +174,11 @@ public record Expr(ObjectNode node) {
     public Expr shape(UnaryOperator<Expr> standIn) {
         var copy = node.objectNode();
         for (var field : node.properties()) {
-            boolean isFrame = is(Kind.WINDOW) && field.getKey().equals("orders");
+            // `fill` interpolates over its order, and is refused without one.
+            boolean isFrame =
+                    is(Kind.WINDOW)
+                            && field.getKey().equals("orders")
+                            && !function().equals("fill");
             if (!UNTYPED_FIELDS.contains(field.getKey()) && !isFrame) {
                 copy.set(field.getKey(), shape(field.getValue(), standIn));
             }
@@ -268,6 +272,14 @@ public record Expr(ObjectNode node) {
 
     public Expr distinct() {
         return of(unnamed().put("distinct", true));
+    }
+
+    public Expr withoutDistinct() {
+        return isDistinct() ? of(unnamed().put("distinct", false)) : this;
+    }
+
+    public boolean isDistinct() {
+        return node.path("distinct").asBoolean(false);
     }
 
     /// Whether an aggregate has an ORDER BY.
