@@ -151,6 +151,25 @@ SELECT string_agg(ts, ';' ORDER BY ts) = string_agg(ts::STRING, ';' ORDER BY ts)
 SELECT listagg(ts) OVER (ORDER BY ts ROWS CURRENT ROW) = ts::STRING FROM whole WHERE k = 'a';
 | true |
 
+-- The rules hold in the keys of PIVOT and in the values of UNPIVOT.
+CREATE VIEW noon AS SELECT TIMESTAMP '2024-06-30 12:00' AS t, 7 AS n;
+
+SELECT * FROM noon PIVOT (sum(n) FOR hour(t) IN (12, 19));
+| 7 | NULL |
+
+SELECT * FROM noon PIVOT (count(*) FOR (n / 2) IN (3) t IN ('2024-06-30 12:00:00', '2024-06-30 19:00:00'));
+| 1 | 0 |
+
+SELECT * FROM noon PIVOT (sum(n) FOR t IN (TIMESTAMP '2024-06-30 12:00'));
+| 7 |
+
+SELECT * FROM (UNPIVOT noon ON hour(t), n / 2 INTO NAME name VALUE v);
+| t | 12 |
+| n | 3 |
+
+SELECT a / 2 FROM (SELECT s.* FROM (SELECT {'a': n} AS s FROM noon));
+| 3 |
+
 SELECT count(*) FROM (SELECT 1 AS a, 2::BIGINT AS b, 0.5 AS c) WHERE COLUMNS(*) > 0 AND COLUMNS('a|b') / 3 = 0;
 | 1 |
 

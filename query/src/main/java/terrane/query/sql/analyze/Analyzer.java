@@ -260,9 +260,20 @@ public final class Analyzer {
             case PIVOT -> {
                 var source = site.in(outer.inner(from(from.pivotSource(), outer, zone)));
                 from.pivotAggregates().forEach(aggregate -> expression(aggregate, source));
+                from.pivotKeys().forEach(key -> pivotKey(key, source));
+                from.unpivoted().forEach(value -> expression(value, source));
             }
         }
         return named(from, described);
+    }
+
+    /// DuckDB compares the text of a key with the listed values, which are in the session's zone.
+    private void pivotKey(Expr key, Site site) {
+        expression(key, site);
+        if (site.type(key).isTimestamp()) {
+            site.replace(key, key.cast("VARCHAR"));
+            rewriter.expression(key, site);
+        }
     }
 
     private static Sources named(RelationNode relation, Supplier<List<Field>> fields) {

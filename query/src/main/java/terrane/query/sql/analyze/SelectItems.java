@@ -38,7 +38,7 @@ final class SelectItems {
         var items = select.items();
         for (int i = 0; i < items.size(); i++) {
             var item = items.get(i);
-            if (item.isPlainStar()) {
+            if (item.isPlainStar() && !isOfStructure(item, scope.sources())) {
                 all.addAll(star(item, scope.sources()));
             } else if (isSeveral(item)) {
                 return withRoles(described(select, scope), items, scope);
@@ -64,6 +64,10 @@ final class SelectItems {
                                 .filter(source -> source.type().equals(field.type()))
                                 .orElse(field))
                 .toList();
+    }
+
+    private static boolean isOfStructure(Expr star, NameScope.Sources sources) {
+        return !star.starRelation().isEmpty() && sources.relation(star.starRelation()).isEmpty();
     }
 
     private static List<Field> star(Expr star, NameScope.Sources sources) {

@@ -152,4 +152,21 @@ public record RelationNode(ObjectNode node) {
     public List<Expr> pivotAggregates() {
         return Expr.within(node.path("aggregates"));
     }
+
+    /// The expressions whose values a PIVOT turns into columns.
+    public List<Expr> pivotKeys() {
+        return pivotParts("pivot_expressions");
+    }
+
+    /// The expressions that an UNPIVOT turns into rows.
+    public List<Expr> unpivoted() {
+        return node.has("unpivot_names") ? pivotParts("entries") : List.of();
+    }
+
+    private List<Expr> pivotParts(String field) {
+        return node.path("pivots")
+                .valueStream()
+                .flatMap(pivot -> Expr.within(pivot.path(field)).stream())
+                .toList();
+    }
 }
