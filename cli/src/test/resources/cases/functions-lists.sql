@@ -41,4 +41,18 @@ SELECT list(a ORDER BY ts), list(b ORDER BY ts), list(c ORDER BY ts), histogram(
 | [200,null] | [7,null] | [4000000000,null] | [{"key":18446744073709551615,"value":1}] |
 
 SELECT {'a': [a], 'b': {'c': c}, 'j': j}, [[b], []], [a, a]::UTINYINT[2], union_value(a := a) FROM unsigned WHERE ts = 1;
-| {"a":[200],"b":{"c":4000000000}} | [[7],[]] | [200,200] | 200 |
+| {"a":[200],"b":{"c":4000000000},"j":null} | [[7],[]] | [200,200] | 200 |
+
+-- So do times, also when they are stored.
+SET time_zone = '+08:00';
+
+SELECT list(ts ORDER BY ts), [DATE '1969-12-31'], {'t': TIME '01:02:03.5', 'i': INTERVAL '1 day'}, [TIME '24:00:00'] FROM unsigned;
+| ["1970-01-01T00:00:00.001Z","1970-01-01T00:00:00.002Z"] | ["1969-12-31"] | {"t":"01:02:03.5","i":"P1D PT0S"} | ["24:00:00"] |
+
+CREATE TABLE stored AS SELECT ts, ts::TIME AS clock, {'at': ts::TIMESTAMPTZ} AS event FROM unsigned WHERE ts = 1;
+
+SELECT clock, event FROM stored;
+| 08:00:00.001 | {"at":"1970-01-01T00:00:00.001Z"} |
+
+INSERT INTO unsigned (ts) VALUES (TIME '01:02:03');
+error: '01:02:03' is not

@@ -7,6 +7,7 @@ import org.apache.arrow.vector.DecimalVector;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.Float8Vector;
+import org.apache.arrow.vector.TimeMicroVector;
 import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.UInt1Vector;
 import org.apache.arrow.vector.UInt2Vector;
@@ -36,6 +37,8 @@ import java.math.BigInteger;
 import java.nio.channels.Channels;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -131,6 +134,7 @@ public final class ArrowCells {
             case DateDayVector days -> LocalDate.ofEpochDay(days.get(row)).toString();
             case DecimalVector decimals -> decimal(decimals.getObject(row));
             case VarBinaryVector binary -> HexFormat.of().formatHex(binary.get(row));
+            case TimeMicroVector times -> Long.toString(times.get(row));
             default -> other(NestedValues.value(vector, row));
         };
     }
@@ -171,6 +175,14 @@ public final class ArrowCells {
         return Instant.ofEpochSecond(
                 Math.floorDiv(value, units),
                 Math.floorMod(value, units) * (1_000_000_000L / units));
+    }
+
+    /// As `01:02:03`, with a fraction if it has one. The end of a day is `24:00:00`.
+    public static String timeOfDay(TimeMicroVector times, int row) {
+        long nanos = times.get(row) * 1_000;
+        return nanos > LocalTime.MAX.toNanoOfDay()
+                ? "24:00:00"
+                : DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.ofNanoOfDay(nanos));
     }
 
     /// The rows as one message of Arrow's IPC format.

@@ -1,5 +1,9 @@
 package terrane.query.result;
 
+import org.apache.arrow.vector.DateDayVector;
+import org.apache.arrow.vector.IntervalMonthDayNanoVector;
+import org.apache.arrow.vector.TimeMicroVector;
+import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.UInt1Vector;
 import org.apache.arrow.vector.UInt2Vector;
 import org.apache.arrow.vector.UInt4Vector;
@@ -13,11 +17,12 @@ import org.apache.arrow.vector.util.JsonStringArrayList;
 import org.apache.arrow.vector.util.JsonStringHashMap;
 import org.jspecify.annotations.Nullable;
 
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 
 /// Reads lists, maps and structures as objects whose text is JSON. Arrow's own objects hold
-/// unsigned integers as signed ones, or as characters.
+/// unsigned integers as signed ones, and times as numbers without a unit or a zone.
 final class NestedValues {
     private NestedValues() {}
 
@@ -30,6 +35,10 @@ final class NestedValues {
             case UInt2Vector shorts -> (int) shorts.get(row);
             case UInt4Vector ints -> ints.getObjectNoOverflow(row);
             case UInt8Vector longs -> longs.getObjectNoOverflow(row);
+            case TimeStampVector times -> ArrowCells.instant(times, row).toString();
+            case DateDayVector days -> LocalDate.ofEpochDay(days.get(row)).toString();
+            case TimeMicroVector times -> ArrowCells.timeOfDay(times, row);
+            case IntervalMonthDayNanoVector intervals -> intervals.getObject(row).toString();
             case ListVector list ->
                     elements(
                             list.getDataVector(),
@@ -54,14 +63,10 @@ final class NestedValues {
         return elements;
     }
 
-    /// Leaves out the fields that are null.
-    private static Map<String, Object> fields(StructVector structure, int row) {
-        Map<String, Object> fields = new JsonStringHashMap<>();
+    private static Map<String, @Nullable Object> fields(StructVector structure, int row) {
+        Map<String, @Nullable Object> fields = new JsonStringHashMap<>();
         for (var field : structure.getChildrenFromFields()) {
-            var value = value(field, row);
-            if (value != null) {
-                fields.put(field.getName(), value);
-            }
+            fields.put(field.getName(), value(field, row));
         }
         return fields;
     }

@@ -7,6 +7,7 @@ import org.apache.arrow.vector.DecimalVector;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.Float8Vector;
+import org.apache.arrow.vector.TimeMicroVector;
 import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.VarBinaryVector;
 import org.apache.arrow.vector.VarCharVector;
@@ -186,6 +187,7 @@ public final class ArrowValues {
                     new SqlValue.Text(LocalDate.ofEpochDay(days.get(row)).toString());
             case TimeStampVector times ->
                     new SqlValue.Text(ArrowCells.instant(times, row).toString());
+            case TimeMicroVector times -> new SqlValue.Text(ArrowCells.timeOfDay(times, row));
             default -> other(ArrowCells.cell(vector, row));
         };
     }
