@@ -150,6 +150,10 @@ public final class SimulationRun {
             // Faults may have come so thick that no follower caught up between them.
             world.run(() -> !lacksFollowerRead(cluster), EXTRA_FAULTS_TIMEOUT);
         }
+        if (lacksNumberedRecord(cluster)) {
+            // Faults may have kept the datanodes from learning that the level has risen.
+            world.run(() -> !lacksNumberedRecord(cluster), EXTRA_FAULTS_TIMEOUT);
+        }
         var after = FinalCheck.problems(world, cluster, work);
         problems.addAll(after);
         if (scenario.name().equals(COALESCING) && !work.hasSharedRecord()) {
@@ -161,7 +165,7 @@ public final class SimulationRun {
         if (scenario.shape().isAging()) {
             ages.awaitLogReleased().ifPresent(problems::add);
         }
-        if (scenario.shape().isNumbering() && cluster.invariantChecker().dependentRecords() == 0) {
+        if (lacksNumberedRecord(cluster)) {
             problems.add("no record has named a series by its number alone");
         }
         for (var kind : scenario.kinds()) {
@@ -214,6 +218,10 @@ public final class SimulationRun {
             work.shareSeries();
         }
         return work;
+    }
+
+    private boolean lacksNumberedRecord(SimCluster cluster) {
+        return scenario.shape().isNumbering() && cluster.invariantChecker().dependentRecords() == 0;
     }
 
     private boolean lacksFollowerRead(SimCluster cluster) {
