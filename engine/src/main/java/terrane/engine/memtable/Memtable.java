@@ -29,6 +29,9 @@ public final class Memtable {
     /// What a batch takes besides its bytes and the numbers of its series.
     private static final int BATCH_BYTES = 100;
 
+    /// Its products with neighbouring offsets lie far apart: 2^64 over the golden ratio.
+    private static final long SCATTER = 0x9E37_79B9_7F4A_7C15L;
+
     /// If rows come in no order, a scan should not have too many sources.
     private static final int PARTS_MAX = 8;
 
@@ -77,6 +80,7 @@ public final class Memtable {
     /// @param tagsTo where its tags end
     /// @param isDelete whether the rows delete what has their tags and time
     /// @param series the memtable's numbers of the batch's series
+    /// @param sampleTime of a row that is as good as random
     /// @param strippedBytes by how much a record with tags is longer than `bytes`
     record Batch(
             WalOffset offset,
@@ -86,12 +90,14 @@ public final class Memtable {
             boolean isDelete,
             BatchSeries series,
             TimeRange times,
+            long sampleTime,
             int strippedBytes) {
         static Batch of(
                 WalOffset offset,
                 PackedBatch rows,
                 int[] series,
                 TimeRange times,
+                long sampleTime,
                 int strippedBytes) {
             return new Batch(
                     offset,
@@ -101,6 +107,7 @@ public final class Memtable {
                     rows.isDelete(),
                     new BatchSeries(series),
                     times,
+                    sampleTime,
                     strippedBytes);
         }
 
@@ -223,7 +230,8 @@ public final class Memtable {
         long[] times = new long[rows.rowCount()];
         rows.readTimes(times, 0);
         snapshot = null;
-        var batch = Batch.of(offset, rows, numbers, range(times), stripped);
+        long sample = times[(int) (((offset.value() * SCATTER) >>> 32) % times.length)];
+        var batch = Batch.of(offset, rows, numbers, range(times), sample, stripped);
         strippedBytes += stripped;
         batches.add(batch);
         addToPart(batches.size() - 1, rows, times);
@@ -329,6 +337,7 @@ public final class Memtable {
                             batch.packed(),
                             numbers,
                             batch.times,
+                            batch.sampleTime,
                             batch.strippedBytes));
             batchBytes += batches.get(i).sizeBytes();
         }

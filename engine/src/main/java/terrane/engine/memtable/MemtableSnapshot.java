@@ -173,7 +173,8 @@ public final class MemtableSnapshot {
         return series;
     }
 
-    /// Times at which the rows can be divided into parts of about so many, ascending.
+    /// Times at which the rows can be divided into parts of about so many, ascending. Each record
+    /// counts at the time of one of its rows, because they may lie anywhere in its range.
     public List<Long> cuts(TimeRange wanted, int rows) {
         var cuts = new ArrayList<Long>();
         if (rowCount <= rows) {
@@ -182,11 +183,11 @@ public final class MemtableSnapshot {
         long count = 0;
         var sorted =
                 batches.stream()
-                        .filter(batch -> batch.times().overlaps(wanted))
-                        .sorted(Comparator.comparingLong(batch -> batch.times().from()))
+                        .filter(batch -> wanted.contains(batch.sampleTime()))
+                        .sorted(Comparator.comparingLong(Memtable.Batch::sampleTime))
                         .toList();
         for (var batch : sorted) {
-            long from = batch.times().from();
+            long from = batch.sampleTime();
             if (count >= rows && from > wanted.from()) {
                 cuts.add(from);
                 count = 0;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
@@ -24,7 +26,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /// Tests which batches a memtable accepts, what a snapshot contains, and when memory is freed.
@@ -201,6 +205,36 @@ class MemtableTest {
             assertThat(snapshot.firstOffset())
                     .contains(new WalOffset(offsets(snapshot).getFirst()));
         }
+    }
+
+    /// A scan sorts and decodes the rows between two cuts at once.
+    @ParameterizedTest
+    @ValueSource(strings = {"in order", "in no order", "with an old row in each record"})
+    void cutsDivideRowsEvenly(String order) {
+        var random = new Random(1);
+        var memtable = new Memtable(SCHEMA);
+        var all = LongStream.builder();
+        for (int record = 1; record <= 400; record++) {
+            long[] times =
+                    order.equals("in no order")
+                            ? random.longs(100, 0, 40_000).toArray()
+                            : LongStream.range(100L * record, 100L * record + 100).toArray();
+            if (order.startsWith("with")) {
+                times[0] = 0;
+            }
+            byte[][] hosts = new byte[times.length][];
+            Arrays.setAll(hosts, row -> utf8("h" + row));
+            memtable.append(new WalOffset(record), batch(100, hosts(hosts), times(times)));
+            Arrays.stream(times).forEach(all);
+        }
+
+        var cuts = memtable.snapshot().cuts(TimeRange.ALL, 2_000);
+
+        var rowsOfParts =
+                all.build()
+                        .mapToObj(time -> cuts.stream().filter(cut -> cut <= time).count())
+                        .collect(Collectors.groupingBy(part -> part, Collectors.counting()));
+        assertThat(rowsOfParts.values()).hasSizeBetween(15, 25).allMatch(rows -> rows < 4_000);
     }
 
     @Test
