@@ -107,6 +107,9 @@ error: the text '8.6' is no integer
 SELECT TRY(coalesce(s::INT, 5)), TRY('7.5'::INT), TRY(replace(s, '.', '')::INT / 2) FROM whole WHERE k = 'a';
 | NULL | NULL | 43 |
 
+SELECT 1 / 0;
+error: to return NULL for this expression (TRN-008)
+
 -- Calls whose operands must agree with each other, or have certain values, have types too.
 SELECT array_agg(DISTINCT r.i ORDER BY i DESC)[1] / 2, sum(DISTINCT i + 1 ORDER BY i + 1) / 4,
   string_agg(DISTINCT (i % 2)::STRING, ',' ORDER BY (i % 2)::STRING) = '0,1', quantile_disc(i, 95 / 100.0) / 2 FROM range(4) r(i);

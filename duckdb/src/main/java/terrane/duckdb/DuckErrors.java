@@ -38,6 +38,9 @@ public enum DuckErrors {
     private static final Pattern RELATION =
             Pattern.compile("\"?temp\"?\\.\"?main\"?\\.|__terrane_\\d+\\.?");
 
+    /// Advice to change a setting of DuckDB, which no client can.
+    private static final Pattern SETTING = Pattern.compile("(?:, or |\\nUse )SET \\w+ ?=[^\\n]*");
+
     TerraneException overloaded(int sessionsMax) {
         return switch (this) {
             case FRONTEND ->
@@ -131,6 +134,7 @@ public enum DuckErrors {
         }
         String text = EXCERPT.matcher(message).replaceAll("");
         text = KIND.matcher(text).replaceFirst("");
+        text = SETTING.matcher(text).replaceAll("");
         return RELATION.matcher(text).replaceAll("").strip().replace("\n", "; ");
     }
 

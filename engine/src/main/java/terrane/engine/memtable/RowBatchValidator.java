@@ -236,7 +236,11 @@ final class RowBatchValidator {
     }
 
     private static TerraneException.Rejected outOfRange(Column column, long value) {
-        return mismatch(column, "number out of range value=" + value);
+        var range = range(column.type());
+        return mismatch(
+                column,
+                "number out of range value=%d min=%d max=%d"
+                        .formatted(value, range.from(), range.to()));
     }
 
     private static TerraneException.Rejected mismatch(Column column, String what) {
