@@ -95,3 +95,23 @@ SELECT count(*) FROM t;
 
 ALTER DATABASE table_options SET ttl = 'instant';
 error: only CREATE TABLE and ALTER TABLE take it
+
+-- A split may choose any tag to lead the hash, and SHOW CREATE TABLE must give a statement that works.
+CREATE TABLE by_bytes (id VARBINARY PRIMARY KEY, ts TIMESTAMP TIME INDEX, v INT) PARTITION BY HASH (id) PARTITIONS 3;
+
+INSERT INTO by_bytes VALUES (X'00ff', 1, 1), (X'', 1, 2), (NULL, 1, 3), (X'41', 1, 4), (X'4142', 1, 5);
+
+SELECT v FROM by_bytes WHERE id IN (X'00ff', X'', 'AB');
+| 1 |
+| 2 |
+| 5 |
+
+SELECT v FROM by_bytes WHERE id = 'A';
+| 4 |
+
+CREATE TABLE by_price (price DECIMAL(6, 2) PRIMARY KEY, ts TIMESTAMP TIME INDEX, v INT) PARTITION BY HASH (price) PARTITIONS 3;
+
+INSERT INTO by_price VALUES (1.5, 1, 1), (2, 1, 2), (-0.25, 1, 3);
+
+SELECT v FROM by_price WHERE price = 1.50;
+| 1 |

@@ -87,7 +87,7 @@ final class PartitionParser {
         cursor.expect("HASH");
         var hash = PartitionHash.OF_ALL_TAGS;
         if (cursor.acceptSymbol("(")) {
-            hash = new PartitionHash(schema.column(column()).orElseThrow().id(), false);
+            hash = new PartitionHash(tag().id(), false);
             if (cursor.token().isSymbol(",")) {
                 throw cursor.rejected(
                         cursor.token(), "name one column, or none to hash the whole primary key");
@@ -107,7 +107,7 @@ final class PartitionParser {
         return PartitionRule.hashed(hash, Integer.parseInt(count.text()));
     }
 
-    private String column() {
+    private Column tag() {
         var where = cursor.token();
         String name = cursor.identifier("a column name");
         var column = schema.column(name).orElseThrow(() -> unknown(where, name));
@@ -115,10 +115,17 @@ final class PartitionParser {
             throw cursor.rejected(
                     where, "partition column '" + name + "' is not part of the PRIMARY KEY");
         }
+        return column;
+    }
+
+    /// A tag that can be compared; any tag can be hashed.
+    private String column() {
+        var where = cursor.token();
+        var column = tag();
         if (column.type() == ColumnType.BINARY) {
             throw cursor.unsupported(where, "a BINARY column cannot be a partition column");
         }
-        return name;
+        return column.name();
     }
 
     private PartitionExpr region() {
