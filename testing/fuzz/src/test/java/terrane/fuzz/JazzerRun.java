@@ -90,6 +90,8 @@ final class JazzerRun {
                         "--instrumentation_includes=terrane.**",
                         // To put its detectors into the libraries too takes the agent a minute.
                         "--custom_hook_includes=" + (LONG ? "**" : "terrane.**"),
+                        // For each class that is loaded already, it searches the class path.
+                        "--custom_hook_excludes=java.**:jdk.**:sun.**:com.sun.**:org.junit.**",
                         "--reproducer_path=" + folder,
                         "-artifact_prefix=" + folder + "/finding-",
                         "-seed=1",
