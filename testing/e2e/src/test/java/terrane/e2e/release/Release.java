@@ -22,7 +22,8 @@ public record Release(int format, String commit) {
                     new Release(3, "8dfb49db"),
                     new Release(5, "2958507a"),
                     new Release(7, "de933d69"),
-                    new Release(8, "7329bc9e"));
+                    new Release(8, "7329bc9e"),
+                    new Release(9, "67f2fbc5"));
 
     private static final Path ROOT = Path.of(System.getProperty("terrane.root", "../.."));
 
