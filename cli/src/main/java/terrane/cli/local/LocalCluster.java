@@ -251,7 +251,7 @@ public final class LocalCluster implements AutoCloseable {
                         "640m",
                         settings.datanode(i),
                         shape.datanodeHttp(i));
-        return node(program, DatanodeRole::start);
+        return node(program, shared -> DatanodeRole.start(shared, shape.datanodes()));
     }
 
     private Callable<Void> frontend() {

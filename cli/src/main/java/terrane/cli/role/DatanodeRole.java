@@ -33,6 +33,12 @@ public record DatanodeRole(
     private static final Duration DRAIN_MAX = Duration.ofSeconds(40);
 
     public static DatanodeRole start(SharedResources shared) throws InterruptedException {
+        return start(shared, 1);
+    }
+
+    /// @param datanodes how many share this process' heap
+    public static DatanodeRole start(SharedResources shared, int datanodes)
+            throws InterruptedException {
         var drain = drain(shared.settings());
         shared.warmUp()
                 .perform(shared.settings().folder(SettingKey.DATANODE_FOLDER).resolve("rehearsal"));
@@ -47,7 +53,7 @@ public record DatanodeRole(
                             shared.clock(),
                             shared.randomness(),
                             HostPlatform.system(shared.clock()));
-            var datanode = Datanode.start(config(shared.settings()), dependencies);
+            var datanode = Datanode.start(config(shared.settings(), datanodes), dependencies);
             var storage =
                     new DependencyCheck(
                             DependencyCheck.Dependency.STORAGE,
@@ -80,19 +86,24 @@ public record DatanodeRole(
     }
 
     /// Rows beyond half of the heap would end this datanode, and then each that replays them.
-    static long memtableBytes(Settings settings, long heapBytes) {
+    static long memtableBytes(Settings settings, long heapBytes, int datanodes) {
         long wanted = settings.size(SettingKey.DATANODE_MEMTABLES, heapBytes);
-        if (wanted > heapBytes / 2) {
+        long most = heapBytes / 2 / datanodes;
+        if (wanted > most) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    ("%s is cut to half of the Java heap; give the datanode more memory:"
-                                    + " wanted_bytes=%d heap_bytes=%d")
-                            .formatted(SettingKey.DATANODE_MEMTABLES.key(), wanted, heapBytes));
+                    ("%s is cut to half of the Java heap, for all datanodes of this process; give"
+                         + " it more memory: wanted_bytes=%d heap_bytes=%d datanodes=%d")
+                            .formatted(
+                                    SettingKey.DATANODE_MEMTABLES.key(),
+                                    wanted,
+                                    heapBytes,
+                                    datanodes));
         }
-        return Math.min(wanted, heapBytes / 2);
+        return Math.min(wanted, most);
     }
 
-    private static DatanodeConfig config(Settings settings) {
+    private static DatanodeConfig config(Settings settings, int datanodes) {
         var rpc =
                 settings.addressOr(
                         SettingKey.DATANODE_RPC_ADVERTISED, SettingKey.DATANODE_RPC_BIND);
@@ -110,7 +121,7 @@ public record DatanodeRole(
                 settings.numberedTables(),
                 new DatanodeConfig.Limits(
                         settings.size(SettingKey.DATANODE_REGION_FLUSH),
-                        memtableBytes(settings, memory.heapBytes()),
+                        memtableBytes(settings, memory.heapBytes(), datanodes),
                         settings.size(SettingKey.DATANODE_DUCKDB, memory.totalBytes()),
                         settings.number(SettingKey.DATANODE_THREADS),
                         settings.size(SettingKey.DATANODE_CACHE),

@@ -138,9 +138,11 @@ public final class FlushScheduler implements AutoCloseable {
     private boolean flushDue() throws InterruptedException {
         try {
             discardForeign();
+            writeBuffers.retained().enforceLimit();
             boolean isDone = true;
             for (var replica : writeBuffers.findDue()) {
                 isDone &= flushQuietly(replica);
+                writeBuffers.retained().enforceLimit();
             }
             return isDone;
         } catch (RuntimeException e) {

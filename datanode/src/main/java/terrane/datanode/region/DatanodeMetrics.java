@@ -11,6 +11,7 @@ import terrane.core.MemoryLimiter;
 import terrane.core.table.ThinningOptions;
 import terrane.datanode.maintenance.CompactionScheduler;
 import terrane.datanode.maintenance.FlushScheduler;
+import terrane.datanode.read.RetainedMemtables;
 import terrane.datanode.replica.RegionMap;
 import terrane.datanode.replica.UnreadableRecordTracker;
 import terrane.datanode.wal.WalClientPool;
@@ -56,6 +57,7 @@ final class DatanodeMetrics
     DatanodeMetrics(
             RegionMap regionMap,
             MemoryLimiter stalledWrites,
+            RetainedMemtables retained,
             UnreadableRecordTracker unreadableRecords,
             RegionEngine engine) {
         this.regionMap = regionMap;
@@ -95,6 +97,8 @@ final class DatanodeMetrics
                         UnreadableRecordTracker::skippedCount)
                 .register(registry);
         Gauge.builder("terrane_datanode_memtable_bytes", regionMap, RegionMap::memoryBytes)
+                .register(registry);
+        Gauge.builder("terrane_datanode_retained_bytes", retained, RetainedMemtables::bytes)
                 .register(registry);
         Gauge.builder("terrane_datanode_follower_bytes", regionMap, RegionMap::followerBytes)
                 .register(registry);

@@ -221,10 +221,24 @@ public final class RegionRequestHandler implements RequestHandler {
     public void read(Request<?> request, ReplySink parts) throws InterruptedException {
         switch (request) {
             case RegionRequest.FollowerRead(var positions, var read) ->
-                    read((Request<?>) read, ofFollowers(positions), parts);
+                    readCounted((Request<?>) read, ofFollowers(positions), parts);
             case RegionRequest.FollowerTextRead(var positions, var read) ->
-                    read(read, ofFollowers(positions), parts);
-            default -> read(request, this::ofLeader, parts);
+                    readCounted(read, ofFollowers(positions), parts);
+            default -> readCounted(request, this::ofLeader, parts);
+        }
+    }
+
+    /// Has the memtables counted that the read keeps.
+    private void readCounted(Request<?> request, Views views, ReplySink parts)
+            throws InterruptedException {
+        try (var retained = writeBuffers.retained().begin(parts)) {
+            Views counted =
+                    (region, epoch, leader) -> {
+                        var source = views.of(region, epoch, leader);
+                        retained.add(source.view().memtables());
+                        return source;
+                    };
+            read(request, counted, parts);
         }
     }
 
@@ -518,7 +532,7 @@ public final class RegionRequestHandler implements RequestHandler {
     }
 
     public void scan(RegionRequest.Scan scan, ReplySink parts) throws InterruptedException {
-        scan(scan, this::ofLeader, parts);
+        read(scan, parts);
     }
 
     /// Scans step by step, so that a region may be larger than the cache.

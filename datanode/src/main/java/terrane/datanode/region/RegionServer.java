@@ -180,12 +180,18 @@ public final class RegionServer
         level = new StoredLevel(dependencies.store(), dependencies.clock());
         allocator = dependencies.platform().allocator();
         engine = Engine.open(config, dependencies, allocator);
-        metrics = new DatanodeMetrics(regionMap, stalledWrites, unreadableRecords, engine.engine());
         writeBuffers =
                 new WriteBufferManager(
                         regionMap,
                         config.limits().regionFlushBytes(),
                         config.limits().memtableBytesMax());
+        metrics =
+                new DatanodeMetrics(
+                        regionMap,
+                        stalledWrites,
+                        writeBuffers.retained(),
+                        unreadableRecords,
+                        engine.engine());
         replicaDependencies =
                 new RegionReplica.Dependencies(
                         dependencies.clock(),

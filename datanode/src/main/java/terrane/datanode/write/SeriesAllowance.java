@@ -25,6 +25,10 @@ public final class SeriesAllowance {
         return OF_THIS_PROCESS;
     }
 
+    long bytesMax() {
+        return bytesMax;
+    }
+
     /// Replaces what a datanode has taken before.
     ///
     /// @return how many of the bytes the allowance covers

@@ -3,6 +3,7 @@ package terrane.datanode.write;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
+import terrane.datanode.read.RetainedMemtables;
 import terrane.datanode.replica.RegionMap;
 import terrane.datanode.replica.RegionReplica;
 
@@ -20,6 +21,7 @@ public final class WriteBufferManager {
     private final long regionFlushBytes;
     private final long bytesMax;
     private final SeriesAllowance allowance;
+    private final RetainedMemtables retained;
 
     /// What the allowance covered at the last count.
     private volatile long coveredBytes;
@@ -40,26 +42,37 @@ public final class WriteBufferManager {
         this.regionMap = regionMap;
         this.regionFlushBytes = regionFlushBytes;
         this.bytesMax = bytesMax;
+        this.retained = new RetainedMemtables(bytesMax, allowance.bytesMax());
+    }
+
+    public RetainedMemtables retained() {
+        return retained;
+    }
+
+    /// The limit for unflushed rows now. They yield up to half of it to the rows that reads keep.
+    private long limitBytes() {
+        return bytesMax - Math.min(retained.bytes(), bytesMax) / 2;
     }
 
     /// Checks that there is memory for another write.
     ///
     /// @throws TerraneException.Unavailable while unflushed rows take too much
     public void checkMemory() {
-        if (regionMap.memoryEstimateBytes() - coveredBytes <= bytesMax / 2) {
+        long limit = limitBytes();
+        if (regionMap.memoryEstimateBytes() - coveredBytes <= limit / 2) {
             return;
         }
         var _ = shortage.offer(true);
-        if (regionMap.memoryEstimateBytes() - coveredBytes <= bytesMax) {
+        if (regionMap.memoryEstimateBytes() - coveredBytes <= limit) {
             return;
         }
         long bytes = countBytes(); // a flush may have ended since it was last counted
-        if (bytes > bytesMax) {
+        if (bytes > limit) {
             throw TerraneException.unavailable(
                     ErrorCode.OVERLOADED,
                     "too many rows wait to be flushed: bytes=%d bytes_max=%d",
                     bytes,
-                    bytesMax);
+                    limit);
         }
     }
 
@@ -92,7 +105,7 @@ public final class WriteBufferManager {
             // After a TRUNCATE the flush takes the old files off the manifest.
             boolean hasOldFiles =
                     replica.data().files().size() < replica.data().manifest().files().size();
-            if (isLarge(replica) || inMemory > bytesMax / 2 || hasOldFiles) {
+            if (isLarge(replica) || inMemory > limitBytes() / 2 || hasOldFiles) {
                 due.add(replica);
                 inMemory -= bytes;
             }
@@ -112,7 +125,7 @@ public final class WriteBufferManager {
     }
 
     public boolean isDue(RegionReplica replica) {
-        return isLarge(replica) || countBytes() > bytesMax / 2;
+        return isLarge(replica) || countBytes() > limitBytes() / 2;
     }
 
     private boolean isLarge(RegionReplica replica) {

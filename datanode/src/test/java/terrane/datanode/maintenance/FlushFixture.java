@@ -60,6 +60,7 @@ public final class FlushFixture implements AutoCloseable {
     public final TwoNodes nodes;
     public final TwoNodes.Side leader;
     public final FileCache cache;
+    public final WriteBufferManager writeBuffers;
     final FlushScheduler flusher;
     public final CompactionScheduler compactor;
 
@@ -106,7 +107,7 @@ public final class FlushFixture implements AutoCloseable {
                         new ParquetRegionEngine(duck, nodes.allocator, new FileCaches()));
         cache = new FileCache(store, cached, cacheBytes, 0);
         var settings = new FlushScheduler.Settings(spill, Randomness.system());
-        var writeBuffers = new WriteBufferManager(regions, 1 << 20, 2 << 20);
+        writeBuffers = new WriteBufferManager(regions, 1 << 20, 2 << 20);
         requests =
                 new RegionRequestHandler(
                         leader.node,

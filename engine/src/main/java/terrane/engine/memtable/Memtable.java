@@ -67,6 +67,8 @@ public final class Memtable {
     /// these change, except that there may be more.
     private Object identity = new Object();
 
+    private Footprint.Lifetime lifetime = new Footprint.Lifetime();
+
     /// The last one, if nothing has changed since.
     private @Nullable MemtableSnapshot snapshot;
 
@@ -299,9 +301,21 @@ public final class Memtable {
             batches.subList(0, below).clear();
             snapshot = null;
             identity = new Object();
+            lifetime.end();
+            lifetime = new Footprint.Lifetime();
             if (forgetSeries() || parts.size() > 1) {
                 findParts();
             }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// The region no longer holds these rows. Snapshots stay valid.
+    public void release() {
+        lock.lock();
+        try {
+            lifetime.end();
         } finally {
             lock.unlock();
         }
@@ -477,7 +491,9 @@ public final class Memtable {
     private MemtableSnapshot snapshot(
             int from, int to, long rows, boolean ascends, long[] firstTimes, Object name) {
         var some = List.copyOf(batches.subList(from, to));
-        return new MemtableSnapshot(schema, some, series.view(), rows, ascends, firstTimes, name);
+        var footprint = new Footprint(lifetime, sizeBytes(), metricSeriesBytes());
+        return new MemtableSnapshot(
+                schema, some, series.view(), rows, ascends, firstTimes, name, footprint);
     }
 
     /// The offset of the first record with rows; empty if there are no rows.

@@ -25,6 +25,7 @@ public final class MemtableSnapshot {
     private final boolean hasDeletes;
     private final long[] firstTimes;
     private final Object identity;
+    private final Footprint footprint;
 
     /// @param firstTimes of each series, if `ascends`
     MemtableSnapshot(
@@ -34,7 +35,8 @@ public final class MemtableSnapshot {
             long rowCount,
             boolean ascends,
             long[] firstTimes,
-            Object identity) {
+            Object identity,
+            Footprint footprint) {
         this.schema = schema;
         this.batches = batches;
         this.series = series;
@@ -42,6 +44,7 @@ public final class MemtableSnapshot {
         this.ascends = ascends;
         this.firstTimes = firstTimes;
         this.identity = identity;
+        this.footprint = footprint;
         long least = Long.MAX_VALUE;
         long most = Long.MIN_VALUE;
         boolean deletes = false;
@@ -94,6 +97,11 @@ public final class MemtableSnapshot {
         return identity;
     }
 
+    /// Of the whole memtable, also if this is a part of it.
+    public Footprint footprint() {
+        return footprint;
+    }
+
     /// No row of a series is before this time. Only if [#isUnique].
     public long firstTime(int number) {
         return number < firstTimes.length ? firstTimes[number] : Long.MAX_VALUE;
@@ -136,7 +144,8 @@ public final class MemtableSnapshot {
         for (var batch : some) {
             rows += batch.rowCount();
         }
-        return new MemtableSnapshot(schema, some, series, rows, ascends, firstTimes, identity);
+        return new MemtableSnapshot(
+                schema, some, series, rows, ascends, firstTimes, identity, footprint);
     }
 
     /// Only the records below an offset.

@@ -641,9 +641,17 @@ public final class RegionData implements AutoCloseable {
         lock.lock();
         try {
             take(next);
+            releaseFlushing();
             flushing = null;
         } finally {
             lock.unlock();
+        }
+    }
+
+    /// The caller holds the lock.
+    private void releaseFlushing() {
+        if (flushing != null) {
+            flushing.memtable().release();
         }
     }
 
@@ -790,6 +798,8 @@ public final class RegionData implements AutoCloseable {
         lock.lock();
         try {
             closed = true;
+            releaseFlushing();
+            current.memtable.release();
         } finally {
             lock.unlock();
         }

@@ -19,6 +19,7 @@ final class CreditedReplySink implements ReplySink {
     private long credit;
     private boolean stopped;
     private @Nullable Thread worker;
+    private TerraneException.@Nullable Unavailable abortCause;
 
     CreditedReplySink(Transport.Channel channel, long id, int credit) {
         this.channel = channel;
@@ -44,6 +45,9 @@ final class CreditedReplySink implements ReplySink {
     }
 
     private TerraneException closed() {
+        if (abortCause != null) {
+            return abortCause;
+        }
         return TerraneException.unavailable(
                 ErrorCode.UNREACHABLE, "the client has closed the stream: peer=%s", channel.peer());
     }
@@ -78,6 +82,19 @@ final class CreditedReplySink implements ReplySink {
         try {
             credit += replies;
             changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void abort(TerraneException.Unavailable cause) {
+        lock.lock();
+        try {
+            if (!stopped) {
+                abortCause = cause;
+                stop();
+            }
         } finally {
             lock.unlock();
         }

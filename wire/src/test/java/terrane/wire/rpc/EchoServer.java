@@ -9,7 +9,9 @@ import terrane.wire.Request;
 import terrane.wire.message.RegionRequest;
 
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Answers a Describe with its region's number, a Write with the length of its batch, and a Scan
@@ -20,6 +22,7 @@ final class EchoServer implements RequestHandler {
     static final int CHUNK_BYTES = 100_000;
 
     final AtomicInteger stuck = new AtomicInteger();
+    final BlockingQueue<ReplySink> streams = new LinkedBlockingQueue<>();
     final AtomicInteger chunksSent = new AtomicInteger();
     final CountDownLatch stopped = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
@@ -55,6 +58,7 @@ final class EchoServer implements RequestHandler {
         if (!(request instanceof RegionRequest.Scan scan)) {
             throw RequestHandler.unsupported(request);
         }
+        streams.add(parts);
         try {
             for (long i = 0; i < scan.spec().limit(); i++) {
                 parts.send(new RegionRequest.ScanChunk(i, new byte[CHUNK_BYTES]));

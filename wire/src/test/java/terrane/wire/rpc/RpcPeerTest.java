@@ -329,6 +329,29 @@ class RpcPeerTest {
     }
 
     @Test
+    void abortedSenderEndsWhileItsReaderStallsAndTellsWhy() throws InterruptedException {
+        try (var parts = peer.stream(scan(1, 1_000), LONG)) {
+            assertThat(parts.next()).isPresent();
+            server.streams
+                    .take()
+                    .abort(TerraneException.unavailable(ErrorCode.OUT_OF_MEMORY, "why"));
+            server.stopped.await();
+            assertThatThrownBy(() -> drain(parts)).hasMessage("why");
+        }
+    }
+
+    @Test
+    void abortInterruptsTheWorkAndTellsWhy() throws InterruptedException {
+        try (var parts = peer.stream(scan(EchoServer.STUCK, 1), LONG)) {
+            await().until(() -> server.stuck.get() == 1);
+            server.streams
+                    .take()
+                    .abort(TerraneException.unavailable(ErrorCode.OUT_OF_MEMORY, "why"));
+            assertThatThrownBy(() -> drain(parts)).hasMessage("why");
+        }
+    }
+
+    @Test
     void closedClientStopsTheSender() throws InterruptedException {
         var parts = peer.stream(scan(1, 1_000), LONG);
         assertThat(parts.next()).isPresent();
