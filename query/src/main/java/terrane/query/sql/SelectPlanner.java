@@ -313,9 +313,7 @@ public final class SelectPlanner {
             var parts = new ArrayList<String>();
             reference.path("column_names").forEach(part -> parts.add(part.asString("")));
             walk.mentions().stream()
-                    .filter(mention -> mention.path.size() > 1)
-                    .filter(mention -> parts.size() == mention.path.size() + 1)
-                    .filter(mention -> parts.subList(0, parts.size() - 1).equals(mention.path))
+                    .filter(mention -> mention.isQualifiedBy(parts.subList(0, parts.size() - 1)))
                     .findFirst()
                     .ifPresent(mention -> rename(reference, mention.alias, parts.getLast()));
         }

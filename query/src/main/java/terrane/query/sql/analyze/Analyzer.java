@@ -17,7 +17,9 @@ import terrane.query.sql.tree.TreeNotes;
 
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -34,6 +36,7 @@ public final class Analyzer {
     private final TableLookup tables;
     private final String schema;
     private final Rewriter rewriter;
+    private final Map<Relation, RelationNode> relationNodes = new IdentityHashMap<>();
     private boolean hasEnum;
 
     /// @param schema of tables without one in their name
@@ -276,8 +279,10 @@ public final class Analyzer {
         }
     }
 
-    private static Sources named(RelationNode relation, Supplier<List<Field>> fields) {
-        return Sources.of(new Relation(relation.name(), renamed(fields, relation.columnNames())));
+    private Sources named(RelationNode node, Supplier<List<Field>> fields) {
+        var relation = new Relation(node.name(), renamed(fields, node.columnNames()));
+        relationNodes.put(relation, node);
+        return Sources.of(relation);
     }
 
     private void values(List<List<Expr>> rows, Site site) {
@@ -295,7 +300,42 @@ public final class Analyzer {
         var relations = Stream.concat(left.relations().stream(), right.relations().stream());
         var both = new Sources(relations.toList(), new Lazy<>(() -> joined(join, left, right)));
         join.conditions().forEach(each -> expression(each, site(outer.inner(both), zone)));
+        if (join.isNatural() || !join.usingColumns().isEmpty()) {
+            joinKeys(join, left, right, site(outer, zone));
+        }
         return join.isFilteringJoin() ? left : both;
+    }
+
+    private void joinKeys(RelationNode join, Sources left, Sources right, Site site) {
+        for (var field : left.all().get().stream().filter(each -> isKey(join, each)).toList()) {
+            NameScope.find(right.all().get(), field.name())
+                    .ifPresent(other ->
+                            rewriter.joinKeys(
+                                    joinKey(
+                                            field,
+                                            left,
+                                            !Set.of("INNER", "SEMI", "RIGHT")
+                                                    .contains(join.joinType())),
+                                    joinKey(
+                                            other,
+                                            right,
+                                            Set.of("RIGHT", "FULL").contains(join.joinType())),
+                                    site));
+        }
+    }
+
+    /// @param isOuter whether the join keeps the rows of this side that have no match
+    private JoinKey joinKey(Field field, Sources side, boolean isOuter) {
+        var relation =
+                side.relations().stream()
+                        .filter(each -> each.fields().get().contains(field))
+                        .findFirst()
+                        .map(relationNodes::get);
+        return new JoinKey(field, relation, isOuter || side.relations().size() > 1);
+    }
+
+    private static boolean isKey(RelationNode join, Field field) {
+        return join.isNatural() || join.usingColumns().stream().anyMatch(field::isCalled);
     }
 
     /// USING and NATURAL make one column of two, in the place of the left one.
@@ -303,9 +343,10 @@ public final class Analyzer {
         var fields = new ArrayList<Field>();
         var rest = new ArrayList<>(right.all().get());
         for (var field : left.all().get()) {
-            boolean isKey =
-                    join.isNatural() || join.usingColumns().stream().anyMatch(field::isCalled);
-            var other = isKey ? NameScope.find(rest, field.name()) : Optional.<Field>empty();
+            var other =
+                    isKey(join, field)
+                            ? NameScope.find(rest, field.name())
+                            : Optional.<Field>empty();
             other.ifPresent(rest::remove);
             fields.add(other.map(each -> key(join.joinType(), field, each)).orElse(field));
         }

@@ -84,6 +84,16 @@ public final class TableReference {
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
+    /// Whether the parts before the name of a column are this table's name with its schema.
+    public boolean isQualifiedBy(List<String> parts) {
+        return parts.size() > 1
+                && (parts.equals(path)
+                        || (parts.size() <= 3
+                                && alias.equals(path.getLast())
+                                && source instanceof Source.Stored(var table)
+                                && tableName(parts, "").equals(table.name())));
+    }
+
     /// Whether this is the mention at that very place; an equal one may stand at another.
     @SuppressWarnings("ReferenceEquality") // two equal nodes are two mentions
     public boolean standsAt(JsonNode place) {

@@ -69,12 +69,21 @@ final class MixedOperands {
         } else if (arguments.size() == 3 && Set.of("if", "nvl2").contains(function)) {
             convertAll(arguments.subList(1, 3), false, site);
         } else if (arguments.size() == 3 && Set.of("lag", "lead").contains(function)) {
-            convertAll(List.of(arguments.getFirst(), arguments.getLast()), false, site);
+            withDefault(arguments.getFirst(), arguments.getLast(), site);
         } else if (arguments.size() == 2 && SEARCHES.contains(function)) {
             searched(arguments.getFirst(), arguments.getLast(), site);
         } else if (ARITHMETIC.contains(function)
                 && arguments.stream().anyMatch(MixedOperands::isFraction)) {
             convertAll(arguments, false, site);
+        }
+    }
+
+    /// DuckDB gives the default of `lag` and `lead` the type of the value, and would round it.
+    private static void withDefault(Expr value, Expr fallback, Site site) {
+        convertAll(List.of(value, fallback), false, site);
+        boolean isWhole = fallback.decimal().filter(Casts::isWhole).isPresent();
+        if (site.type(value).isInteger() && site.type(fallback).isFractional() && !isWhole) {
+            site.replace(value, value.cast("DOUBLE"));
         }
     }
 

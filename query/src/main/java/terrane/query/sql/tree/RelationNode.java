@@ -100,6 +100,13 @@ public record RelationNode(ObjectNode node) {
         node.retain("column_name_alias", "sample").setAll(other);
     }
 
+    /// Computes one of its columns from its others.
+    public void replaceColumn(String name, Expr value) {
+        var rows = of(node.deepCopy());
+        rows.node.remove("sample");
+        become(QueryNode.replacing(name, value, rows));
+    }
+
     public Expr function() {
         return Expr.of(node.path("function"));
     }
