@@ -14,6 +14,7 @@ import terrane.metasrv.raft.CatalogStore.Member;
 import terrane.metasrv.raft.FormationDriver;
 import terrane.metasrv.raft.MemberFolder;
 import terrane.metasrv.raft.RaftCatalogStore;
+import terrane.metasrv.raft.RaftPace;
 import terrane.metasrv.wal.WalTopics;
 import terrane.wire.Reply;
 import terrane.wire.TcpTransport;
@@ -87,7 +88,11 @@ final class LoneMetasrv implements AutoCloseable {
                         new MetasrvServer.Dependencies(
                                 (settings, time, changed) ->
                                         RaftCatalogStore.start(
-                                                settings, Optional.empty(), time, changed),
+                                                settings,
+                                                Optional.empty(),
+                                                RaftPace.SEPARATE_PROCESSES,
+                                                time,
+                                                changed),
                                 transport,
                                 new MemoryProbe(storage),
                                 new MemoryTopics(),

@@ -98,7 +98,9 @@ public final class LocalCluster implements AutoCloseable {
         this.events = events;
         this.settings = settings;
         this.resources =
-                SharedResources.open(Settings.defaults()).withStoreWrapper(plan.storeWrapper());
+                SharedResources.open(Settings.defaults())
+                        .withAllMetasrvs()
+                        .withStoreWrapper(plan.storeWrapper());
     }
 
     /// Starts all nodes and blocks until they serve.

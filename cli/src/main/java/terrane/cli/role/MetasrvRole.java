@@ -178,7 +178,7 @@ public final class MetasrvRole implements ServerRole {
             var store =
                     joins
                             ? RaftCatalogStore.join(config, tls, time, changed)
-                            : RaftCatalogStore.start(config, tls, time, changed);
+                            : RaftCatalogStore.start(config, tls, shared.raftPace(), time, changed);
             return store.among(shared.metasrvs());
         };
     }

@@ -16,6 +16,7 @@ import terrane.engine.wal.KafkaWal;
 import terrane.engine.wal.KafkaWalConfig;
 import terrane.engine.wal.Wal;
 import terrane.metasrv.raft.LocalMembers;
+import terrane.metasrv.raft.RaftPace;
 import terrane.wire.LocalTransport;
 import terrane.wire.TcpTransport;
 import terrane.wire.Transport;
@@ -33,6 +34,7 @@ public record SharedResources(
         Transport transport,
         JvmWarmUp warmUp,
         LocalMembers metasrvs,
+        RaftPace raftPace,
         UnaryOperator<ObjectStore> storeWrapper)
         implements AutoCloseable {
     public static SharedResources open(Settings settings) {
@@ -42,18 +44,38 @@ public record SharedResources(
         var randomness = Randomness.system();
         var warmUp = new JvmWarmUp(HostPlatform.system(clock), clock, randomness);
         return new SharedResources(
-                settings, clock, randomness, transport, warmUp, new LocalMembers(), store -> store);
+                settings,
+                clock,
+                randomness,
+                transport,
+                warmUp,
+                new LocalMembers(),
+                RaftPace.SEPARATE_PROCESSES,
+                store -> store);
     }
 
     /// Returns the same resources for a role with other settings.
     public SharedResources with(Settings other) {
         return new SharedResources(
-                other, clock, randomness, transport, warmUp, metasrvs, storeWrapper);
+                other, clock, randomness, transport, warmUp, metasrvs, raftPace, storeWrapper);
     }
 
     public SharedResources withStoreWrapper(UnaryOperator<ObjectStore> wrapper) {
         return new SharedResources(
-                settings, clock, randomness, transport, warmUp, metasrvs, wrapper);
+                settings, clock, randomness, transport, warmUp, metasrvs, raftPace, wrapper);
+    }
+
+    /// For a process that runs all metasrvs of its cluster.
+    public SharedResources withAllMetasrvs() {
+        return new SharedResources(
+                settings,
+                clock,
+                randomness,
+                transport,
+                warmUp,
+                metasrvs,
+                RaftPace.ONE_PROCESS,
+                storeWrapper);
     }
 
     /// Opens the log that `kafka.*` names.

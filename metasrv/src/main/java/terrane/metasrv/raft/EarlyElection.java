@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 
 /// Starts an election at once if nothing listens on the leader's Raft port: its process has ended.
 /// Raft would wait for its election timeout, as it still does for a leader that is only silent.
@@ -74,12 +75,28 @@ final class EarlyElection {
         }
     }
 
-    /// Sends this member the request by which a leader names its successor. Ratis ignores it if a
-    /// later term has begun.
     private boolean start(Member leader, long term) {
+        boolean hasBegun = start(server, RaftPeerId.valueOf(leader.id()), term);
+        if (hasBegun) {
+            LOG.log(Level.INFO, "the leader has ended; an election begins: id={0}", leader.id());
+        }
+        return hasBegun;
+    }
+
+    /// Has a follower begin an election. Ratis refuses if the follower has no entry of its term;
+    /// then the election waits for the timeout.
+    static void startNow(RaftServer.Division follower) {
+        var info = follower.getInfo();
+        var leader = Objects.requireNonNullElse(info.getLeaderId(), follower.getId());
+        var _ = start(follower.getRaftServer(), leader, info.getCurrentTerm());
+    }
+
+    /// Sends a member the request by which a leader names its successor. Ratis ignores it if a
+    /// later term has begun.
+    private static boolean start(RaftServer server, RaftPeerId leader, long term) {
         var request =
                 RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(RaftPeerId.valueOf(leader.id()).toByteString())
+                        .setRequestorId(leader.toByteString())
                         .setReplyId(server.getId().toByteString())
                         .setRaftGroupId(
                                 RaftGroupIdProto.newBuilder()
@@ -91,14 +108,7 @@ final class EarlyElection {
                                     .setServerRequest(request)
                                     .setLeaderLastEntry(TermIndexProto.newBuilder().setTerm(term))
                                     .build());
-            boolean hasBegun = reply.getServerReply().getSuccess();
-            if (hasBegun) {
-                LOG.log(
-                        Level.INFO,
-                        "the leader has ended; an election begins: id={0}",
-                        leader.id());
-            }
-            return hasBegun;
+            return reply.getServerReply().getSuccess();
         } catch (IOException e) {
             LOG.log(Level.INFO, "cannot start an election; Raft will after its timeout", e);
             return false;

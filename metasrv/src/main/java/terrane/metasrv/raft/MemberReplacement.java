@@ -1,19 +1,25 @@
 package terrane.metasrv.raft;
 
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
+import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.time.Clock;
 import terrane.metasrv.raft.CatalogStore.Member;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Checks whether a new member may replace a lost one, and explains why Ratis did not replace it.
+/// Checks whether a new member may replace a lost one, and whether it has.
 final class MemberReplacement {
+    private static final Duration VOTER_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration VOTER_INTERVAL = Duration.ofMillis(20);
+
     private MemberReplacement() {}
 
     /// @param self the id of the leader, which is this metasrv
@@ -46,6 +52,29 @@ final class MemberReplacement {
                     ids(members), ids(reachable));
         }
         return Stream.concat(remaining.stream(), Stream.of(successor)).toList();
+    }
+
+    /// The old members can commit a replacement without the successor, which votes only once it has
+    /// learned of it. Until then the group does not survive the loss of its leader.
+    ///
+    /// @throws TerraneException.Uncertain if the successor does not report the commit in time
+    static void awaitVoter(RaftServer.Division leader, Member successor, Clock clock)
+            throws InterruptedException {
+        long replaced = leader.getRaftLog().getLastCommittedIndex();
+        var id = RaftPeerId.valueOf(successor.id()).toByteString();
+        long deadline = clock.nanosAfter(VOTER_TIMEOUT);
+        while (leader.getCommitInfos().stream()
+                .noneMatch(each ->
+                        each.getServer().getId().equals(id) && each.getCommitIndex() >= replaced)) {
+            if (clock.passed(deadline)) {
+                throw new TerraneException.Uncertain(
+                        ErrorCode.OUTCOME_UNKNOWN,
+                        "the member was replaced, but the new metasrv has not confirmed it: stop no"
+                                + " other metasrv until the new one's /ready is true",
+                        null);
+            }
+            clock.sleep(VOTER_INTERVAL);
+        }
     }
 
     private static List<String> ids(List<Member> members) {

@@ -25,6 +25,7 @@ import terrane.core.catalog.ChangeCodec;
 import terrane.core.catalog.ChangeResult;
 import terrane.core.formation.FolderState;
 import terrane.core.time.Clock;
+import terrane.core.time.Threads;
 import terrane.wire.tls.ClusterTls;
 
 import java.io.IOException;
@@ -59,7 +60,7 @@ public final class RaftCatalogStore implements CatalogStore {
     private static final Duration REPLACE_TIMEOUT = Duration.ofMinutes(2);
 
     /// Several intervals of Raft's heartbeats.
-    private static final long REACHABLE_TIMEOUT_MILLIS = 2_000;
+    private static final int REACHABLE_TIMEOUT_MILLIS = 2_000;
 
     /// Several times as much as a start writes.
     private static final long FREE_BYTES_MIN = 1 << 20;
@@ -72,10 +73,17 @@ public final class RaftCatalogStore implements CatalogStore {
     private final AtomicLong calls = new AtomicLong();
     private final GroupCommit groupCommit;
     private final Address bind;
+    private final RaftPace pace;
     private volatile LocalMembers localMembers = new LocalMembers();
+    private volatile Optional<Thread> localElections = Optional.empty();
 
     private RaftCatalogStore(
-            RaftServer server, CatalogStateMachine stateMachine, Config config, Clock clock) {
+            RaftServer server,
+            CatalogStateMachine stateMachine,
+            Config config,
+            RaftPace pace,
+            Clock clock) {
+        this.pace = pace;
         this.server = server;
         this.stateMachine = stateMachine;
         this.folder = config.directory();
@@ -104,6 +112,7 @@ public final class RaftCatalogStore implements CatalogStore {
     public static RaftCatalogStore start(
             Config config,
             Optional<ClusterTls> tls,
+            RaftPace pace,
             Clock clock,
             Runnable leadershipMayHaveChanged) {
         return open(
@@ -111,6 +120,7 @@ public final class RaftCatalogStore implements CatalogStore {
                 tls,
                 isJoining(config),
                 RaftSettings.Snapshots.DEFAULT,
+                pace,
                 clock,
                 leadershipMayHaveChanged);
     }
@@ -133,7 +143,13 @@ public final class RaftCatalogStore implements CatalogStore {
             Runnable leadershipMayHaveChanged) {
         MemberFolder.open(config.directory(), Randomness.system()).join();
         return open(
-                config, tls, true, RaftSettings.Snapshots.DEFAULT, clock, leadershipMayHaveChanged);
+                config,
+                tls,
+                true,
+                RaftSettings.Snapshots.DEFAULT,
+                RaftPace.SEPARATE_PROCESSES,
+                clock,
+                leadershipMayHaveChanged);
     }
 
     static RaftCatalogStore open(
@@ -141,6 +157,7 @@ public final class RaftCatalogStore implements CatalogStore {
             Optional<ClusterTls> tls,
             boolean isJoining,
             RaftSettings.Snapshots snapshots,
+            RaftPace pace,
             Clock clock,
             Runnable leadershipMayHaveChanged) {
         var stateMachine = new CatalogStateMachine(clock, leadershipMayHaveChanged);
@@ -154,13 +171,14 @@ public final class RaftCatalogStore implements CatalogStore {
                             .setServerId(RaftPeerId.valueOf(config.self()))
                             .setGroup(group)
                             .setProperties(
-                                    RaftSettings.of(config.bind(), config.directory(), snapshots))
+                                    RaftSettings.of(
+                                            config.bind(), config.directory(), snapshots, pace))
                             .setParameters(RaftSettings.parameters(tls))
                             .setStateMachine(stateMachine)
                             .setOption(RaftStorage.StartupOption.RECOVER)
                             .build();
             start(server, config.directory());
-            return new RaftCatalogStore(server, stateMachine, config, clock);
+            return new RaftCatalogStore(server, stateMachine, config, pace, clock);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start Raft: bind=" + config.bind(), e);
         }
@@ -196,7 +214,14 @@ public final class RaftCatalogStore implements CatalogStore {
     /// Makes this member known to the others of its process, until it is closed.
     public RaftCatalogStore among(LocalMembers members) {
         localMembers = members;
-        members.add(bind, division()::getCurrentTerm);
+        var own = group();
+        members.add(bind, own);
+        if (pace == RaftPace.ONE_PROCESS) {
+            localElections =
+                    Optional.of(
+                            Threads.virtual(
+                                    "local-elections", () -> members.keepElecting(own, clock)));
+        }
         return this;
     }
 
@@ -308,8 +333,12 @@ public final class RaftCatalogStore implements CatalogStore {
     }
 
     private DivisionInfo division() {
+        return group().getInfo();
+    }
+
+    private RaftServer.Division group() {
         try {
-            return server.getDivision(GROUP).getInfo();
+            return server.getDivision(GROUP);
         } catch (IOException e) {
             throw new UncheckedIOException("the Raft server has no group", e);
         }
@@ -334,7 +363,8 @@ public final class RaftCatalogStore implements CatalogStore {
         // After the election timeout the leader may have failed, and nobody should be sent to it.
         return division.isLeader()
                 ? leader(division)
-                : leaderHeardWithin(Duration.ofMillis(RaftSettings.ELECTION_MILLIS_MAX));
+                : leaderHeardWithin(
+                        Duration.ofMillis(pace.stretch(RaftSettings.ELECTION_MILLIS_MAX)));
     }
 
     @Override
@@ -385,8 +415,9 @@ public final class RaftCatalogStore implements CatalogStore {
     public boolean isReachable(Member member) {
         return division().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
                 .filter(follower -> follower.getId().getId().toStringUtf8().equals(member.id()))
-                .anyMatch(
-                        follower -> follower.getLastRpcElapsedTimeMs() < REACHABLE_TIMEOUT_MILLIS);
+                .anyMatch(follower ->
+                        follower.getLastRpcElapsedTimeMs()
+                                < pace.stretch(REACHABLE_TIMEOUT_MILLIS));
     }
 
     @Override
@@ -425,10 +456,12 @@ public final class RaftCatalogStore implements CatalogStore {
         } catch (IOException | ExecutionException | TimeoutException e) {
             throw GroupCommit.outcomeUnknown(e);
         }
+        MemberReplacement.awaitVoter(group(), successor, clock);
     }
 
     @Override
     public void close() {
+        localElections.ifPresent(Thread::interrupt);
         localMembers.remove(bind);
         groupCommit.close();
         try {

@@ -64,30 +64,35 @@ final class RaftSettings {
     }
 
     static RaftProperties of(Address bind, Path directory, Snapshots snapshots) {
+        return of(bind, directory, snapshots, RaftPace.SEPARATE_PROCESSES);
+    }
+
+    static RaftProperties of(Address bind, Path directory, Snapshots snapshots, RaftPace pace) {
         var properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
         GrpcConfigKeys.Server.setHost(properties, bind.host());
         GrpcConfigKeys.Server.setPort(properties, bind.port());
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf("8MB"));
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 16);
-        timeouts(properties);
+        timeouts(properties, pace);
         log(properties);
         snapshots(properties, snapshots);
         return properties;
     }
 
-    private static void timeouts(RaftProperties properties) {
-        var min = millis(ELECTION_MILLIS_MIN);
-        var max = millis(ELECTION_MILLIS_MAX);
+    private static void timeouts(RaftProperties properties, RaftPace pace) {
+        var min = millis(pace.stretch(ELECTION_MILLIS_MIN));
+        var max = millis(pace.stretch(ELECTION_MILLIS_MAX));
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
-                properties, millis(FIRST_ELECTION_MILLIS_MIN));
+                properties, millis(pace.stretch(FIRST_ELECTION_MILLIS_MIN)));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
-                properties, millis(FIRST_ELECTION_MILLIS_MAX));
+                properties, millis(pace.stretch(FIRST_ELECTION_MILLIS_MAX)));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, max);
         // A leader that has lost its majority soon steps down. No safety argument depends on it.
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(1000));
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+                properties, millis(pace.stretch(1000)));
         // We never repeat a request under the same call id, so Ratis need not remember any.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(1000));
     }

@@ -141,6 +141,21 @@ class RaftCatalogStoreIT {
     }
 
     @Test
+    void membersOfOneProcessElectALeaderAndReplaceOneThatEnds() throws Exception {
+        var snapshots = RaftSettings.Snapshots.DEFAULT;
+        try (var cluster = new RaftCluster(3, directory, snapshots, RaftPace.ONE_PROCESS)) {
+            var local = new LocalMembers();
+            cluster.all().forEach(store -> store.among(local));
+            var first = cluster.leadingMember();
+            cluster.leader().quorumRound();
+
+            cluster.stop(first);
+
+            assertThat(cluster.leadingMember()).isNotEqualTo(first);
+        }
+    }
+
+    @Test
     void quorumRoundFailsWithoutAMajority() throws Exception {
         try (var cluster = new RaftCluster(3, directory)) {
             var leader = cluster.leader();

@@ -26,6 +26,7 @@ final class RaftCluster implements AutoCloseable {
     private static final int LEADERS_MAX = 5;
 
     private final Path directory;
+    private final RaftPace pace;
     private final RaftSettings.Snapshots snapshots;
     private final List<Member> members = new ArrayList<>();
     private final TreeMap<String, RaftCatalogStore> running = new TreeMap<>();
@@ -35,6 +36,11 @@ final class RaftCluster implements AutoCloseable {
     }
 
     RaftCluster(int size, Path directory, RaftSettings.Snapshots snapshots) {
+        this(size, directory, snapshots, RaftPace.SEPARATE_PROCESSES);
+    }
+
+    RaftCluster(int size, Path directory, RaftSettings.Snapshots snapshots, RaftPace pace) {
+        this.pace = pace;
         this.directory = directory;
         this.snapshots = snapshots;
         for (int i = 0; i < size; i++) {
@@ -87,6 +93,7 @@ final class RaftCluster implements AutoCloseable {
                         Optional.empty(),
                         isJoining || folder.isJoining(),
                         snapshots,
+                        pace,
                         new SystemClock(),
                         () -> {}));
     }

@@ -166,6 +166,23 @@ class RaftMembersIT {
     }
 
     @Test
+    void successorVotesAsSoonAsTheReplacementIsReported() throws Exception {
+        try (var cluster = new RaftCluster(3, directory)) {
+            var dead = follower(cluster);
+            cluster.stop(dead);
+            var successor = RaftCluster.member(3);
+            cluster.join(successor);
+            var leader = cluster.leadingMember();
+
+            cluster.store(leader).replace(dead.id(), successor);
+
+            assertThat(cluster.store(successor).members()).contains(successor).doesNotContain(dead);
+            cluster.stop(leader);
+            cluster.commit(large(1));
+        }
+    }
+
+    @Test
     void memberIsNotReplacedWhileThoseThatStayAreNoMajority() throws Exception {
         try (var cluster = new RaftCluster(3, directory)) {
             var dead = follower(cluster);

@@ -87,7 +87,7 @@ class MetasrvMembersE2E {
                     .contains("TRN-027", "metasrv.join = true", "POST /admin/member/replace")
                     .doesNotContain("ready: ");
         }
-        assertThat(cluster.metasrvLeader()).as("metasrv leader").isEqualTo(leader);
+        assertThat(cluster.metasrvLeader()).as("metasrv leader").isNotEqualTo(lost);
         return lost;
     }
 
