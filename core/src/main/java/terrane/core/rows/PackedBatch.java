@@ -452,7 +452,7 @@ public final class PackedBatch {
             long[] digits = new long[rows.length];
             PackedIntegers.read(bytes, field.at(), end, rowCount, rows, digits);
             double[] values = new double[rows.length];
-            Decimals.toDoubles(digits, field.exponent(), rows.length, values, 0);
+            readDecimals(field, digits, rows.length, values, 0);
             return Optional.of(
                     new ColumnValues.Doubles(field.columnId(), type, Optional.empty(), values));
         }
@@ -505,7 +505,7 @@ public final class PackedBatch {
         if (field.encoding() == DECIMALS) {
             long[] digits = new long[stored];
             PackedIntegers.read(bytes, field.at(), end, digits, 0, stored);
-            Decimals.toDoubles(digits, field.exponent(), stored, into, from);
+            readDecimals(field, digits, stored, into, from);
         } else if (field.encoding() == SHORT_DOUBLES) {
             ShortDoubles.read(bytes, headsAt(field), stored, into, from);
         } else if (field.encoding() == FLOATS) {
@@ -518,6 +518,17 @@ public final class PackedBatch {
             for (int row = rowCount - 1; row >= 0; row--) {
                 boolean has = (words[row >> 6] & (1L << row)) != 0;
                 into[from + row] = has ? into[from + --stored] : 0;
+            }
+        }
+    }
+
+    /// A writer keeps the digits that its client sent, also if a float cannot hold them.
+    private static void readDecimals(
+            Field field, long[] digits, int count, double[] into, int from) {
+        Decimals.toDoubles(digits, field.exponent(), count, into, from);
+        if (field.type() == ColumnType.FLOAT32) {
+            for (int i = from; i < from + count; i++) {
+                into[i] = (float) into[i];
             }
         }
     }
