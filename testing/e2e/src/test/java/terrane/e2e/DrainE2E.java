@@ -31,12 +31,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 
 /// Drains a datanode that leads 64 regions on 8 partitions of the log, while clients write to all
-/// of them. No request may fail.
+/// of them. No request may fail. `terrane bench drain` measures the speed.
 class DrainE2E {
     private static final int WRITERS = 4;
-
-    /// The goal on an idle machine; `-Dterrane.soak=true` demands it.
-    private static final Duration DRAIN_MAX = Duration.ofSeconds(5);
 
     /// Pause between two requests of a writer: about half of what two cores can take.
     private static final Duration REQUEST_INTERVAL = Duration.ofMillis(15);
@@ -90,8 +87,7 @@ class DrainE2E {
                     .extracting(Admin.RegionAt::leader)
                     .doesNotContain(Optional.of(0))
                     .contains(Optional.of(1), Optional.of(2));
-            assertThat(drained.took())
-                    .isLessThan(Boolean.getBoolean("terrane.soak") ? DRAIN_MAX : BUSY_MAX);
+            assertThat(drained.took()).isLessThan(BUSY_MAX);
         }
     }
 

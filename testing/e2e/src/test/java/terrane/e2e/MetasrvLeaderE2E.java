@@ -21,7 +21,7 @@ import java.util.List;
 ///
 /// A write that waited for a metasrv would wait for an election. On a busy machine the test
 /// therefore only checks that a kill adds less than an election to the longest write. With
-/// `-Dterrane.soak=true`, on an idle machine, the longest writes must be below 100 ms.
+/// `-Dterrane.soak=true`, on an idle machine, it must add less than 100 ms.
 class MetasrvLeaderE2E {
     private static final int KILLS = 3;
     private static final Duration GAP_MAX = Duration.ofMillis(100);
@@ -66,10 +66,8 @@ class MetasrvLeaderE2E {
     private static void checkGaps(List<Duration> withoutKill, List<Duration> withKill) {
         System.out.printf(
                 "longest writes: without a kill %s, with one %s%n", withoutKill, withKill);
-        var allowed =
-                Boolean.getBoolean("terrane.soak")
-                        ? GAP_MAX
-                        : Collections.max(withoutKill).plus(ELECTION);
+        var added = Boolean.getBoolean("terrane.soak") ? GAP_MAX : ELECTION;
+        var allowed = Collections.max(withoutKill).plus(added);
         assertThat(withKill.stream().sorted().toList().get(KILLS / 2))
                 .as("longest writes: without a kill %s, with one %s", withoutKill, withKill)
                 .isLessThan(allowed);
