@@ -93,7 +93,7 @@ public record DatanodeRole(
             LOG.log(
                     System.Logger.Level.WARNING,
                     ("%s is cut to half of the Java heap, for all datanodes of this process; give"
-                         + " it more memory: wanted_bytes=%d heap_bytes=%d datanodes=%d")
+                                    + " it more memory: wanted_bytes=%d heap_bytes=%d datanodes=%d")
                             .formatted(
                                     SettingKey.DATANODE_MEMTABLES.key(),
                                     wanted,

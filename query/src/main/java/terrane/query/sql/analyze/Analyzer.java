@@ -307,20 +307,13 @@ public final class Analyzer {
     }
 
     private void joinKeys(RelationNode join, Sources left, Sources right, Site site) {
+        boolean isLeftOuter = !Set.of("INNER", "SEMI", "RIGHT").contains(join.joinType());
+        boolean isRightOuter = Set.of("RIGHT", "FULL").contains(join.joinType());
         for (var field : left.all().get().stream().filter(each -> isKey(join, each)).toList()) {
+            var key = joinKey(field, left, isLeftOuter);
             NameScope.find(right.all().get(), field.name())
-                    .ifPresent(other ->
-                            rewriter.joinKeys(
-                                    joinKey(
-                                            field,
-                                            left,
-                                            !Set.of("INNER", "SEMI", "RIGHT")
-                                                    .contains(join.joinType())),
-                                    joinKey(
-                                            other,
-                                            right,
-                                            Set.of("RIGHT", "FULL").contains(join.joinType())),
-                                    site));
+                    .map(other -> joinKey(other, right, isRightOuter))
+                    .ifPresent(other -> rewriter.joinKeys(key, other, site));
         }
     }
 
