@@ -19,7 +19,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -36,7 +35,7 @@ public final class Analyzer {
     private final TableLookup tables;
     private final String schema;
     private final Rewriter rewriter;
-    private final Map<Relation, RelationNode> relationNodes = new IdentityHashMap<>();
+    private final IdentityHashMap<Relation, RelationNode> relationNodes = new IdentityHashMap<>();
     private boolean hasEnum;
 
     /// @param schema of tables without one in their name
