@@ -69,8 +69,8 @@ final class MemberReplacement {
             if (clock.passed(deadline)) {
                 throw new TerraneException.Uncertain(
                         ErrorCode.OUTCOME_UNKNOWN,
-                        "the member was replaced, but the new metasrv has not confirmed it: stop no"
-                                + " other metasrv until the new one's /ready is true",
+                        "the member was replaced, but the new metasrv has not confirmed it: make"
+                                + " sure that the leader reaches it before you stop another one",
                         null);
             }
             clock.sleep(VOTER_INTERVAL);
