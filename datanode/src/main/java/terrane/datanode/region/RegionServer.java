@@ -185,13 +185,7 @@ public final class RegionServer
                         regionMap,
                         config.limits().regionFlushBytes(),
                         config.limits().memtableBytesMax());
-        metrics =
-                new DatanodeMetrics(
-                        regionMap,
-                        stalledWrites,
-                        writeBuffers.retained(),
-                        unreadableRecords,
-                        engine.engine());
+        metrics = createMetrics();
         replicaDependencies =
                 new RegionReplica.Dependencies(
                         dependencies.clock(),
@@ -374,6 +368,12 @@ public final class RegionServer
     /// See [terrane.datanode.Datanode#dropCaches].
     public void dropCaches() {
         requestHandler.fetcher().clear();
+    }
+
+    private DatanodeMetrics createMetrics() {
+        var retained = writeBuffers.retained();
+        return new DatanodeMetrics(
+                regionMap, stalledWrites, retained, unreadableRecords, engine.engine());
     }
 
     private RegionRequestHandler createRequestHandler() {
