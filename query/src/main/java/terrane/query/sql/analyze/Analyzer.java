@@ -17,7 +17,6 @@ import terrane.query.sql.tree.TreeNotes;
 
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,7 +34,7 @@ public final class Analyzer {
     private final TableLookup tables;
     private final String schema;
     private final Rewriter rewriter;
-    private final IdentityHashMap<Relation, RelationNode> relationNodes = new IdentityHashMap<>();
+    private final UsingJoins usingJoins;
     private boolean hasEnum;
 
     /// @param schema of tables without one in their name
@@ -43,6 +42,7 @@ public final class Analyzer {
         this.analysis = new Analysis(binder);
         this.types = analysis.types();
         this.items = new SelectItems(analysis);
+        this.usingJoins = new UsingJoins(analysis, this::expression);
         this.tables = tables;
         this.schema = schema;
         this.rewriter = rewriter;
@@ -120,19 +120,30 @@ public final class Analyzer {
     }
 
     private Supplier<List<Field>> select(QueryNode select, NameScope outer, ZoneId zone) {
+        UsingJoins.nameSubqueries(select.from());
         var scope = outer.inner(from(select.from(), outer, zone));
         var site = new Site(analysis, scope, zone, Optional.of(select));
-        new ColumnsExpansion(analysis, scope.sources()).expand(select);
+        boolean hasSplitKeys = usingJoins.hasSplitKeys(scope.sources());
+        new ColumnsExpansion(analysis, scope.sources(), hasSplitKeys).expand(select);
+        if (hasSplitKeys) {
+            usingJoins.expandStars(select, scope.sources());
+        }
         var fields = new ArrayList<Field>();
         var aliases = new ArrayList<Field>();
         for (var item : select.items()) { // an item sees the aliases before it
             var own = scope.withAliases(List.copyOf(aliases.reversed()));
+            boolean isKey = item.alias().isEmpty() && usingJoins.replacement(item, own).isPresent();
+            if (isKey) {
+                item.nameAs(item.path().getFirst());
+            }
             item(item, site.in(own), select.isRange());
             fields.add(items.field(item, own));
-            item.alias().ifPresent(_ -> aliases.add(fields.getLast()));
+            item.alias().filter(_ -> !isKey).ifPresent(_ -> aliases.add(fields.getLast()));
         }
         var named = site.in(scope.withAliases(aliases.reversed()));
-        Stream.of(select.conditions(), select.groups(), select.modifiers())
+        var modifiers =
+                select.modifiers().stream().filter(each -> !isAlias(each, aliases)).toList();
+        Stream.of(select.conditions(), select.groups(), modifiers)
                 .flatMap(List::stream)
                 .forEach(expression -> expression(expression, named));
         var having = named.in(named.scope().withHiding(ungrouped(select, aliases)));
@@ -144,6 +155,12 @@ public final class Analyzer {
         var before = fields.stream().map(Field::typed).toList();
         rewriter.range(select, named);
         return () -> items.ofRange(select, before, scope);
+    }
+
+    /// In ORDER BY an alias that stands alone hides a column.
+    private static boolean isAlias(Expr modifier, List<Field> aliases) {
+        var path = modifier.path();
+        return path.size() == 1 && NameScope.find(aliases, path.getFirst()).isPresent();
     }
 
     /// In HAVING an alias hides a column, unless the SELECT groups by that column.
@@ -177,7 +194,11 @@ public final class Analyzer {
     }
 
     private void expression(Expr expression, Site site) {
+        usingJoins
+                .replacement(expression, site.scope())
+                .ifPresent(key -> site.replace(expression, key));
         if (expression.is(Kind.STAR)) {
+            usingJoins.checkStar(expression, site.scope().sources());
             expression.starReplacements().forEach(each -> expression(each, site));
             return;
         }
@@ -279,9 +300,7 @@ public final class Analyzer {
     }
 
     private Sources named(RelationNode node, Supplier<List<Field>> fields) {
-        var relation = new Relation(node.name(), renamed(fields, node.columnNames()));
-        relationNodes.put(relation, node);
-        return Sources.of(relation);
+        return Sources.of(new Relation(node.name(), renamed(fields, node.columnNames())));
     }
 
     private void values(List<List<Expr>> rows, Site site) {
@@ -297,61 +316,18 @@ public final class Analyzer {
         var left = from(join.left(), outer, zone);
         var right = from(join.right(), outer.inner(left), zone);
         var relations = Stream.concat(left.relations().stream(), right.relations().stream());
-        var both = new Sources(relations.toList(), new Lazy<>(() -> joined(join, left, right)));
-        join.conditions().forEach(each -> expression(each, site(outer.inner(both), zone)));
-        if (join.isNatural() || !join.usingColumns().isEmpty()) {
-            joinKeys(join, left, right, site(outer, zone));
+        var both = new Sources(relations.toList(), new Lazy<>(() -> both(left, right)));
+        var site = site(outer.inner(both), zone);
+        join.conditions().forEach(each -> expression(each, site));
+        if (join.hasKeys()) {
+            var fields = usingJoins.join(join, left, right, site);
+            both = new Sources(both.relations(), () -> fields);
         }
         return join.isFilteringJoin() ? left : both;
     }
 
-    private void joinKeys(RelationNode join, Sources left, Sources right, Site site) {
-        boolean isLeftOuter = !Set.of("INNER", "SEMI", "RIGHT").contains(join.joinType());
-        boolean isRightOuter = Set.of("RIGHT", "FULL").contains(join.joinType());
-        for (var field : left.all().get().stream().filter(each -> isKey(join, each)).toList()) {
-            var key = joinKey(field, left, isLeftOuter);
-            NameScope.find(right.all().get(), field.name())
-                    .map(other -> joinKey(other, right, isRightOuter))
-                    .ifPresent(other -> rewriter.joinKeys(key, other, site));
-        }
-    }
-
-    /// @param isOuter whether the join keeps the rows of this side that have no match
-    private JoinKey joinKey(Field field, Sources side, boolean isOuter) {
-        var relation =
-                side.relations().stream()
-                        .filter(each -> each.fields().get().contains(field))
-                        .findFirst()
-                        .map(relationNodes::get);
-        return new JoinKey(field, relation, isOuter || side.relations().size() > 1);
-    }
-
-    private static boolean isKey(RelationNode join, Field field) {
-        return join.isNatural() || join.usingColumns().stream().anyMatch(field::isCalled);
-    }
-
-    /// USING and NATURAL make one column of two, in the place of the left one.
-    private List<Field> joined(RelationNode join, Sources left, Sources right) {
-        var fields = new ArrayList<Field>();
-        var rest = new ArrayList<>(right.all().get());
-        for (var field : left.all().get()) {
-            var other =
-                    isKey(join, field)
-                            ? NameScope.find(rest, field.name())
-                            : Optional.<Field>empty();
-            other.ifPresent(rest::remove);
-            fields.add(other.map(each -> key(join.joinType(), field, each)).orElse(field));
-        }
-        fields.addAll(rest);
-        return fields;
-    }
-
-    private Field key(String joinType, Field left, Field right) {
-        return switch (joinType) {
-            case "RIGHT" -> right;
-            case "FULL" -> left.withTyped(() -> types.common(List.of(left.typed(), right.typed())));
-            default -> left;
-        };
+    private static List<Field> both(Sources left, Sources right) {
+        return Stream.concat(left.all().get().stream(), right.all().get().stream()).toList();
     }
 
     private List<Field> table(List<String> path) {

@@ -16,8 +16,11 @@ import java.util.stream.Stream;
 final class ColumnsExpansion {
     private final Analysis analysis;
     private final Sources sources;
+    private final boolean isForced;
 
-    ColumnsExpansion(Analysis analysis, Sources sources) {
+    /// @param isForced whether to do so also for one type, and for `COLUMNS(…)` alone
+    ColumnsExpansion(Analysis analysis, Sources sources, boolean isForced) {
+        this.isForced = isForced;
         this.analysis = analysis;
         this.sources = sources;
     }
@@ -71,7 +74,7 @@ final class ColumnsExpansion {
         }
         var star = stars.getFirst();
         var fields = described(Expr.of(star.unnamed()), star);
-        if (fields.stream().map(Field::type).distinct().count() < 2) {
+        if (!isForced && fields.stream().map(Field::type).distinct().count() < 2) {
             return List.of();
         }
         var copies = new ArrayList<Expr>();
@@ -112,7 +115,10 @@ final class ColumnsExpansion {
     }
 
     /// Those among the operands, however deep. `*COLUMNS(…)` is one list of arguments.
-    private static Stream<Expr> stars(Expr expression) {
+    private Stream<Expr> stars(Expr expression) {
+        if (isForced && expression.isColumnsStar()) {
+            return Stream.of(expression);
+        }
         if (expression.is(Kind.STAR) || expression.isForm("OPERATOR_UNPACK")) {
             return Stream.empty();
         }

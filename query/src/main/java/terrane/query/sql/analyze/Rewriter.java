@@ -16,8 +16,6 @@ public interface Rewriter {
 
     void tableFunction(RelationNode relation, Site site);
 
-    void joinKeys(JoinKey left, JoinKey right, Site site);
-
     void setOperation(QueryNode query, Site site);
 
     void range(QueryNode select, Site site);

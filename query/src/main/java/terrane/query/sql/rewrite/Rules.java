@@ -4,7 +4,6 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.duckdb.DuckSession;
 import terrane.query.sql.analyze.Binder;
-import terrane.query.sql.analyze.JoinKey;
 import terrane.query.sql.analyze.Rewriter;
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.dialect.Dialect;
@@ -96,12 +95,6 @@ public final class Rules implements Rewriter {
                     relation.callInstead(Expr.call("unnest", list));
                     site.noteChange();
                 });
-    }
-
-    @Override
-    public void joinKeys(JoinKey left, JoinKey right, Site site) {
-        JoinKeys.convert(left, right, site);
-        JoinKeys.convert(right, left, site);
     }
 
     @Override

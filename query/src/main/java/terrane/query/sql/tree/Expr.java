@@ -423,6 +423,22 @@ public record Expr(ObjectNode node) {
         return within(node.path("replace_list"));
     }
 
+    /// What `* REPLACE (…)` has for a column.
+    public Optional<Expr> starReplacement(String column) {
+        return node.path("replace_list")
+                .valueStream()
+                .filter(entry -> column.equalsIgnoreCase(entry.path("key").asString("")))
+                .map(entry -> of(entry.path("value")))
+                .findFirst();
+    }
+
+    /// Whether it is `*`, with no more than [#starExclusions] and [#starReplacements].
+    public boolean isStarOfAll() {
+        return is(Kind.STAR)
+                && starRelation().isEmpty()
+                && Stream.of("expr", "rename_list", "qualified_exclude_list").noneMatch(node::has);
+    }
+
     /// Whether it is `COLUMNS(…)`.
     public boolean isColumnsStar() {
         return is(Kind.STAR) && node.path("columns").asBoolean(false);

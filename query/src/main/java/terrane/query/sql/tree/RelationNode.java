@@ -8,6 +8,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// What stands in a FROM clause. It is a view: a change of it changes the tree.
 public record RelationNode(ObjectNode node) {
@@ -75,6 +76,19 @@ public record RelationNode(ObjectNode node) {
         return node.path("alias").asString(own);
     }
 
+    public void nameAs(String alias) {
+        node.put("alias", alias);
+    }
+
+    /// Itself and, if it is a join, what it joins, from the left.
+    public Stream<RelationNode> withParts() {
+        return kind() == Kind.JOIN
+                ? Stream.concat(
+                        Stream.of(this),
+                        Stream.of(left(), right()).flatMap(RelationNode::withParts))
+                : Stream.of(this);
+    }
+
     /// The names in `t(a, b)`.
     public List<String> columnNames() {
         return QueryNode.names(node.path("column_name_alias"));
@@ -98,13 +112,6 @@ public record RelationNode(ObjectNode node) {
     public void become(QueryNode query) {
         var other = subquery(query, name()).node();
         node.retain("column_name_alias", "sample").setAll(other);
-    }
-
-    /// Computes one of its columns from its others.
-    public void replaceColumn(String name, Expr value) {
-        var rows = of(node.deepCopy());
-        rows.node.remove("sample");
-        become(QueryNode.replacing(name, value, rows));
     }
 
     public Expr function() {
@@ -140,6 +147,24 @@ public record RelationNode(ObjectNode node) {
 
     public boolean isNatural() {
         return node.path("ref_type").asString("").equals("NATURAL");
+    }
+
+    /// Whether it is a join with USING or NATURAL.
+    public boolean hasKeys() {
+        return isNatural() || node.has("using_columns");
+    }
+
+    public boolean isAsOf() {
+        return node.path("ref_type").asString("").equals("ASOF");
+    }
+
+    /// Puts ON in the place of USING or NATURAL.
+    public void joinOn(Expr condition) {
+        if (isNatural()) {
+            node.put("ref_type", "REGULAR");
+        }
+        node.remove("using_columns");
+        node.set("condition", condition.node());
     }
 
     /// `INNER`, `LEFT`, `RIGHT`, `FULL`, `SEMI` or `ANTI`.
