@@ -52,7 +52,7 @@ final class FrontendHeartbeat implements AutoCloseable {
                 } catch (TerraneException e) {
                     LOG.log(Level.DEBUG, () -> "no metasrv received the heartbeat: " + e.text());
                 }
-                clock.sleep(HEARTBEAT_INTERVAL);
+                clock.sleepUntilTick(HEARTBEAT_INTERVAL);
             }
         } catch (InterruptedException e) {
             // Only [#close] interrupts this thread, which ends here.

@@ -151,6 +151,13 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
         return awaitChange(() -> view.version() != seen, atMost);
     }
 
+    /// Blocks until there is an object of one of these kinds, but only for some seconds.
+    public void awaitObject(ObjectKey.Kind... kinds) throws InterruptedException {
+        awaitChange(
+                () -> Stream.of(kinds).anyMatch(kind -> !view.objects(kind).isEmpty()),
+                WATCH_INTERVAL);
+    }
+
     /// Waits until a region has a leader under an epoch above `seen`, or is gone.
     ///
     /// @return whether it came in time

@@ -29,6 +29,7 @@ public final class LeaseScheduler {
             while (true) {
                 clock.sleepUntilTick(CHECK_INTERVAL);
                 startDue();
+                jobs.awaitAny();
             }
         } catch (InterruptedException e) {
             stop();

@@ -15,6 +15,9 @@ public interface LeasedJobs {
     /// @return the jobs that this frontend should run now, whether or not they run already
     List<Job> due() throws InterruptedException;
 
+    /// Blocks while there is no job of this kind, and no lease of one.
+    default void awaitAny() throws InterruptedException {}
+
     /// Gives back the leases that outlast a run, so that another frontend goes on at once.
     void giveBack();
 }

@@ -96,7 +96,8 @@ final class CatalogWatch {
                         ErrorCode.NO_METASRV_LEADER, "this metasrv no longer leads", null, null);
             }
             var rest = clock.until(deadline);
-            store.awaitChange(seen, rest.compareTo(CHECK_INTERVAL) < 0 ? rest : CHECK_INTERVAL);
+            var check = clock.untilTick(CHECK_INTERVAL);
+            store.awaitChange(seen, rest.compareTo(check) < 0 ? rest : check);
         }
     }
 

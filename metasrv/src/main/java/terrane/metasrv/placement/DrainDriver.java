@@ -113,7 +113,7 @@ final class DrainDriver {
                     nextMovesNanos.values().stream()
                             .map(clock::until)
                             .min(Duration::compareTo)
-                            .orElse(CHECK_INTERVAL));
+                            .orElseGet(() -> clock.untilTick(CHECK_INTERVAL)));
         }
     }
 

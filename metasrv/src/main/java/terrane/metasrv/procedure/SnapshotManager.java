@@ -62,7 +62,7 @@ public final class SnapshotManager {
             if (tasks.stream().anyMatch(left::contains)) {
                 clock.sleep(RETRY_DELAY);
             } else if (left.isEmpty()) {
-                store.awaitChange(version, CHECK_INTERVAL);
+                store.awaitChange(version, clock.untilTick(CHECK_INTERVAL));
             }
         }
     }

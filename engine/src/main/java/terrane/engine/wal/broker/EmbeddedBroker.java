@@ -23,6 +23,8 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
@@ -103,11 +105,18 @@ public final class EmbeddedBroker implements AutoCloseable {
         kafka.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
         kafka.put("inter.broker.listener.name", "PLAINTEXT");
         kafka.put("log.dirs", settings.directory().toAbsolutePath().toString());
-        // A killed broker can return only when its old session has expired: after 14 s by default.
-        kafka.put("broker.session.timeout.ms", "1500");
-        kafka.put("broker.heartbeat.interval.ms", "500");
+        // A killed broker can return only when its old session has expired, by the new settings.
+        // Otherwise heartbeats only cost CPU time.
+        boolean wasKilled = wasKilled(settings.directory());
+        kafka.put("broker.session.timeout.ms", wasKilled ? "1500" : "12000");
+        kafka.put("broker.heartbeat.interval.ms", wasKilled ? "500" : "5000");
         // Otherwise an idle controller writes a record twice a second, for followers that it lacks.
         kafka.put("metadata.max.idle.interval.ms", "0");
+    }
+
+    private static boolean wasKilled(Path directory) {
+        return Files.exists(directory.resolve("meta.properties"))
+                && !Files.exists(directory.resolve(".kafka_cleanshutdown"));
     }
 
     private static void retention(Properties kafka) {

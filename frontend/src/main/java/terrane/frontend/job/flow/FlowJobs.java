@@ -72,6 +72,11 @@ public final class FlowJobs implements LeasedJobs {
                 .toList();
     }
 
+    @Override
+    public void awaitAny() throws InterruptedException {
+        cache.awaitObject(ObjectKey.Kind.FLOW);
+    }
+
     /// Each run gives its own lease back when it is interrupted.
     @Override
     public void giveBack() {}

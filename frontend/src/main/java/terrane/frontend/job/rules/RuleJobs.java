@@ -84,6 +84,13 @@ public final class RuleJobs implements LeasedJobs {
     }
 
     @Override
+    public void awaitAny() throws InterruptedException {
+        if (held.groups().isEmpty()) {
+            cache.awaitObject(ObjectKey.Kind.RULES, ObjectKey.Kind.LEASE);
+        }
+    }
+
+    @Override
     public void giveBack() {
         held = new Held(Map.of(), 0);
         var own =
