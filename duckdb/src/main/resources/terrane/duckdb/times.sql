@@ -38,12 +38,18 @@ CREATE MACRO __span(number, length, phase) AS
 CREATE MACRO __local_nanos(time, zone) AS
   epoch_us(__to_local(__cut_nanos(time), zone)) * 1000 + __nanos(time);
 
--- Times as text
-CREATE MACRO __try_time(text, zone) AS CASE
-  WHEN zone IN ('Z', 'UTC') OR regexp_matches(text, ':[\d:.]+\s*[-+A-Za-z]|^\s*-?[a-zA-Z]')
+-- Times as text. DuckDB reads the usual forms, because it is faster. It would ignore some zones.
+CREATE MACRO __has_zone(text) AS regexp_matches(text, ':[\d:.]+\s*[-+A-Za-z]');
+CREATE MACRO __try_time(text, zone) AS coalesce(CASE
+  WHEN __has_zone(text) THEN CASE WHEN regexp_matches(text, ':\d\d:[\d.]+(Z|[-+]\d\d(:\d\d)?)$')
+    THEN TRY_CAST(text AS TIMESTAMPTZ)::TIMESTAMP END
+  WHEN zone IN ('Z', 'UTC') OR regexp_matches(text, '^\s*-?[a-zA-Z]')
   THEN TRY_CAST(text AS TIMESTAMPTZ)::TIMESTAMP
-  ELSE __from_local(TRY_CAST(text AS TIMESTAMP), zone) END;
-CREATE MACRO __time(text, zone) AS coalesce(__try_time(text, zone), text::TIMESTAMP);
+  ELSE __from_local(TRY_CAST(text AS TIMESTAMP), zone) END,
+  make_timestamp(__read_micros(text, zone)));
+-- The cast fails, and names the text. TRY takes no call of error().
+CREATE MACRO __time(text, zone) AS coalesce(__try_time(text, zone),
+  (CASE WHEN __has_zone(text) THEN 'unknown time or zone: ' || text ELSE text END)::TIMESTAMP);
 CREATE MACRO __with_text_nanos(time, text) AS make_timestamp_ns(epoch_us(time) * 1000
   + rpad(regexp_extract(text, '\.\d{6}(\d{1,3})', 1), 3, '0')::INTEGER);
 CREATE MACRO __nine_digits(local, nanos) AS strftime(local, '%f') || lpad(nanos::VARCHAR, 3, '0');

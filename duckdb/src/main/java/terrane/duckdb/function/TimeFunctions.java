@@ -8,6 +8,9 @@ import org.duckdb.DuckDBDataChunkReader;
 import org.duckdb.DuckDBFunctions;
 import org.duckdb.DuckDBReadableVector;
 import org.duckdb.DuckDBWritableVector;
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.time.IsoTimeParser;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -41,6 +44,18 @@ final class TimeFunctions {
         register(connection, "__add_calendar", 3, (n, zone) -> add(n[0], n[1], n[2], zone));
         register(connection, "__first_micros", 1, (n, zone) -> firstAt(n[0], zone));
         register(connection, "__month_bucket", 3, (n, zone) -> monthBucket(n[0], n[1], n[2], zone));
+        new Signature("__read_micros", BIGINT, VARCHAR, VARCHAR)
+                .register(connection, row -> read(row.text(0), ZoneId.of(row.text(1))));
+    }
+
+    /// Reads text as a constant is read.
+    ///
+    /// @return null if it names no time that DuckDB can hold
+    private static @Nullable Long read(String text, ZoneId zone) {
+        return IsoTimeParser.parseInstantOfAnyYear(text, zone)
+                .filter(time -> Math.abs(time.getEpochSecond()) < Long.MAX_VALUE / MICROS - 1)
+                .map(time -> time.getEpochSecond() * MICROS + time.getNano() / 1_000)
+                .orElse(null);
     }
 
     private static long offsetMicros(long micros, ZoneId zone) {

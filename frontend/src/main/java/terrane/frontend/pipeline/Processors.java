@@ -8,10 +8,10 @@ import com.google.re2j.Pattern;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.ColumnType;
+import terrane.core.time.IsoTimeParser;
 import terrane.frontend.catalog.YamlValue;
 import terrane.frontend.write.log.LogValues;
 import terrane.query.promql.LabelMatcher;
-import terrane.query.value.IsoTimeParser;
 import terrane.query.value.TimeFormat;
 
 import tools.jackson.core.JacksonException;

@@ -10,6 +10,7 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
+import terrane.core.time.IsoTimeParser;
 import terrane.frontend.session.Session;
 import terrane.query.execute.Chunk;
 import terrane.query.execute.ChunkStream;
@@ -33,7 +34,6 @@ import terrane.query.result.ResultVectors;
 import terrane.query.sql.parse.Statement;
 import terrane.query.sql.parse.StatementParser;
 import terrane.query.sql.parse.TqlQuery;
-import terrane.query.value.IsoTimeParser;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package terrane.query.file;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.query.value.IsoTimeParser;
+import terrane.core.time.IsoTimeParser;
 import terrane.query.value.TimeZones;
 
 import java.nio.charset.Charset;

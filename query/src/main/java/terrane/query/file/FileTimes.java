@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.query.value.IsoTimeParser;
+import terrane.core.time.IsoTimeParser;
 import terrane.query.value.TimeFormat;
 
 import java.math.BigDecimal;

@@ -2,8 +2,8 @@ package terrane.query.promql;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.time.IsoTimeParser;
 import terrane.query.result.JsonBuffer;
-import terrane.query.value.IsoTimeParser;
 
 import java.util.Locale;
 import java.util.OptionalDouble;

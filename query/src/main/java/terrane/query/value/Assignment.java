@@ -1,6 +1,7 @@
 package terrane.query.value;
 
 import terrane.core.table.ColumnType;
+import terrane.core.time.IsoTimeParser;
 
 import java.time.Instant;
 import java.time.LocalDate;

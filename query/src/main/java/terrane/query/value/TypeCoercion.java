@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.core.time.IsoTimeParser;
 import terrane.query.sql.json.JsonShape;
 
 import tools.jackson.core.JacksonException;

@@ -3,6 +3,7 @@ package terrane.frontend.protocol.elasticsearch;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.ColumnType;
+import terrane.core.time.IsoTimeParser;
 import terrane.frontend.pipeline.LogPipeline;
 import terrane.frontend.pipeline.PipelineStore;
 import terrane.frontend.pipeline.Processors;
@@ -15,7 +16,6 @@ import terrane.frontend.write.log.LogRow;
 import terrane.frontend.write.log.LogValues;
 import terrane.frontend.write.log.LogWriter;
 import terrane.frontend.write.refused.RefusedRows;
-import terrane.query.value.IsoTimeParser;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

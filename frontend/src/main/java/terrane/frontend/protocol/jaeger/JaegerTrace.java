@@ -1,8 +1,8 @@
 package terrane.frontend.protocol.jaeger;
 
+import terrane.core.time.IsoTimeParser;
 import terrane.frontend.protocol.otlp.OtlpAttributes;
 import terrane.frontend.protocol.otlp.OtlpSpans;
-import terrane.query.value.IsoTimeParser;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

@@ -7,6 +7,7 @@ import terrane.core.access.Privilege;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.core.time.IsoTimeParser;
 import terrane.frontend.pipeline.LogPipeline;
 import terrane.frontend.pipeline.PipelineStore;
 import terrane.frontend.protocol.http.ApiCall;
@@ -17,7 +18,6 @@ import terrane.frontend.write.log.LogRow;
 import terrane.frontend.write.log.LogValues;
 import terrane.frontend.write.log.LogWriter;
 import terrane.frontend.write.refused.RefusedRows;
-import terrane.query.value.IsoTimeParser;
 import terrane.query.value.TypedValue;
 
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package terrane.query.sql.analyze;
 
+import terrane.core.time.IsoTimeParser;
 import terrane.query.sql.tree.SelectNames;
 import terrane.query.sql.tree.SqlNodes;
-import terrane.query.value.IsoTimeParser;
 
 import tools.jackson.databind.JsonNode;
 

@@ -41,7 +41,10 @@ final class SelectItems {
             if (item.isPlainStar() && !isOfStructure(item, scope.sources())) {
                 all.addAll(star(item, scope.sources()));
             } else if (isSeveral(item)) {
-                return withRoles(described(select, scope), items, scope);
+                var described = described(select, scope);
+                // `x = ANY(list(y))` unnests an aggregate that only the outer query can bind.
+                boolean isOne = described.isEmpty() && items.size() == 1 && !item.has(Kind.STAR);
+                return isOne ? fields : withRoles(described, items, scope);
             } else {
                 all.add(fields.get(i));
             }

@@ -94,6 +94,11 @@ public final class Site {
         return in(scope.inner(NameScope.Sources.of(new NameScope.Relation("", () -> fields))));
     }
 
+    /// The place of an expression that reads one value, by this name.
+    public Site over(String name, SqlType type) {
+        return over(List.of(Field.named(name, () -> Typed.plain(type))));
+    }
+
     /// Whether a name is that of a column, and not a keyword such as `current_date`.
     public boolean isColumn(Expr reference) {
         return scope.resolve(reference.path()).isPresent();

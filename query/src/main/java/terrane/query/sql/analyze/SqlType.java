@@ -71,6 +71,24 @@ public record SqlType(String name) {
         return name.startsWith("DECIMAL(") && name.endsWith(")");
     }
 
+    public boolean isList() {
+        return name.endsWith("]");
+    }
+
+    public boolean isMap() {
+        return name.startsWith("MAP(") && !isList();
+    }
+
+    /// Of a list.
+    public SqlType element() {
+        return new SqlType(name.substring(0, name.lastIndexOf('[')));
+    }
+
+    /// That of the values within all lists; itself if it is no list.
+    public SqlType innermost() {
+        return isList() ? element().innermost() : this;
+    }
+
     public boolean isTimestamp() {
         return timestamp().isPresent();
     }

@@ -1,8 +1,8 @@
 package terrane.query.sql.parse;
 
+import terrane.core.time.IsoTimeParser;
 import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Token.Kind;
-import terrane.query.value.IsoTimeParser;
 import terrane.query.value.SqlValue;
 
 import java.math.BigInteger;

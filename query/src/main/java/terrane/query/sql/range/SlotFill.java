@@ -2,7 +2,7 @@ package terrane.query.sql.range;
 
 import org.jspecify.annotations.NullMarked;
 
-import terrane.query.value.IsoTimeParser;
+import terrane.core.time.IsoTimeParser;
 import terrane.query.value.SqlValue;
 
 import java.time.LocalDateTime;

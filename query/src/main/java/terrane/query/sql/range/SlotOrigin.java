@@ -3,10 +3,10 @@ package terrane.query.sql.range;
 import org.jspecify.annotations.NullMarked;
 
 import terrane.core.TerraneException;
+import terrane.core.time.IsoTimeParser;
 import terrane.query.sql.analyze.ConstantEvaluator;
 import terrane.query.sql.tree.SelectNames;
 import terrane.query.sql.tree.SqlNodes;
-import terrane.query.value.IsoTimeParser;
 
 import tools.jackson.databind.JsonNode;
 

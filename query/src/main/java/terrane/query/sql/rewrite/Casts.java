@@ -10,6 +10,7 @@ import terrane.query.sql.tree.Expr;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,9 @@ final class Casts {
     private static final Pattern ARROW_TIME =
             Pattern.compile(
                     "timestamp\\((s|ms|us|µs|ns|second|millisecond|microsecond|nano.*)\\b.*");
+
+    /// A date and a time of day, which more follows.
+    private static final String ZONED = "\\d[ T]\\s*\\d+:[\\d:.]+\\s*[-+A-Za-z]";
 
     private final Expr cast;
     private final Expr value;
@@ -121,6 +125,9 @@ final class Casts {
 
     private Optional<Expr> converted() {
         var target = site.target(cast);
+        if (target.isList()) {
+            return toList(target);
+        }
         if (target.isTimestamp()) {
             return toTime(target);
         }
@@ -141,6 +148,23 @@ final class Casts {
                     .map(cast::withChild);
         }
         return target.equals(SqlType.TEXT) ? with(times.readable(value)) : Optional.empty();
+    }
+
+    /// Each element is cast as it would be alone.
+    private Optional<Expr> toList(SqlType target) {
+        if (value.text().isPresent() || !site.type(value).isList()) {
+            return Optional.empty();
+        }
+        String sql =
+                "%s($1 AS %s)"
+                        .formatted(cast.isTryCast() ? "TRY_CAST" : "CAST", target.element().name());
+        return with(
+                MixedLists.mapped(
+                        value,
+                        (element, place) ->
+                                apply(Template.fill(sql, List.of(element), place), place)
+                                        .orElse(element),
+                        site));
     }
 
     /// DuckDB takes bytes beyond ASCII only as escapes.
@@ -233,6 +257,15 @@ final class Casts {
         if (source.isInteger() && target.equals(SqlType.DATE)) {
             var epoch = Expr.ofText("1970-01-01").cast("DATE");
             return Optional.of(Expr.operator(epoch, "+", value.cast("INTEGER")));
+        }
+        if (source.equals(SqlType.TEXT)) {
+            var local = times.local(times.parsed(value, SqlType.MICROS, cast.isTryCast()));
+            return Optional.of(
+                    Template.fill(
+                            "CASE WHEN regexp_matches($1, '%s') THEN $2 ELSE $3 END"
+                                    .formatted(ZONED),
+                            List.of(value, cast.withChild(local), cast),
+                            site));
         }
         boolean isNative =
                 !source.isTimestamp() || (times.isUtc() && source.equals(SqlType.MICROS));

@@ -219,7 +219,7 @@ final class FunctionTable {
                     new Row(
                             "avg:1 mean:1 mad:1 quantile_cont:1 quantile_cont:2 approx_quantile:2",
                             FunctionTable::withoutNanos),
-                    new Row("approx_median:1", renamed("median")),
+                    new Row("median:1 approx_median:1", FunctionTable::median),
                     new Row("approx_percentile_cont:*", FunctionTable::percentile),
                     new Row("approx_percentile_cont_with_weight:3", FunctionTable::weighted),
                     new Row(
@@ -316,7 +316,24 @@ final class FunctionTable {
     private static Optional<Expr> withoutNanos(Expr call, Site site) {
         var times = new Times(site);
         call.arguments().stream().limit(1).forEach(value -> site.replace(value, times.cut(value)));
+        if (!call.arguments().isEmpty() && !call.function().equals("approx_quantile")) {
+            fromMidnight(call.argument(0), site);
+        }
         return Optional.empty();
+    }
+
+    private static Optional<Expr> median(Expr call, Site site) {
+        fromMidnight(call.argument(0), site);
+        return Optional.of(call.withCall("median", call.arguments()))
+                .filter(_ -> !call.function().equals("median"));
+    }
+
+    /// What lies between days is a time.
+    private static void fromMidnight(Expr value, Site site) {
+        var times = new Times(site);
+        if (!times.isUtc() && site.type(value).equals(SqlType.DATE)) {
+            site.replace(value, times.midnight(value));
+        }
     }
 
     /// The result is exact, so it needs no number of centroids.

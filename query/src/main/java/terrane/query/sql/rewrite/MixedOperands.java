@@ -64,17 +64,38 @@ final class MixedOperands {
             convertAll(expression.branches(), false, site);
         } else if (expression.isForm("OPERATOR_COALESCE")) {
             convertAll(expression.operands(), false, site);
-        } else if (CHOICES.contains(function) || function.equals("nullif")) {
+        } else if (arguments.size() == 2 && function.equals("nullif")) {
+            nullIf(expression, site);
+        } else if (CHOICES.contains(function)) {
             convertAll(arguments, false, site);
         } else if (arguments.size() == 3 && Set.of("if", "nvl2").contains(function)) {
             convertAll(arguments.subList(1, 3), false, site);
         } else if (arguments.size() == 3 && Set.of("lag", "lead").contains(function)) {
             withDefault(arguments.getFirst(), arguments.getLast(), site);
-        } else if (arguments.size() == 2 && SEARCHES.contains(function)) {
+        } else if (arguments.size() == 2
+                && SEARCHES.contains(function)
+                && arguments.getFirst().function().equals("list_value")) {
             searched(arguments.getFirst(), arguments.getLast(), site);
         } else if (ARITHMETIC.contains(function)
                 && arguments.stream().anyMatch(MixedOperands::isFraction)) {
             convertAll(arguments, false, site);
+        } else {
+            MixedLists.convert(expression, site);
+        }
+    }
+
+    /// It compares its arguments, and returns the first as it is.
+    private static void nullIf(Expr call, Site site) {
+        if (site.type(call.argument(0)).equals(site.type(call.argument(1)))) {
+            return;
+        }
+        var compared =
+                call.arguments().stream().map(each -> Expr.of(each.node().deepCopy())).toList();
+        convertAll(compared, true, site);
+        if (!compared.equals(call.arguments())) {
+            var values = List.of(compared.getFirst(), compared.getLast(), call.argument(0));
+            site.replace(
+                    call, Template.fill("CASE WHEN $1 = $2 THEN NULL ELSE $3 END", values, site));
         }
     }
 
@@ -87,27 +108,28 @@ final class MixedOperands {
         }
     }
 
-    /// Rows are compared value by value.
+    /// Rows and structures are compared value by value.
     private static void compared(List<Expr> operands, Site site) {
-        int width = operands.getFirst().arguments().size();
-        boolean areRows =
-                operands.stream()
-                        .allMatch(each ->
-                                each.function().equals("row") && each.arguments().size() == width);
-        if (!areRows) {
+        var names = fieldNames(operands.getFirst());
+        if (names.isEmpty()
+                || !operands.stream().allMatch(each -> fieldNames(each).equals(names))) {
             convertAll(operands, true, site);
             return;
         }
-        IntStream.range(0, width)
+        IntStream.range(0, names.size())
                 .forEach(i ->
                         compared(operands.stream().map(row -> row.argument(i)).toList(), site));
     }
 
+    /// @return none if it does not make a row or a structure
+    private static List<String> fieldNames(Expr value) {
+        return Set.of("row", "struct_pack").contains(value.function())
+                ? value.argumentNames()
+                : List.of();
+    }
+
     private static void searched(Expr list, Expr value, Site site) {
-        if (list.function().equals("list_value")) {
-            var all = Stream.concat(Stream.of(value), list.arguments().stream()).toList();
-            convertAll(all, true, site);
-        }
+        convertAll(Stream.concat(Stream.of(value), list.arguments().stream()).toList(), true, site);
     }
 
     static void convertAll(List<Expr> values, boolean isCompared, Site site) {
@@ -149,6 +171,13 @@ final class MixedOperands {
 
     /// @return the value itself if DuckDB converts it rightly
     Expr converted(Expr value) {
+        if (types.size() > 1 && types.stream().allMatch(SqlType::isList)) {
+            var elements = types.stream().map(SqlType::element).toList();
+            return MixedLists.mapped(
+                    value,
+                    (each, place) -> new MixedOperands(elements, isCompared, place).converted(each),
+                    site);
+        }
         var finest =
                 types.stream()
                         .filter(SqlType::isTimestamp)
@@ -160,10 +189,33 @@ final class MixedOperands {
             TimeText.refuseAsInsertDoes(value, ColumnType.DATE);
         }
         boolean isText = site.type(value).equals(SqlType.TEXT);
-        if (isCompared && isFraction(value) && types.stream().anyMatch(SqlType::isDecimal)) {
+        var decimal = types.stream().filter(SqlType::isDecimal).findFirst();
+        if (decimal.isPresent() && isFraction(value)) {
             return Expr.ofNumber(plain(value.text().orElseThrow()));
         }
+        if (decimal.isPresent() && isCompared && isText && value.text().isEmpty()) {
+            return Template.fill(
+                    "CAST($1 AS %s)".formatted(finest(decimal.get())), List.of(value), site);
+        }
         return isText && types.stream().anyMatch(SqlType::isInteger) ? besideInteger(value) : value;
+    }
+
+    /// The decimal with the most digits behind the point that holds all values of this one.
+    private static String finest(SqlType decimal) {
+        String[] parts = decimal.name().split("[(,)]", -1);
+        int wholeDigits = Integer.parseInt(parts[1]) - Integer.parseInt(parts[2]);
+        return "DECIMAL(38, %d)".formatted(38 - wholeDigits);
+    }
+
+    /// Converts a value, or the elements of a list.
+    Expr convertedWithin(Expr value) {
+        if (!site.type(value).isList()) {
+            return converted(value);
+        }
+        return MixedLists.mapped(
+                value,
+                (each, place) -> new MixedOperands(types, isCompared, place).convertedWithin(each),
+                site);
     }
 
     private Expr besideTime(Expr value, SqlType time) {

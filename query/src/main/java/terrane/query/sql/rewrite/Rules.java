@@ -37,6 +37,9 @@ public final class Rules implements Rewriter {
         if (expression.isForm("OPERATOR_TRY")) {
             Casts.failQuietly(expression, site);
         }
+        if (expression.is(Expr.Kind.WINDOW)) {
+            WindowFrames.convert(expression, site);
+        }
         var replacement =
                 switch (expression.kind()) {
                     case FUNCTION, WINDOW -> call(expression, site);

@@ -3,10 +3,10 @@ package terrane.query.sql.rewrite;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.ColumnType;
+import terrane.core.time.IsoTimeParser;
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
-import terrane.query.value.IsoTimeParser;
 import terrane.query.value.SqlValue;
 import terrane.query.value.TypeCoercion;
 

@@ -1,10 +1,10 @@
 package terrane.query.sql.rewrite;
 
+import terrane.core.time.IsoTimeParser;
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
-import terrane.query.value.IsoTimeParser;
 
 import java.time.Instant;
 import java.time.LocalDate;

@@ -7,13 +7,13 @@ import terrane.core.scan.Predicate;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
+import terrane.core.time.IsoTimeParser;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.ScanConditions;
 import terrane.query.plan.ScanConditions.Constant;
 import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Token;
 import terrane.query.sql.lex.Token.Kind;
-import terrane.query.value.IsoTimeParser;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -245,6 +245,14 @@ public record Expr(ObjectNode node) {
                 .toList();
     }
 
+    /// The `a` of `f(a := 1)`; empty for an argument without a name.
+    public List<String> argumentNames() {
+        return node.path("arguments")
+                .valueStream()
+                .map(argument -> argument.path("name").asString(""))
+                .toList();
+    }
+
     public Expr argument(int index) {
         return of(node.path("arguments").path(index).path("expression"));
     }
@@ -297,6 +305,19 @@ public record Expr(ObjectNode node) {
                 .put("null_order", "ORDER_DEFAULT")
                 .set("expression", key.unnamed());
         return of(copy.set("order_bys", order));
+    }
+
+    /// The keys of a window's ORDER BY.
+    public List<Expr> windowOrders() {
+        return within(node.path("orders"));
+    }
+
+    /// The distances of a window's frame, if that is one by RANGE.
+    public List<Expr> rangeOffsets() {
+        return Stream.of("start", "end")
+                .filter(bound -> node.path(bound).asString("").matches("EXPR_.*_RANGE"))
+                .map(bound -> of(node.path(bound + "_expr")))
+                .toList();
     }
 
     /// The value of a constant that is text.

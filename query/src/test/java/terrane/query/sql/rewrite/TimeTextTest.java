@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.TableName;
+import terrane.core.time.IsoTimeParser;
 import terrane.core.time.SystemClock;
 import terrane.duckdb.DuckDatabase;
 import terrane.query.execute.SelectExecutor;
@@ -23,7 +24,6 @@ import terrane.query.sql.Cluster;
 import terrane.query.sql.SelectPlanner;
 import terrane.query.sql.system.InformationSchemaSource;
 import terrane.query.sql.system.VirtualRow;
-import terrane.query.value.IsoTimeParser;
 import terrane.query.value.TypeCoercion;
 
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package terrane.query.value;
+package terrane.core.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package terrane.query.value;
+package terrane.core.time;
 
 import java.time.DateTimeException;
 import java.time.Instant;

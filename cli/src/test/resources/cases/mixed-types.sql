@@ -1,0 +1,102 @@
+-- The elements of a list meet other values as they would outside of it.
+CREATE TABLE marks (ts TIMESTAMP(9) TIME INDEX, n INT, s STRING, d DATE);
+
+INSERT INTO marks VALUES ('2025-03-09T23:59:59.999999999Z', 7, '7.4', '2025-03-10'), ('2025-03-10T16:00:00Z', 9, '9', '2025-03-11');
+
+SELECT list_contains(list(n), '7.4'), list_position(list(n ORDER BY n), '9'), '7.4' = ANY(list(n)), list_has_any(list(n), ['7.4']) FROM marks;
+| false | 2 | false | false |
+
+SELECT list_contains(list(s), 7), list_contains(list(s), 9), list(s) && [7], array_remove_all(list(n ORDER BY n), '7.4') FROM marks;
+| false | true | false | [7,9] |
+
+SELECT map([7], ['a'])['7.4'], map([7], ['a'])['7'], map_contains(map([7], ['a']), '7.4'), map(['7.4'], ['a'])['7.4'];
+| NULL | a | false | a |
+
+SELECT [1, 2] = '[1, 2]', contains('7.4', '7'), replace('a7', '7', 'b'), [n] || [1], list_append([n], '7.4') FROM marks WHERE n = 7;
+| true | true | ab | [7,1] | [7.0,7.4] |
+
+SELECT [ts]::TIMESTAMP[], [[ts]]::DATE[][], TRY_CAST([s, '8'] AS INT[]), '[1]'::INT[], []::DATE[], [n]::DOUBLE[1] FROM marks WHERE n = 7;
+| ["2025-03-09T23:59:59.999999Z"] | [["2025-03-09"]] | [null,8] | [1] | [] | [7.0] |
+
+SELECT list(s)::INT[] FROM marks;
+error: '7.4' is no integer
+
+SELECT list(ts ORDER BY ts)::DATE[], list(ts ORDER BY ts)::TIMESTAMP(3)[], list(n ORDER BY n)::STRING[] FROM marks;
+| ["2025-03-09","2025-03-10"] | ["2025-03-09T23:59:59.999Z","2025-03-10T16:00:00Z"] | ["7","9"] |
+
+-- Text beside a decimal keeps its digits.
+SELECT m = t, m < t, m IN (t), m IN (SELECT '7.404'), nullif(m, t), nullif(m, '7.404'), nullif(m, '7.4'), ifnull(nullif(m, m), '7.404')
+FROM (SELECT 7.4::DECIMAL(10, 2) AS m, s || '04' AS t FROM marks WHERE n = 7);
+| false | true | false | false | 7.40 | 7.40 | NULL | 7.404 |
+
+SELECT nullif(n, s), nullif(s, 7), nullif(ts::TIMESTAMP(3), '2025-03-09 23:59:59.9995'), nullif(n, 7.0) FROM marks WHERE n = 7;
+| 7 | 7.4 | 2025-03-09T23:59:59.999Z | NULL |
+
+-- A frame keeps nanoseconds.
+SELECT n, count(*) OVER (ORDER BY ts RANGE BETWEEN CURRENT ROW AND INTERVAL '16 hours' FOLLOWING) FROM marks;
+| 7 | 1 |
+| 9 | 1 |
+
+SELECT n, count(*) OVER w, sum(n) OVER w FROM marks WINDOW w AS (ORDER BY ts RANGE INTERVAL '16 hours' PRECEDING);
+| 7 | 1 | 7 |
+| 9 | 1 | 9 |
+
+SELECT n, count(*) OVER (ORDER BY ts DESC RANGE BETWEEN INTERVAL '1 day' PRECEDING AND CURRENT ROW) FROM marks;
+| 7 | 2 |
+| 9 | 1 |
+
+SELECT count(*) OVER (ORDER BY t RANGE BETWEEN INTERVAL '1 month' PRECEDING AND CURRENT ROW)
+FROM (VALUES ('2025-01-31T23:59:59.999999999Z'::TIMESTAMP(9)), ('2025-03-01T00:00:00Z'::TIMESTAMP(9))) v(t);
+| 1 |
+| 1 |
+
+SET time_zone = '+08:00';
+
+SELECT list_contains(list(ts), '2025-03-11 00:00:00'), list_contains(list(ts), DATE '2025-03-11'), '2025-03-11 00:00:00' = ANY(list(ts)) FROM marks;
+| true | true | true |
+
+SELECT list_has_any(list(ts), list(d)), list_has_all(list(ts), ['2025-03-11']), array_position(list(d ORDER BY d), max(ts)), max(ts) = ANY(list(d)) FROM marks;
+| true | true | 2 | true |
+
+SELECT [ts] = [d], [[ts]] = [[d]], list_append([ts], d), CASE WHEN n = 7 THEN [ts] ELSE [d] END FROM marks WHERE n = 9;
+| true | true | ["2025-03-10T16:00:00Z","2025-03-10T16:00:00Z"] | ["2025-03-10T16:00:00Z"] |
+
+SELECT list(ts) FROM marks WHERE n = 9 INTERSECT SELECT list(d) FROM marks WHERE n = 9;
+| ["2025-03-10T16:00:00Z"] |
+
+SELECT map([ts], [n])['2025-03-11'] FROM marks WHERE n = 9;
+| 9 |
+
+SELECT [d]::TIMESTAMP[], ['2025-03-11 00:00']::TIMESTAMP[], [ts]::DATE[], [ts]::STRING[], {'k': ts} = {'k': d} FROM marks WHERE n = 9;
+| ["2025-03-10T16:00:00Z"] | ["2025-03-10T16:00:00Z"] | ["2025-03-11"] | ["2025-03-11 00:00:00"] | true |
+
+SELECT avg(d), median(d), quantile_cont(d, 0.5), approx_median(d), approx_quantile(d, 0.5) FROM marks WHERE n = 9;
+| 2025-03-10T16:00:00Z | 2025-03-10T16:00:00Z | 2025-03-10T16:00:00Z | 2025-03-10T16:00:00Z | 2025-03-11 |
+
+-- Text of a column is read as a constant is.
+SELECT t, t::DATE, TRY_CAST(t AS TIME)::STRING
+FROM (VALUES ('2025-03-10T16:00:00Z'), ('2025-03-10 23:00:00 -01:00'), ('2025-03-10 16:00:00'), ('2025-03-10 16:00:00 Asia/Tokyo')) v(t);
+| 2025-03-10T16:00:00Z | 2025-03-11 | 00:00:00 |
+| 2025-03-10 23:00:00 -01:00 | 2025-03-11 | 08:00:00 |
+| 2025-03-10 16:00:00 | 2025-03-10 | 16:00:00 |
+| 2025-03-10 16:00:00 Asia/Tokyo | 2025-03-10 | 15:00:00 |
+
+SELECT TRY_CAST(t AS DATE), TRY_CAST(t AS TIME)::STRING FROM (VALUES ('01:02'), ('2025-03-10 01:02 nowhere')) v(t);
+| NULL | 01:02:00 |
+| NULL | NULL |
+
+SELECT t::TIMESTAMP(9), t::TIMESTAMP(9) = t, count(*)
+FROM (VALUES ('2025-03-10 23:00:00 -01:00'), ('2025-03-10 23:00:00-01'), ('2025-03-11 01:00:00 +0100'), ('2025-03-11 00:00:00 UTC'), ('2025-03-11 00:00Z'),
+  ('2025-03-11T01:00+01:00'), (' 2025-03-11 08:00 '), ('2025/3/11 9:00:00 Asia/Tokyo'), ('2025-03-11 08:00:00')) v(t) GROUP BY ALL;
+| 2025-03-11T00:00:00Z | true | 9 |
+
+-- The earlier of two, as for a constant.
+SELECT t::TIMESTAMP FROM (VALUES ('2025-10-26 02:30:00 Europe/Paris')) v(t);
+| 2025-10-26T00:30:00Z |
+
+SELECT t::TIMESTAMP FROM (VALUES ('2025-03-10 23:00:00 nowhere')) v(t);
+error: unknown time or zone: 2025-03-10 23:00:00 nowhere
+
+SELECT TRY(t::TIMESTAMP) FROM (VALUES ('2025-03-10 23:00:00 nowhere'), ('x')) v(t);
+| NULL |
+| NULL |
