@@ -100,3 +100,9 @@ error: unknown time or zone: 2025-03-10 23:00:00 nowhere
 SELECT TRY(t::TIMESTAMP) FROM (VALUES ('2025-03-10 23:00:00 nowhere'), ('x')) v(t);
 | NULL |
 | NULL |
+
+-- A value of JSON is compared and cast as its text is.
+SELECT (j->'t') = ts, (j->'t')::TIMESTAMP, (j->'z')::DATE, (j->'n') = n, (j->'n') IN (9), (j->'n') < n, (j->'b') = 1, (j->'i') = 9007199254740993,
+  (j->'i') = 9007199254740992, epoch_ns(d) = epoch_ns(ts)
+FROM marks, (SELECT '{"t":"2025-03-11 00:00","z":"2025-03-10 15:00:00 -01:00","n":8.6,"b":true,"i":9007199254740993}'::JSON AS j) WHERE n = 9;
+| true | 2025-03-10T16:00:00Z | 2025-03-11 | false | false | true | true | true | false | true |

@@ -22,6 +22,7 @@ public record SqlType(String name) {
     public static final SqlType BOOLEAN = new SqlType("BOOLEAN");
     public static final SqlType BIGINT = new SqlType("BIGINT");
     public static final SqlType TEXT = new SqlType("VARCHAR");
+    public static final SqlType JSON = new SqlType("JSON");
     public static final SqlType BLOB = new SqlType("BLOB");
     public static final SqlType DATE = new SqlType("DATE");
     public static final SqlType TIME = new SqlType("TIME");

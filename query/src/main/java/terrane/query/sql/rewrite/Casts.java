@@ -125,6 +125,12 @@ final class Casts {
 
     private Optional<Expr> converted() {
         var target = site.target(cast);
+        boolean isOfTime =
+                target.isTimestamp() || target.equals(SqlType.DATE) || target.equals(SqlType.TIME);
+        if (isOfTime && site.type(value).equals(SqlType.JSON)) {
+            var ofText = cast.withChild(jsonText(value));
+            return apply(ofText, site).or(() -> Optional.of(ofText));
+        }
         if (target.isList()) {
             return toList(target);
         }
@@ -148,6 +154,11 @@ final class Casts {
                     .map(cast::withChild);
         }
         return target.equals(SqlType.TEXT) ? with(times.readable(value)) : Optional.empty();
+    }
+
+    /// A value of JSON without its quotes.
+    static Expr jsonText(Expr json) {
+        return Expr.call("json_extract_string", json, Expr.ofText("$"));
     }
 
     /// Each element is cast as it would be alone.

@@ -49,6 +49,7 @@ final class FunctionTable {
                     new Row("timezone:1 timezone_hour:1 timezone_minute:1", LocalTimes::offset),
                     new Row("timezone:2", LocalTimes::atTimeZone),
                     new Row("epoch:1 epoch_us:1", LocalTimes.takesInstants(0)),
+                    new Row("epoch_ns:1", FunctionTable::fromMidnight),
                     new Row("epoch_ms:1", LocalTimes::epochMillis),
                     new Row("to_unixtime:1 unix_timestamp:1", LocalTimes::unixTime),
                     new Row("from_unixtime:1", LocalTimes::fromUnixTime),
@@ -317,19 +318,24 @@ final class FunctionTable {
         var times = new Times(site);
         call.arguments().stream().limit(1).forEach(value -> site.replace(value, times.cut(value)));
         if (!call.arguments().isEmpty() && !call.function().equals("approx_quantile")) {
-            fromMidnight(call.argument(0), site);
+            asTime(call.argument(0), site);
         }
         return Optional.empty();
     }
 
     private static Optional<Expr> median(Expr call, Site site) {
-        fromMidnight(call.argument(0), site);
+        asTime(call.argument(0), site);
         return Optional.of(call.withCall("median", call.arguments()))
                 .filter(_ -> !call.function().equals("median"));
     }
 
-    /// What lies between days is a time.
-    private static void fromMidnight(Expr value, Site site) {
+    private static Optional<Expr> fromMidnight(Expr call, Site site) {
+        asTime(call.argument(0), site);
+        return TimeTextArguments.apply(call, site);
+    }
+
+    /// For a function that would let a day begin in UTC.
+    private static void asTime(Expr value, Site site) {
         var times = new Times(site);
         if (!times.isUtc() && site.type(value).equals(SqlType.DATE)) {
             site.replace(value, times.midnight(value));

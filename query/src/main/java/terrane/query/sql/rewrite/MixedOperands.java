@@ -40,6 +40,9 @@ final class MixedOperands {
     private static final Pattern FRACTION =
             Pattern.compile("-?(\\d+\\.\\d*|\\.\\d+|\\d+(?=[eE]))([eE][-+]?\\d{1,3})?");
 
+    /// DuckDB would round it to the type of the other number. Large integers stay exact.
+    private static final String JSON_NUMBER = "CAST($1 AS DECIMAL(38, 18))";
+
     private final Site site;
     private final Times times;
     private final boolean isCompared;
@@ -177,6 +180,14 @@ final class MixedOperands {
                     value,
                     (each, place) -> new MixedOperands(elements, isCompared, place).converted(each),
                     site);
+        }
+        if (isCompared && site.type(value).equals(SqlType.JSON)) {
+            if (types.stream().anyMatch(SqlType::isTimestamp)) {
+                return converted(Casts.jsonText(value));
+            }
+            if (types.stream().anyMatch(type -> type.isInteger() || type.isDecimal())) {
+                return Template.fill(JSON_NUMBER, List.of(value), site);
+            }
         }
         var finest =
                 types.stream()
