@@ -28,7 +28,7 @@ public final class Child implements AutoCloseable {
     private final Path log;
     private final List<String> enter;
     private final String role;
-    private final String heap;
+    private final String[] heap;
     private final List<String> flags = new ArrayList<>();
     private @Nullable Process process;
     private Optional<String> release = Optional.empty();
@@ -48,7 +48,9 @@ public final class Child implements AutoCloseable {
         this.log = folder.resolve(name + ".log");
         this.enter = List.copyOf(enter);
         this.role = role;
-        this.heap = "-Xmx" + heapMegabytes + "m";
+        // `bin/terrane` divides the heap of a small datanode so too.
+        int ratio = role.equals("datanode") && heapMegabytes < 256 ? 5 : 2;
+        this.heap = new String[] {"-Xmx" + heapMegabytes + "m", "-XX:NewRatio=" + ratio};
         settings.forEach(setting -> flags.addAll(List.of("--set", setting)));
     }
 
