@@ -135,7 +135,7 @@ public final class FlushScheduler implements AutoCloseable {
     /// Does not throw: without this thread, the datanode would soon refuse all writes.
     ///
     /// @return whether the rows of all regions that were due are in files now
-    private boolean flushDue() throws InterruptedException {
+    boolean flushDue() throws InterruptedException {
         try {
             discardForeign();
             writeBuffers.retained().enforceLimit();

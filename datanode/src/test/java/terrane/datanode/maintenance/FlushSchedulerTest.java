@@ -56,6 +56,20 @@ class FlushSchedulerTest {
     }
 
     @Test
+    void eachRoundCountsTheFlushedRowsThatReadsKeep() throws Exception {
+        var retained = node.writeBuffers.retained();
+        node.leader.write(1, 1);
+        try (var read = retained.begin(_ -> {})) {
+            read.add(node.leader.replica.data().view().memtables());
+            node.flush();
+            node.flusher.flushDue();
+            assertThat(retained.bytes()).isPositive();
+        }
+        node.flusher.flushDue();
+        assertThat(retained.bytes()).isZero();
+    }
+
+    @Test
     void aDatanodeWhoseFoldersWereDeletedStillFlushes() throws Exception {
         node.deleteFolders();
         node.leader.write(1, 1);
