@@ -11,7 +11,6 @@ import terrane.query.sql.tree.RelationNode;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -25,7 +24,7 @@ final class UsingJoins {
     private final BiConsumer<Expr, Site> rules;
 
     /// How each column that was made of two is written.
-    private final Map<Field, Merged> merged = new IdentityHashMap<>();
+    private final IdentityHashMap<Field, Merged> merged = new IdentityHashMap<>();
 
     private boolean hasOn;
 
