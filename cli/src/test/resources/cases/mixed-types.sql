@@ -106,3 +106,19 @@ SELECT (j->'t') = ts, (j->'t')::TIMESTAMP, (j->'z')::DATE, (j->'n') = n, (j->'n'
   (j->'i') = 9007199254740992, epoch_ns(d) = epoch_ns(ts)
 FROM marks, (SELECT '{"t":"2025-03-11 00:00","z":"2025-03-10 15:00:00 -01:00","n":8.6,"b":true,"i":9007199254740993}'::JSON AS j) WHERE n = 9;
 | true | 2025-03-10T16:00:00Z | 2025-03-11 | false | false | true | true | true | false | true |
+
+-- So are the parts of structures, rows and maps.
+CREATE VIEW packed AS SELECT n, {'a b': ts, 'n': [n]} AS t, {'n': [s], 'a b': d} AS d, (ts, 1) AS r, map([n], [ts]) AS m, map([n], [marks.d]) AS md FROM marks;
+
+SELECT t = d, r = (DATE '2025-03-11', 1), m = md, list_contains([t], d) FROM packed WHERE n = 9;
+| true | true | true | true |
+
+SELECT t::STRUCT("a b" TIMESTAMP(3)), r::STRUCT(a DATE, b INT), (m::MAP(INT, DATE))[7], [t]::STRUCT("a b" STRING)[] FROM packed WHERE n = 7;
+| {"a b":"2025-03-09T23:59:59.999Z"} | {"a":"2025-03-10","b":1} | 2025-03-10 | [{"a b":"2025-03-10 07:59:59.999999999"}] |
+
+SELECT (CASE WHEN n = 0 THEN t END)::STRUCT("a b" DATE), {'e': 'x'::ENUM('x', 'a,)'), 't': '2025-03-11'}::STRUCT(e STRING, t TIMESTAMP) FROM packed WHERE n = 7;
+| NULL | {"e":"x","t":"2025-03-10T16:00:00Z"} |
+
+SELECT k, v FROM (SELECT ts, d FROM marks WHERE n = 9) UNPIVOT (v FOR k IN (ts, d));
+| ts | 2025-03-10T16:00:00Z |
+| d | 2025-03-10T16:00:00Z |

@@ -284,10 +284,19 @@ public final class Analyzer {
                 var source = site.in(outer.inner(from(from.pivotSource(), outer, zone)));
                 from.pivotAggregates().forEach(aggregate -> expression(aggregate, source));
                 from.pivotKeys().forEach(key -> pivotKey(key, source));
-                from.unpivoted().forEach(value -> expression(value, source));
+                unpivot(from.unpivoted(), source);
             }
         }
         return named(from, described);
+    }
+
+    /// Its values go into one column, unless they are rows.
+    private void unpivot(List<Expr> values, Site site) {
+        values.forEach(value -> expression(value, site));
+        if (values.stream()
+                .noneMatch(each -> each.has(Kind.STAR) || each.function().equals("row"))) {
+            rewriter.column(values, site);
+        }
     }
 
     /// DuckDB compares the text of a key with the listed values, which are in the session's zone.

@@ -131,8 +131,8 @@ final class Casts {
             var ofText = cast.withChild(jsonText(value));
             return apply(ofText, site).or(() -> Optional.of(ofText));
         }
-        if (target.isList()) {
-            return toList(target);
+        if (NestedValues.isNested(target)) {
+            return toNested(target);
         }
         if (target.isTimestamp()) {
             return toTime(target);
@@ -161,20 +161,21 @@ final class Casts {
         return Expr.call("json_extract_string", json, Expr.ofText("$"));
     }
 
-    /// Each element is cast as it would be alone.
-    private Optional<Expr> toList(SqlType target) {
-        if (value.text().isPresent() || !site.type(value).isList()) {
+    /// Each part is cast as it would be alone.
+    private Optional<Expr> toNested(SqlType target) {
+        if (value.text().isPresent() || !NestedValues.areAlike(site.type(value), target)) {
             return Optional.empty();
         }
-        String sql =
-                "%s($1 AS %s)"
-                        .formatted(cast.isTryCast() ? "TRY_CAST" : "CAST", target.element().name());
+        String sql = cast.isTryCast() ? "TRY_CAST($1 AS %s)" : "CAST($1 AS %s)";
         return with(
-                MixedLists.mapped(
+                NestedValues.mapped(
                         value,
-                        (element, place) ->
-                                apply(Template.fill(sql, List.of(element), place), place)
-                                        .orElse(element),
+                        (part, each, place) ->
+                                part.in(target)
+                                        .map(type -> sql.formatted(type.name()))
+                                        .map(text -> Template.fill(text, List.of(each), place))
+                                        .flatMap(alone -> apply(alone, place))
+                                        .orElse(each),
                         site));
     }
 

@@ -1,12 +1,10 @@
 package terrane.query.sql.rewrite;
 
 import terrane.query.sql.analyze.Site;
-import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
 
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiFunction;
 
 /// Applies [MixedOperands] to the elements of lists, where a function compares them with a value or
 /// with those of another list, or puts them together.
@@ -68,23 +66,5 @@ final class MixedLists {
             var mixed = new MixedOperands(types, isCompared, site);
             changed.forEach(each -> site.replace(each, mixed.convertedWithin(each)));
         }
-    }
-
-    /// @return the list itself if the conversion changes none of its elements
-    static Expr mapped(Expr list, BiFunction<Expr, Site, Expr> conversion, Site site) {
-        if (list.function().equals("list_value")) {
-            var before = list.arguments();
-            var after = before.stream().map(each -> conversion.apply(each, site)).toList();
-            return after.equals(before) ? list : list.withArguments(after);
-        }
-        SqlType type = site.type(list).element();
-        var element = Expr.column(List.of("__element"));
-        var place = site.over("__element", type);
-        var _ = place.type(element); // noted in the tree, which has no scope for the lambda
-        var converted = conversion.apply(element, place);
-        return converted.isAt(element)
-                ? list
-                : Template.fill(
-                        "list_transform($1, lambda __element: $2)", List.of(list, converted), site);
     }
 }

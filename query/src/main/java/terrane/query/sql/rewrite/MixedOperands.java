@@ -3,6 +3,7 @@ package terrane.query.sql.rewrite;
 import terrane.core.table.ColumnType;
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.analyze.TypePart;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 
@@ -174,12 +175,9 @@ final class MixedOperands {
 
     /// @return the value itself if DuckDB converts it rightly
     Expr converted(Expr value) {
-        if (types.size() > 1 && types.stream().allMatch(SqlType::isList)) {
-            var elements = types.stream().map(SqlType::element).toList();
-            return MixedLists.mapped(
-                    value,
-                    (each, place) -> new MixedOperands(elements, isCompared, place).converted(each),
-                    site);
+        if (types.size() > 1
+                && types.stream().allMatch(each -> NestedValues.areAlike(each, site.type(value)))) {
+            return NestedValues.mapped(value, this::convertedPart, site);
         }
         if (isCompared && site.type(value).equals(SqlType.JSON)) {
             if (types.stream().anyMatch(SqlType::isTimestamp)) {
@@ -223,10 +221,16 @@ final class MixedOperands {
         if (!site.type(value).isList()) {
             return converted(value);
         }
-        return MixedLists.mapped(
+        return NestedValues.mapped(
                 value,
-                (each, place) -> new MixedOperands(types, isCompared, place).convertedWithin(each),
+                (_, each, place) ->
+                        new MixedOperands(types, isCompared, place).convertedWithin(each),
                 site);
+    }
+
+    private Expr convertedPart(TypePart part, Expr value, Site place) {
+        var met = types.stream().flatMap(each -> part.in(each).stream()).distinct().toList();
+        return met.size() < 2 ? value : new MixedOperands(met, isCompared, place).converted(value);
     }
 
     private Expr besideTime(Expr value, SqlType time) {
