@@ -62,7 +62,7 @@ public record TypePart(int position, String name, SqlType type) {
     public Optional<SqlType> in(SqlType other) {
         return of(other).stream()
                 .filter(each ->
-                        name.isEmpty() || each.name.isEmpty()
+                        (name.isEmpty() || each.name.isEmpty())
                                 ? each.position == position
                                 : each.name.equalsIgnoreCase(name))
                 .map(TypePart::type)
