@@ -131,7 +131,7 @@ final class Casts {
             var ofText = cast.withChild(jsonText(value));
             return apply(ofText, site).or(() -> Optional.of(ofText));
         }
-        if (NestedValues.isNested(target)) {
+        if (NestedParts.isNested(target)) {
             return toNested(target);
         }
         if (target.isTimestamp()) {
@@ -163,12 +163,12 @@ final class Casts {
 
     /// Each part is cast as it would be alone.
     private Optional<Expr> toNested(SqlType target) {
-        if (value.text().isPresent() || !NestedValues.areAlike(site.type(value), target)) {
+        if (value.text().isPresent() || !NestedParts.areAlike(site.type(value), target)) {
             return Optional.empty();
         }
         String sql = cast.isTryCast() ? "TRY_CAST($1 AS %s)" : "CAST($1 AS %s)";
         return with(
-                NestedValues.mapped(
+                NestedParts.mapped(
                         value,
                         (part, each, place) ->
                                 part.in(target)

@@ -176,8 +176,8 @@ final class MixedOperands {
     /// @return the value itself if DuckDB converts it rightly
     Expr converted(Expr value) {
         if (types.size() > 1
-                && types.stream().allMatch(each -> NestedValues.areAlike(each, site.type(value)))) {
-            return NestedValues.mapped(value, this::convertedPart, site);
+                && types.stream().allMatch(each -> NestedParts.areAlike(each, site.type(value)))) {
+            return NestedParts.mapped(value, this::convertedPart, site);
         }
         if (isCompared && site.type(value).equals(SqlType.JSON)) {
             if (types.stream().anyMatch(SqlType::isTimestamp)) {
@@ -221,7 +221,7 @@ final class MixedOperands {
         if (!site.type(value).isList()) {
             return converted(value);
         }
-        return NestedValues.mapped(
+        return NestedParts.mapped(
                 value,
                 (_, each, place) ->
                         new MixedOperands(types, isCompared, place).convertedWithin(each),

@@ -38,7 +38,7 @@ public final class Rules implements Rewriter {
             Casts.failQuietly(expression, site);
         }
         if (expression.is(Expr.Kind.WINDOW)) {
-            WindowFrames.convert(expression, site);
+            TimeArithmetic.convertFrame(expression, site);
         }
         var replacement =
                 switch (expression.kind()) {

@@ -102,4 +102,36 @@ final class TimeArithmetic {
         var parts = Intervals.parts(interval, site);
         return parts.hasMonths() || (parts.hasDays() && !site.zone().getRules().isFixedOffset());
     }
+
+    /// Keeps a frame such as `RANGE INTERVAL '1 hour' PRECEDING` exact over nanoseconds.
+    static void convertFrame(Expr window, Site site) {
+        var offsets = window.rangeOffsets();
+        if (offsets.isEmpty() || window.windowOrders().size() != 1) {
+            return;
+        }
+        var time = window.windowOrders().getFirst();
+        if (!site.type(time).hasNanos()) {
+            return;
+        }
+        var times = new Times(site);
+        if (offsets.stream().allMatch(offset -> hasFixedLength(offset, site))) {
+            site.replace(time, times.units(time));
+            offsets.forEach(
+                    each -> site.replace(each, Expr.call("epoch_ns", each.cast("INTERVAL"))));
+        } else {
+            site.replace(time, times.cut(time));
+        }
+    }
+
+    /// Whether it is a constant without months.
+    private static boolean hasFixedLength(Expr offset, Site site) {
+        boolean isInterval =
+                offset.text().isPresent() || site.type(offset).equals(SqlType.INTERVAL);
+        var test = "date_part('year', $1) = 0 AND date_part('month', $1) = 0";
+        return isInterval
+                && site.binder()
+                        .value(Template.fill(test, List.of(offset.cast("INTERVAL")), site))
+                        .filter("true"::equals)
+                        .isPresent();
+    }
 }

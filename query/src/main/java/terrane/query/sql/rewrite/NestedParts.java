@@ -13,13 +13,13 @@ import java.util.StringJoiner;
 
 /// Converts the parts of lists, maps, structures and rows one by one, because DuckDB would convert
 /// them by its own rules.
-final class NestedValues {
+final class NestedParts {
     interface Conversion {
         /// @return the value itself if it needs none
         Expr apply(TypePart part, Expr value, Site site);
     }
 
-    private NestedValues() {}
+    private NestedParts() {}
 
     static boolean isNested(SqlType type) {
         return !TypePart.of(type).isEmpty();
