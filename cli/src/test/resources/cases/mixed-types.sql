@@ -122,3 +122,18 @@ SELECT (CASE WHEN n = 0 THEN t END)::STRUCT("a b" DATE), {'e': 'x'::ENUM('x', 'a
 SELECT k, v FROM (SELECT ts, d FROM marks WHERE n = 9) UNPIVOT (v FOR k IN (ts, d));
 | ts | 2025-03-10T16:00:00Z |
 | d | 2025-03-10T16:00:00Z |
+
+CREATE TABLE prices (ts TIMESTAMP TIME INDEX, m DECIMAL(10, 2), s STRING);
+
+INSERT INTO prices VALUES (1, 7.4, '7.404'), (2, 8, '8');
+
+SELECT s, m = s, m < s, m IN (SELECT s FROM prices), nullif(m, s) FROM prices;
+| 7.404 | false | true | false | 7.40 |
+| 8 | true | false | true | NULL |
+
+SELECT count(*) OVER (ORDER BY ts RANGE INTERVAL '200000 days' PRECEDING) FROM marks;
+| 1 |
+| 2 |
+
+SELECT count(*) FROM marks a CROSS JOIN marks b JOIN (SELECT s AS n FROM marks) USING (n);
+error: Ambiguous reference

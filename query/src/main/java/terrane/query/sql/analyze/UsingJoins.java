@@ -58,9 +58,12 @@ final class UsingJoins {
     /// @return each key is in the place of its left column
     List<Field> join(RelationNode join, Sources left, Sources right, Site both) {
         var keys = keys(join, left.all().get(), right.all().get());
-        // DuckDB tells the user which key is missing.
+        // DuckDB tells the user which key is missing or ambiguous.
         boolean needsOn =
                 keys.size() >= join.usingColumns().size()
+                        && keys.stream()
+                                .allMatch(key ->
+                                        isOnly(key.left(), left) && isOnly(key.right(), right))
                         && keys.stream().anyMatch(key -> needsOn(key, both));
         var sources = both.scope().sources();
         if (needsOn) {
@@ -91,6 +94,10 @@ final class UsingJoins {
                                 .stream())
                 .distinct()
                 .toList();
+    }
+
+    private static boolean isOnly(Field key, Sources side) {
+        return side.all().get().stream().filter(each -> each.isCalled(key.name())).count() == 1;
     }
 
     private boolean needsOn(Key key, Site site) {

@@ -211,7 +211,7 @@ final class MixedOperands {
 
     /// The decimal with the most digits behind the point that holds all values of this one.
     private static String finest(SqlType decimal) {
-        String[] parts = decimal.name().split("[(,)]", -1);
+        String[] parts = decimal.name().split("[(,)] ?", -1);
         int wholeDigits = Integer.parseInt(parts[1]) - Integer.parseInt(parts[2]);
         return "DECIMAL(38, %d)".formatted(38 - wholeDigits);
     }

@@ -123,11 +123,12 @@ final class TimeArithmetic {
         }
     }
 
-    /// Whether it is a constant without months.
+    /// Whether it is a constant without months, and so short that its nanoseconds cannot overflow.
     private static boolean hasFixedLength(Expr offset, Site site) {
         boolean isInterval =
                 offset.text().isPresent() || site.type(offset).equals(SqlType.INTERVAL);
-        var test = "date_part('year', $1) = 0 AND date_part('month', $1) = 0";
+        var test =
+                "date_part('year', $1) = 0 AND date_part('month', $1) = 0 AND abs(epoch($1)) < 1e9";
         return isInterval
                 && site.binder()
                         .value(Template.fill(test, List.of(offset.cast("INTERVAL")), site))
