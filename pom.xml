@@ -291,6 +291,12 @@
         <artifactId>kafka-server-common</artifactId>
         <version>${kafka.version}</version>
       </dependency>
+      <!-- The broker's meters, in the version that Kafka brings. -->
+      <dependency>
+        <groupId>com.yammer.metrics</groupId>
+        <artifactId>metrics-core</artifactId>
+        <version>2.2.0</version>
+      </dependency>
 
       <!-- Only the synchronous client is used; the HTTP client is apache5-client, named by its user. -->
       <dependency>

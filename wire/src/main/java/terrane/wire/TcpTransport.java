@@ -114,7 +114,9 @@ public final class TcpTransport implements Transport {
         var interval = keepaliveTimeout.dividedBy(3);
         try {
             while (true) {
-                clock.sleepUntilTick(interval.dividedBy(2));
+                // A channel that opens meanwhile gets its first message in time.
+                clock.sleepUntilTick(
+                        channels.isEmpty() ? keepaliveTimeout.dividedBy(4) : interval.dividedBy(2));
                 channels.forEach(channel -> channel.tick(interval, keepaliveTimeout));
             }
         } catch (InterruptedException e) {

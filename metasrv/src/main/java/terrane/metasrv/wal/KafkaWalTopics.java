@@ -35,6 +35,9 @@ public final class KafkaWalTopics implements WalTopics {
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
+    /// For so long after a check, another one only asks whether the topics are as they were.
+    private static final Duration PASSED_PERIOD = Duration.ofSeconds(10);
+
     private final TopicAdmin admin;
     private final TopicRecords records;
     private final TopicOwnership ownership;
@@ -54,6 +57,11 @@ public final class KafkaWalTopics implements WalTopics {
 
     /// Why the last attempt to prepare topics has failed.
     private volatile @Nullable TerraneException obstacle;
+
+    /// The last check, if it has passed.
+    private volatile @Nullable Passed passed;
+
+    private record Passed(Map<String, TopicDescription> topics, long untilNanos) {}
 
     /// @param properties of the Kafka client: bootstrap servers, security
     /// @param records is closed with this object
@@ -188,6 +196,24 @@ public final class KafkaWalTopics implements WalTopics {
     }
 
     @Override
+    public void recheck(ClusterId cluster, SortedMap<WalPartition, WalOffset> flushed)
+            throws InterruptedException {
+        var last = passed;
+        passed = null;
+        if (last != null
+                && !clock.passed(last.untilNanos())
+                && last.topics().equals(describeKnown(topicNames(flushed)))) {
+            passed = last;
+        } else {
+            check(cluster, flushed);
+        }
+    }
+
+    private static List<String> topicNames(SortedMap<WalPartition, WalOffset> flushed) {
+        return flushed.keySet().stream().map(WalPartition::topic).distinct().toList();
+    }
+
+    @Override
     public void check(ClusterId cluster, SortedMap<WalPartition, WalOffset> flushed)
             throws InterruptedException {
         if (flushed.isEmpty()) {
@@ -200,7 +226,7 @@ public final class KafkaWalTopics implements WalTopics {
                     ErrorCode.NOT_READY,
                     "the leading metasrv has not set up the Kafka topics yet; see its log");
         }
-        var names = flushed.keySet().stream().map(WalPartition::topic).distinct().toList();
+        var names = topicNames(flushed);
         var firstNames = flushed.keySet().stream().map(wal -> wal.ancestor().topic()).toList();
         if (!firstNames.containsAll(names(cluster))) {
             warnOnce(
@@ -234,6 +260,7 @@ public final class KafkaWalTopics implements WalTopics {
                                 + " topics; add some with kafka-reassign-partitions.sh");
             }
         }
+        passed = new Passed(topics, clock.nanosAfter(PASSED_PERIOD));
     }
 
     /// Describes topics that the catalog names.

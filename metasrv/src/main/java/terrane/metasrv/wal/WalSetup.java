@@ -114,7 +114,7 @@ public final class WalSetup {
                         .orElseThrow(() ->
                                 TerraneException.unavailable(
                                         ErrorCode.NOT_READY, "no metasrv has led the cluster yet"));
-        topics.check(cluster, store.read(WalSetup::flushed));
+        topics.recheck(cluster, store.read(WalSetup::flushed));
     }
 
     private static SortedMap<WalPartition, WalOffset> flushed(Catalog catalog) {

@@ -58,6 +58,13 @@ public interface WalTopics extends AutoCloseable {
     default void check(ClusterId cluster, SortedMap<WalPartition, WalOffset> flushed)
             throws InterruptedException {}
 
+    /// As [#check], for callers that ask all the time. It may notice a changed setting or a
+    /// shortened partition some seconds later.
+    default void recheck(ClusterId cluster, SortedMap<WalPartition, WalOffset> flushed)
+            throws InterruptedException {
+        check(cluster, flushed);
+    }
+
     /// Whether the records of a partition in the catalog are known to be this cluster's, so that it
     /// may be pruned. The default is for a log that only one cluster can reach.
     ///

@@ -86,6 +86,9 @@ public final class BrokerProcess implements AutoCloseable {
                         "-Xms64m",
                         "-Xmx512m",
                         "-XX:ReservedCodeCacheSize=64m",
+                        // A broker has no hot loops, so the second compiler costs more than it
+                        // saves (decision 0012).
+                        "-XX:TieredStopAtLevel=1",
                         "-Djava.awt.headless=true");
         var arguments = new ArrayList<>(List.of(mainClass));
         arguments.addAll(settings.toArguments());

@@ -9,6 +9,7 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.Feature;
 import org.apache.kafka.server.common.MetadataVersion;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
 import terrane.core.Address;
 import terrane.core.ErrorCode;
@@ -210,6 +211,8 @@ public final class EmbeddedBroker implements AutoCloseable {
             Runtime.getRuntime().halt(BrokerProcess.EXIT_REFUSED);
             return;
         }
+        // Nobody reads the rates of this broker's meters, whose timers wake it 25 times a second.
+        KafkaYammerMetrics.defaultRegistry().shutdown();
         awaitEndOfInput(System.in);
         // If the shutdown hangs, the process exits anyway. The log survives that, as it survives a
         // kill.
