@@ -11,7 +11,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// The metasrvs that run in one process, as in `terrane up`. Their leader needs no entry in the log
@@ -25,11 +24,7 @@ public final class LocalMembers {
 
     private final Map<Address, RaftServer.Division> divisions = new ConcurrentHashMap<>();
 
-    /// The members that have run in this process, also those that have ended.
-    private final Set<Address> known = ConcurrentHashMap.newKeySet();
-
     void add(Address raft, RaftServer.Division division) {
-        known.add(raft);
         divisions.put(raft, division);
     }
 
@@ -61,11 +56,11 @@ public final class LocalMembers {
         }
     }
 
-    /// Has the member with the longest log begin an election, if all these belong to this process,
-    /// and those that run wait for a leader. No safety argument depends on it.
+    /// Has the member with the longest log begin an election, if all these run in this process and
+    /// wait for a leader. No safety argument depends on it.
     private synchronized void electIfAllFollow(Collection<Address> members) {
         var local = members.stream().map(divisions::get).filter(Objects::nonNull).toList();
-        if (known.containsAll(members)
+        if (local.size() == members.size()
                 && local.stream().allMatch(each -> each.getInfo().isFollower())) {
             local.stream()
                     .max(Comparator.comparing(LocalMembers::lastEntry))

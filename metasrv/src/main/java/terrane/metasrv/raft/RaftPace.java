@@ -2,27 +2,20 @@ package terrane.metasrv.raft;
 
 /// How often Raft's leader sends heartbeats, and how long the others wait for one.
 public enum RaftPace {
-    SEPARATE_PROCESSES(1, 1),
+    SEPARATE_PROCESSES(1),
 
     /// Members of one process pause together, and [LocalMembers] sees if none of them leads.
     /// Heartbeats are much of the work of an idle cluster.
-    ONE_PROCESS(6, 30);
+    ONE_PROCESS(6);
 
     private final int factor;
-    private final int silenceFactor;
 
-    RaftPace(int factor, int silenceFactor) {
+    RaftPace(int factor) {
         this.factor = factor;
-        this.silenceFactor = silenceFactor;
     }
 
     /// @param millis a time for separate processes
     int stretch(int millis) {
         return factor * millis;
-    }
-
-    /// As [#stretch], for the time that a leader may be silent.
-    int stretchSilence(int millis) {
-        return silenceFactor * millis;
     }
 }

@@ -81,23 +81,20 @@ final class RaftSettings {
     }
 
     private static void timeouts(RaftProperties properties, RaftPace pace) {
-        RaftServerConfigKeys.Rpc.setTimeoutMin(
-                properties, millis(pace.stretchSilence(ELECTION_MILLIS_MIN)));
-        RaftServerConfigKeys.Rpc.setTimeoutMax(
-                properties, millis(pace.stretchSilence(ELECTION_MILLIS_MAX)));
+        var min = millis(pace.stretch(ELECTION_MILLIS_MIN));
+        var max = millis(pace.stretch(ELECTION_MILLIS_MAX));
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
                 properties, millis(pace.stretch(FIRST_ELECTION_MILLIS_MIN)));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
                 properties, millis(pace.stretch(FIRST_ELECTION_MILLIS_MAX)));
-        RaftServerConfigKeys.Rpc.setRequestTimeout(
-                properties, millis(pace.stretch(ELECTION_MILLIS_MAX)));
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, max);
         // A leader that has lost its majority soon steps down. No safety argument depends on it.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 properties, millis(pace.stretch(1000)));
         // Ratis would close a member that has stood still for a minute, as after Ctrl-Z.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.ONE_DAY.multiply(3_650));
-        // Its watch for such pauses wakes up this often.
-        RaftServerConfigKeys.setSleepDeviationThreshold(properties, millis(pace.stretch(300)));
         // We never repeat a request under the same call id, so Ratis need not remember any.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(1000));
     }
