@@ -116,3 +116,11 @@ methods: PUSHDOWN
 SELECT sum(bit_count(a)), round(corr(a, b) FILTER (dc = 'east'), 4) FROM t;
 methods: PUSHDOWN
 | 7 | 0.982 |
+
+-- Rounding and epochs are computed by the scan.
+EXPLAIN SELECT regr_slope(a, epoch(ts)), sum(round(a * 0.37, 1)), max(round(d, 2)) FROM t;
+contains: PUSHDOWN: the leader
+
+-- A call that has failed where it did not count still fails where it does.
+SELECT sum(CASE WHEN b <> 0 THEN a / b END), sum(a / b) FROM t;
+error: Division by zero

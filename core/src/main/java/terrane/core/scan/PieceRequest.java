@@ -87,6 +87,9 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
         }
 
         private long age(long time) {
+            if (length == 1) {
+                return 0;
+            }
             long age = Math.floorMod(time, length) - phase;
             return age < 0 ? age + length : age;
         }

@@ -1,7 +1,8 @@
 package terrane.engine.aggregate;
 
+import terrane.core.TerraneException;
+
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,46 +11,36 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
-/// The series that a query reads, divided among threads. Each thread has states of its own, which
-/// are added up in the end.
+/// Parts of a query, divided among threads. Each thread has states of its own, which are added up
+/// in the end.
 final class AggregationTasks {
-    /// With fewer series, another thread would take longer to start than it saves.
-    private static final int SERIES_MIN = 100;
-
-    /// So many series of one source are read by one thread: few enough that all threads end at
-    /// about the same time.
-    private static final int TASK_SERIES = 256;
-
     /// Each needs memory for all groups.
     private static final int THREADS_MAX = 4;
 
     private final GroupStates states;
-    private final BooleanSupplier isCancelled;
+    private final UnaryOperator<GroupStates> fork;
+    private final long sizeMin;
     private final List<Task> tasks = new ArrayList<>();
     private final AtomicInteger next = new AtomicInteger();
-    private int seriesCount;
+    private long size;
 
-    /// Opens a source for one thread.
-    interface Opener {
-        SeriesAggregation open(GroupStates states) throws IOException;
+    interface Task {
+        void run(GroupStates states) throws IOException;
     }
 
-    /// @param from the first series, by its place in `groups`
-    private record Task(SeriesGroups groups, int from, int to, Opener opener) {}
-
-    AggregationTasks(GroupStates states, BooleanSupplier isCancelled) {
+    /// @param fork makes the states of another thread
+    /// @param sizeMin of all tasks; up to it, another thread takes longer to start than it saves
+    AggregationTasks(GroupStates states, UnaryOperator<GroupStates> fork, long sizeMin) {
         this.states = states;
-        this.isCancelled = isCancelled;
+        this.fork = fork;
+        this.sizeMin = sizeMin;
     }
 
-    void add(SeriesGroups groups, Opener opener) {
-        int count = groups.series().length;
-        seriesCount += count;
-        for (int from = 0; from < count; from += TASK_SERIES) {
-            tasks.add(new Task(groups, from, Math.min(count, from + TASK_SERIES), opener));
-        }
+    void add(long taskSize, Task task) {
+        size += taskSize;
+        tasks.add(task);
     }
 
     boolean isEmpty() {
@@ -60,7 +51,7 @@ final class AggregationTasks {
         states.ensureCapacity();
         var workers = new ArrayList<WorkerTask>();
         int threadCount = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());
-        for (int i = 1; i < threadCount && i < tasks.size() && seriesCount > SERIES_MIN; i++) {
+        for (int i = 1; i < threadCount && i < tasks.size() && size > sizeMin; i++) {
             workers.add(new WorkerTask());
             threads.execute(workers.getLast().task);
         }
@@ -87,15 +78,7 @@ final class AggregationTasks {
     private void work(GroupStates own) throws IOException {
         int number = next.getAndIncrement();
         while (number < tasks.size()) {
-            var task = tasks.get(number);
-            try (var source = task.opener.open(own)) {
-                for (int i = task.from; i < task.to; i++) {
-                    if (isCancelled.getAsBoolean()) {
-                        throw new InterruptedIOException("the query was cancelled");
-                    }
-                    source.add(task.groups.series()[i], task.groups.groups()[i]);
-                }
-            }
+            tasks.get(number).run(own);
             number = next.getAndIncrement();
         }
     }
@@ -110,7 +93,7 @@ final class AggregationTasks {
                 if (!begun.compareAndSet(0, 1)) {
                     return states; // nobody takes it
                 }
-                var own = states.fork();
+                var own = fork.apply(states);
                 AggregationTasks.this.work(own);
                 return own;
             };
@@ -129,7 +112,7 @@ final class AggregationTasks {
                 return Optional.empty();
             } catch (ExecutionException e) {
                 return Optional.of(e.getCause() instanceof Exception cause ? cause : e);
-            } catch (ArithmeticException e) {
+            } catch (ArithmeticException | TerraneException e) {
                 return Optional.of(e);
             }
         }

@@ -112,17 +112,22 @@ final class ColumnStates {
         addResult(state, function == Function.MIN ? first : last, count);
     }
 
-    /// Adds what another thread has found for the same groups.
-    void add(ColumnStates other, int states) {
-        for (int state = 0; state < states; state++) {
+    /// Adds what another thread has found.
+    ///
+    /// @param from the first of so many states of the other one
+    /// @param to where that belongs in this one
+    void add(ColumnStates other, int from, int to, int states) {
+        for (int i = 0; i < states; i++) {
+            int own = to + i;
+            int state = from + i;
             long more = other.counts[state];
             if (more > 0 && function.isPoint()) {
-                addPoint(state, other.times[state], other.longs[state]);
+                addPoint(own, other.times[state], other.longs[state]);
             } else if (more > 0 && isDouble && function != Function.COUNT) {
-                addDoubles(state, other.doubles, state, state + 1);
-                counts[state] += more - 1;
+                addDoubles(own, other.doubles, state, state + 1);
+                counts[own] += more - 1;
             } else if (more > 0) {
-                addResult(state, function == Function.COUNT ? 0 : other.longs[state], more);
+                addResult(own, function == Function.COUNT ? 0 : other.longs[state], more);
             }
         }
     }

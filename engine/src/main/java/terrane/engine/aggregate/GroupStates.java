@@ -62,13 +62,13 @@ final class GroupStates {
         columns[isDouble.length] = new ColumnStates(AggregateRequest.Function.COUNT, false);
     }
 
-    /// Empty states of the groups that are known, for another thread.
-    private GroupStates(GroupStates other) {
+    /// Empty states of some groups, for another thread.
+    private GroupStates(GroupStates other, Dictionary groups) {
         bucketLength = other.bucketLength;
         firstBucket = other.firstBucket;
         bucketCount = other.bucketCount;
         statesMax = other.statesMax;
-        groups = other.groups;
+        this.groups = groups;
         columns =
                 Arrays.stream(other.columns).map(ColumnStates::empty).toArray(ColumnStates[]::new);
         ensureCapacity();
@@ -76,14 +76,34 @@ final class GroupStates {
 
     /// Another thread may add rows to what this returns, as long as no group is added here.
     GroupStates fork() {
-        return new GroupStates(this);
+        return new GroupStates(this, groups);
+    }
+
+    /// Another thread may add rows and groups to what this returns.
+    GroupStates forkWithoutGroups() {
+        return new GroupStates(this, new Dictionary());
     }
 
     /// Adds what was added to a fork.
     void join(GroupStates fork) {
-        int states = groups.size() * bucketCount;
+        if (fork.groups.equals(groups)) {
+            add(fork, 0, 0, groups.size());
+            return;
+        }
+        for (int other = 0; other < fork.groups.size(); other++) {
+            int own = group(fork.groups.shared()[other]);
+            ensureCapacity();
+            add(fork, other, own, 1);
+        }
+    }
+
+    private void add(GroupStates fork, int from, int to, int groupCount) {
         for (int i = 0; i < columns.length; i++) {
-            columns[i].add(fork.columns[i], states);
+            columns[i].add(
+                    fork.columns[i],
+                    from * bucketCount,
+                    to * bucketCount,
+                    groupCount * bucketCount);
         }
     }
 

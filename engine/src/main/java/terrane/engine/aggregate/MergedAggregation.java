@@ -9,16 +9,17 @@ import terrane.engine.series.FileCaches;
 import terrane.engine.series.RowConditions;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesRun;
-import terrane.engine.series.SeriesScan;
+import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
+import terrane.engine.series.SliceReader;
+import terrane.engine.series.WantedSeries;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/// Adds rows to the states that may have several versions, which [SeriesScan] merges, and rows that
-/// must meet conditions on fields.
+/// Adds rows to the states that may have several versions, which a [SliceReader] merges, and rows
+/// that must meet conditions on fields.
 final class MergedAggregation {
     private final AggregateRequest request;
     private final GroupStates states;
@@ -29,25 +30,38 @@ final class MergedAggregation {
     /// For each aggregate the place of its column in [SeriesRequest#columns].
     private final int[] places;
 
+    /// @param series see [#series]
     MergedAggregation(
-            AggregateRequest request, TableSchema schema, GroupStates states, FileCaches files) {
+            AggregateRequest request, SeriesRequest series, GroupStates states, FileCaches files) {
         this.request = request;
         this.states = states;
         this.files = files;
+        this.series = series;
+        this.conditions = new RowConditions(series);
+        this.places =
+                request.aggregates().stream()
+                        .mapToInt(each -> series.place(each.columnId()))
+                        .toArray();
+    }
+
+    /// What must be read for a request.
+    static SeriesRequest series(AggregateRequest request, TableSchema schema) {
         var ids = request.aggregates().stream().map(each -> each.columnId()).toList();
         var rows =
                 new ScanRequest(ids, request.times(), request.conditions(), ScanRequest.NO_LIMIT);
-        this.series = SeriesRequest.of(rows, schema);
-        this.conditions = new RowConditions(series);
-        this.places = ids.stream().mapToInt(series::place).toArray();
+        return SeriesRequest.of(rows, schema);
     }
 
-    /// @param slices whose times do not overlap
+    /// Adds one of so many shares of a slice's series.
+    ///
     /// @return how many rows did not meet the conditions
-    long add(List<SeriesSlice> slices, BooleanSupplier isCancelled) throws IOException {
+    long add(SeriesSlice slice, int share, int shareCount, BooleanSupplier isCancelled)
+            throws IOException {
         long rejected = 0;
-        try (var scan = new SeriesScan(series, slices, files)) {
-            for (var run = scan.next(); run.isPresent(); run = scan.next()) {
+        var wanted = new WantedSeries(SeriesSelector.of(series, files));
+        try (var reader = SliceReader.open(series, slice, wanted, files)) {
+            reader.selectShare(share, shareCount);
+            for (var run = reader.next(); run.isPresent(); run = reader.next()) {
                 if (isCancelled.getAsBoolean()) {
                     throw new InterruptedIOException("the query was cancelled");
                 }

@@ -14,21 +14,34 @@ import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 import terrane.engine.series.DataFileRows;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.MemtableRows;
+import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
+import terrane.engine.series.SliceReader;
 import terrane.engine.series.WantedSeries;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
 /// Computes the aggregates of one region from its parts. Not thread-safe.
 public final class RegionAggregation {
+    /// With fewer series, or rows to merge, another thread takes longer to start than it saves.
+    private static final int SERIES_MIN = 100;
+
+    private static final int MERGED_ROWS_MIN = 1 << 18;
+
+    /// So many series of one source are read by one thread: few enough that all threads end at
+    /// about the same time.
+    private static final int TASK_SERIES = 256;
+
     private final AggregateRequest request;
     private final TableSchema schema;
     private final int timeId;
@@ -37,6 +50,10 @@ public final class RegionAggregation {
     private final WantedSeries wanted;
     private final Map<SeriesTable.View, SeriesGroups> groupsOfSeries = new WeakHashMap<>();
     private final AggregationTasks tasks;
+
+    /// These find their groups as they go.
+    private final AggregationTasks merges;
+
     private final BooleanSupplier isCancelled;
 
     /// Whether only the number of all rows and their first and last time are asked for.
@@ -52,7 +69,7 @@ public final class RegionAggregation {
     private long knownRows;
 
     /// How many rows were read that did not meet the conditions.
-    private long rejectedRows;
+    private final LongAdder rejectedRows = new LongAdder();
 
     /// @param times that cover all rows that will be added
     /// @param isCancelled asked now and then; the aggregation ends with an exception when it is
@@ -79,7 +96,8 @@ public final class RegionAggregation {
         }
         this.isCancelled = isCancelled;
         this.states = new GroupStates(request, times, isDouble);
-        this.tasks = new AggregationTasks(states, isCancelled);
+        this.tasks = new AggregationTasks(states, GroupStates::fork, SERIES_MIN);
+        this.merges = new AggregationTasks(states, GroupStates::forkWithoutGroups, MERGED_ROWS_MIN);
         this.isCount = isCount(request, schema);
         this.separation = new SourceSeparation(schema, files.pages(), wanted.selector());
         this.counter = new MergedRowCounter(schema, files);
@@ -144,7 +162,7 @@ public final class RegionAggregation {
             return;
         }
         var groups = groups(index.series());
-        tasks.add(
+        addSeries(
                 groups,
                 states ->
                         new SeriesAggregation(
@@ -172,7 +190,7 @@ public final class RegionAggregation {
         }
         for (var part : MemtableRows.parts(memtable, times)) {
             if (part.isBlock()) {
-                tasks.add(
+                addSeries(
                         groups,
                         states ->
                                 new SeriesAggregation(
@@ -183,6 +201,32 @@ public final class RegionAggregation {
                                         states));
             } else {
                 addUnsorted(part.records(), times, groups);
+            }
+        }
+    }
+
+    /// Opens a source for one thread.
+    private interface Opener {
+        SeriesAggregation open(GroupStates states) throws IOException;
+    }
+
+    private void addSeries(SeriesGroups groups, Opener opener) {
+        int count = groups.series().length;
+        for (int first = 0; first < count; first += TASK_SERIES) {
+            int from = first;
+            int to = Math.min(count, from + TASK_SERIES);
+            tasks.add(to - from, own -> read(opener.open(own), groups, from, to));
+        }
+    }
+
+    private void read(SeriesAggregation opened, SeriesGroups groups, int from, int to)
+            throws IOException {
+        try (opened) {
+            for (int i = from; i < to; i++) {
+                if (isCancelled.getAsBoolean()) {
+                    throw new InterruptedIOException("the query was cancelled");
+                }
+                opened.add(groups.series()[i], groups.groups()[i]);
             }
         }
     }
@@ -238,8 +282,8 @@ public final class RegionAggregation {
     /// @param slices whose times do not overlap
     public void addMerged(List<SeriesSlice> slices) throws IOException {
         if (!isCount) {
-            rejectedRows +=
-                    new MergedAggregation(request, schema, states, files).add(slices, isCancelled);
+            var series = MergedAggregation.series(request, schema);
+            slices.forEach(slice -> addMerges(series, slice));
             return;
         }
         for (var slice : slices) {
@@ -247,9 +291,22 @@ public final class RegionAggregation {
         }
     }
 
+    private void addMerges(SeriesRequest series, SeriesSlice slice) {
+        int shares = SliceReader.shareCount(series, slice);
+        for (int i = 0; i < shares; i++) {
+            int share = i;
+            merges.add(
+                    slice.rowCount() / shares,
+                    own -> {
+                        var merge = new MergedAggregation(request, series, own, files);
+                        rejectedRows.add(merge.add(slice, share, shares, isCancelled));
+                    });
+        }
+    }
+
     /// Whether [#result] must read rows.
     public boolean needsRows() {
-        return !uncounted.isEmpty() || !tasks.isEmpty();
+        return !uncounted.isEmpty() || !tasks.isEmpty() || !merges.isEmpty();
     }
 
     /// Reads what was added, on this thread and on others if there is much.
@@ -263,11 +320,12 @@ public final class RegionAggregation {
             addCount(count.times(), count.rows());
         }
         tasks.run(threads);
+        merges.run(threads);
         return states.parts();
     }
 
     /// How many rows [#result] has read.
     public long rowsRead() {
-        return states.rowCount() - knownRows + rejectedRows;
+        return states.rowCount() - knownRows + rejectedRows.sum();
     }
 }

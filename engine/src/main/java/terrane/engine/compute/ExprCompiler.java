@@ -1,5 +1,7 @@
 package terrane.engine.compute;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
@@ -11,17 +13,45 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.series.SeriesRequest;
 
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/// Makes [CompiledExpr]s. Those of one compiler load each column once.
+/// Makes [CompiledExpr]s. Those of one compiler load each column once for a block, and compute each
+/// call once.
 final class ExprCompiler {
     /// Of the distinct texts of a column by which rows are grouped.
     private static final long TEXT_BYTES_MAX = HeapLimit.of(64L << 20, 64);
 
     private final SeriesRequest request;
     private final Map<Integer, CompiledExpr> columns = new HashMap<>();
+
+    private final Map<RowExpr.Call, CompiledExpr> calls = new HashMap<>();
+
+    /// Keeps the values of a call for its other uses in a block, unless a row has failed that did
+    /// not count: it may count for them.
+    private static final class Shared implements CompiledExpr.Step {
+        private final CompiledExpr call;
+        private @Nullable RowVector values;
+        private long serial;
+
+        Shared(CompiledExpr call) {
+            this.call = call;
+        }
+
+        @Override
+        public RowVector apply(RowBlock block) throws IOException {
+            if (values != null && serial == block.serial()) {
+                return values;
+            }
+            long failures = block.failureCount();
+            var computed = call.of(block);
+            values = block.failureCount() == failures ? computed : null;
+            serial = block.serial();
+            return computed;
+        }
+    }
 
     ExprCompiler(SeriesRequest request) {
         this.request = request;
@@ -66,7 +96,7 @@ final class ExprCompiler {
                 yield new CompiledExpr(
                         false, block -> WholeLoops.narrowed(operand.of(block), least, most, block));
             }
-            case RowExpr.Call call -> call(call);
+            case RowExpr.Call call -> shared(call);
             case RowExpr.Given _ -> throw refused(expression);
         };
     }
@@ -121,6 +151,16 @@ final class ExprCompiler {
         var memo = new TagMemo(column.id(), ofBytes);
         var vector = new RowVector(isReal);
         return new CompiledExpr(isReal, block -> memo.apply(block, vector));
+    }
+
+    private CompiledExpr shared(RowExpr.Call call) {
+        var known = calls.get(call);
+        if (known == null) {
+            var own = call(call);
+            known = new CompiledExpr(own.isReal(), new Shared(own));
+            calls.put(call, known);
+        }
+        return known;
     }
 
     private CompiledExpr call(RowExpr.Call call) {

@@ -9,7 +9,6 @@ import terrane.engine.series.RowCollector;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -24,9 +23,6 @@ final class GroupOutput implements PieceOutput {
     private static final int GROUPS_MIN = 1 << 15;
 
     private static final int GROUP_ROWS_MIN = 8;
-
-    /// Small integers of one key have a place of their own in [#recent].
-    private static final int RECENT_COUNT = 1_024;
 
     /// The places in [#key]: the tags' number, the span, a bit for each null, then the other keys.
     private static final int SPAN = 1;
@@ -53,8 +49,17 @@ final class GroupOutput implements PieceOutput {
     private final int[] firsts = new int[RowBlock.ROWS_MAX];
     private int firstCount;
 
-    /// By a value's distance from the least one of a block: 1 more than its group, or 0.
-    private final int[] recent = new int[RECENT_COUNT];
+    private final PackedKeys packedKeys = new PackedKeys();
+    private final GroupCache cache = new GroupCache();
+
+    /// Numbers the pairs of tags and span, for the cache.
+    private final KeyTable contexts = new KeyTable(NULLS);
+
+    /// Of the block; null if its keys do not fit into one integer.
+    private long @Nullable [] packed;
+
+    /// 1 for each row of the block without a null in its keys; null if all are such.
+    private long @Nullable [] complete;
 
     private int capacity;
     private long rowCount;
@@ -106,6 +111,10 @@ final class GroupOutput implements PieceOutput {
         if (hasShortSpans(block)) {
             addRows(block, passed, 0, block.count(), times.of(block).longs());
         } else {
+            if (values.length > 0) {
+                packed = packedKeys.of(values, block.count());
+                complete = packedKeys.validity(values, block.count());
+            }
             addSpans(block, passed);
         }
         if (firstCount > 0) {
@@ -167,8 +176,8 @@ final class GroupOutput implements PieceOutput {
         }
         if (rowTimes != null) {
             findBySpans(block, rowTimes, count);
-        } else if (hasFewValues(count)) {
-            findRecent(block, count);
+        } else if (packed != null && count > 0) {
+            findPacked(block, packed, count);
         } else {
             for (int i = 0; i < count; i++) {
                 groupOf[i] = groupOfRow(block, selected[i]);
@@ -194,31 +203,34 @@ final class GroupOutput implements PieceOutput {
                 key[SPAN] = all.of(time);
                 last = all.last(time);
             }
-            group = isNew || values.length > 0 ? groupOfRow(block, selected[i]) : group;
+            if (values.length > 0) {
+                group = groupOfRow(block, selected[i]);
+            } else if (isNew) {
+                group = cachedGroup(block, selected[i], (int) key[0], key[SPAN]);
+            }
             groupOf[i] = group;
         }
     }
 
-    private boolean hasFewValues(int rowCount) {
-        if (values.length != 1 || values[0].isReal() || values[0].validity() != null) {
-            return false;
+    private void findPacked(RowBlock block, long[] keys, int count) {
+        int context = contexts.number(key);
+        long[] valid = complete;
+        for (int i = 0; i < count; i++) {
+            int row = selected[i];
+            groupOf[i] =
+                    valid == null || valid[row] == 1
+                            ? cachedGroup(block, row, context, keys[row])
+                            : groupOfRow(block, row);
         }
-        long width = values[0].most() - values[0].least();
-        return width >= 0 && width < Math.min(RECENT_COUNT, 8L * rowCount);
     }
 
-    /// Looks each value up once.
-    private void findRecent(RowBlock block, int count) {
-        long[] all = values[0].longs();
-        long least = values[0].least();
-        Arrays.fill(recent, 0, (int) (values[0].most() - least) + 1, 0);
-        for (int i = 0; i < count; i++) {
-            int at = (int) (all[selected[i]] - least);
-            if (recent[at] == 0) {
-                recent[at] = 1 + groupOfRow(block, selected[i]);
-            }
-            groupOf[i] = recent[at] - 1;
+    private int cachedGroup(RowBlock block, int row, int context, long packedKey) {
+        int group = cache.find(context, packedKey);
+        if (group < 0) {
+            group = groupOfRow(block, row);
+            cache.put(context, packedKey, group);
         }
+        return group;
     }
 
     private int groupOfRow(RowBlock block, int row) {

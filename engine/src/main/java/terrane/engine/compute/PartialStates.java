@@ -140,6 +140,13 @@ final class PartialStates {
             }
             return;
         }
+        if (reduction == Reduction.SUM && valid == null) {
+            double[] all = values.doubles();
+            for (int i = 0; i < count; i++) {
+                addSum(groups[i], all[rows[i]], 1);
+            }
+            return;
+        }
         for (int i = 0; i < count; i++) {
             if (valid == null || valid[rows[i]] == 1) {
                 addRow(groups[i], rows[i]);

@@ -22,6 +22,7 @@ final class RowBlock {
     private int from;
     private int count;
     private long serial;
+    private long failureCount;
     private SeriesTable.View series = SeriesTable.View.selection(0, List.of());
     private int number;
 
@@ -107,12 +108,18 @@ final class RowBlock {
         guards.removeLast();
     }
 
+    /// How often [#fail] has returned.
+    long failureCount() {
+        return failureCount;
+    }
+
     /// Ends the scan, unless the row does not count: a filter or a CASE may leave it out.
     ///
     /// @return a value for a row that does not count
     long fail(int row) {
         for (int i = 0; i < guards.size(); i++) {
             if (guards.get(i).longs()[row] != (wanted.get(i) ? 1 : 0)) {
+                failureCount++;
                 return 0;
             }
         }

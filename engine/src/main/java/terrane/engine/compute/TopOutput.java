@@ -33,6 +33,9 @@ final class TopOutput implements PieceOutput {
     /// Whether later rows of a run tend to be the better ones.
     private final boolean isBackward;
 
+    /// Whether no row of a block is better than one that was offered before it.
+    private final boolean isInOrder;
+
     private final TagGroups groups;
 
     /// By group. In each, the last row of the order comes first.
@@ -55,6 +58,20 @@ final class TopOutput implements PieceOutput {
         /// Makes the better value the less one.
         long directed(long sortKey) {
             return order.isDescending() ? ~sortKey : sortKey;
+        }
+
+        /// Negative if the first text is the better one.
+        int directed(byte[] text, byte[] other) {
+            return order.isDescending()
+                    ? Arrays.compareUnsigned(other, text)
+                    : Arrays.compareUnsigned(text, other);
+        }
+
+        int rank(boolean isNull) {
+            if (!isNull) {
+                return 0;
+            }
+            return order.hasNullsFirst() ? -1 : 1;
         }
     }
 
@@ -93,6 +110,8 @@ final class TopOutput implements PieceOutput {
         this.rows = rows;
         this.timeId = compiler.timeId();
         this.isBackward = shape.keys().stream().anyMatch(key -> isTime(key) && key.isDescending());
+        var ofRows = shape.keys().stream().filter(key -> !compiler.readsOnlyTags(key.value()));
+        this.isInOrder = ofRows.allMatch(key -> isTime(key) && key.isDescending() == isBackward);
         this.next = new Candidate(keys.size());
     }
 
@@ -121,8 +140,7 @@ final class TopOutput implements PieceOutput {
             } else if (keys.get(i).numbers().isPresent()) {
                 order = Long.compare(one.numbers[i], other.numbers[i]);
             } else {
-                order = Arrays.compareUnsigned(one.texts[i], other.texts[i]);
-                order = keys.get(i).order().isDescending() ? -order : order;
+                order = keys.get(i).directed(one.texts[i], other.texts[i]);
             }
         }
         return order;
@@ -135,7 +153,21 @@ final class TopOutput implements PieceOutput {
             heaps.add(newHeap());
         }
         best = heaps.get(group);
-        return limit > 0;
+        return limit > 0 && !hasWorseTag(series);
+    }
+
+    /// Whether the first key is a tag, whose value keeps all rows of a series out.
+    private boolean hasWorseTag(RowBlock series) {
+        if (best.size() < limit || keys.isEmpty() || keys.getFirst().tag().isEmpty()) {
+            return false;
+        }
+        var first = keys.getFirst();
+        byte[] text = first.tag().orElseThrow().value(series);
+        var last = best.element();
+        if (text == null || last.ranks[0] != 0) {
+            return first.rank(text == null) > last.ranks[0];
+        }
+        return first.directed(text, last.texts[0]) > 0;
     }
 
     @Override
@@ -181,8 +213,8 @@ final class TopOutput implements PieceOutput {
         int end = isBackward ? -1 : block.count();
         int row = skip(leading, isBackward ? block.count() - 1 : 0, step, end);
         while (row != end) {
-            if (passed == null || passed[row] == 1) {
-                offer(block, values, row);
+            if ((passed == null || passed[row] == 1) && !offer(block, values, row) && isInOrder) {
+                break;
             }
             row = skip(leading, row + step, step, end);
         }
@@ -210,7 +242,9 @@ final class TopOutput implements PieceOutput {
         return row;
     }
 
-    private void offer(RowBlock block, @Nullable RowVector[] values, int row) throws IOException {
+    /// @return whether the row is among the best so far
+    private boolean offer(RowBlock block, @Nullable RowVector[] values, int row)
+            throws IOException {
         for (int i = 0; i < values.length; i++) {
             var key = keys.get(i);
             boolean isNull;
@@ -223,11 +257,11 @@ final class TopOutput implements PieceOutput {
                 isNull = text == null;
                 next.texts[i] = text == null ? NO_TEXT : text;
             }
-            next.ranks[i] = !isNull ? 0 : key.order().hasNullsFirst() ? -1 : 1;
+            next.ranks[i] = key.rank(isNull);
         }
         if (best.size() == limit) {
             if (compare(next, best.element()) >= 0) {
-                return;
+                return false;
             }
             best.remove().row = -1;
             keptCount--;
@@ -237,6 +271,7 @@ final class TopOutput implements PieceOutput {
         keptCount++;
         entered.add(next);
         next = new Candidate(values.length);
+        return true;
     }
 
     private static byte @Nullable [] text(Key key, RowBlock block, int row) throws IOException {

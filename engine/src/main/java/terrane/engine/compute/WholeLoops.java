@@ -58,6 +58,9 @@ final class WholeLoops {
                     b,
                     out.begin(count, least, Math.max(0, left.most() / right.least())).longs(),
                     count);
+        } else if (operation == Operation.DIVIDE && right.isConstant() && right.least() > 0) {
+            long by = right.least();
+            divide(a, by, out.begin(count, left.least() / by, left.most() / by).longs(), count);
         } else if (operation == Operation.REMAINDER && canDivide(left, right)) {
             long[] into =
                     out.begin(count, left.least() < 0 ? -right.most() : 0, right.most()).longs();
@@ -100,6 +103,12 @@ final class WholeLoops {
     private static void divide(long[] a, long[] b, long[] into, int count) {
         for (int i = 0; i < count; i++) {
             into[i] = (long) ((double) a[i] / (double) b[i]);
+        }
+    }
+
+    private static void divide(long[] a, long divisor, long[] into, int count) {
+        for (int i = 0; i < count; i++) {
+            into[i] = a[i] / divisor;
         }
     }
 

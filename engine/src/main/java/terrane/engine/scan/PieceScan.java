@@ -213,32 +213,20 @@ final class PieceScan {
         }
     }
 
-    /// Each task opens the slice anew, so it has one for each processor at most.
     private void addMerged(SeriesSlice slice) {
-        long rows =
-                slice.files().stream().mapToLong(file -> file.file().rowCount()).sum()
-                        + slice.memtables().stream().mapToLong(MemtableSnapshot::rowCount).sum();
-        boolean hasAllSeries = series.tagConditions().isEmpty();
-        int processors = Runtime.getRuntime().availableProcessors();
-        int shares =
-                slice.hasBlocks() && hasAllSeries ? Math.clamp(rows / TASK_ROWS, 1, processors) : 1;
-        rowCount += rows;
+        int shares = SliceReader.shareCount(series, slice);
+        rowCount += slice.rowCount();
         for (int i = 0; i < shares; i++) {
             int share = i;
             tasks.add(new Task(slice.times(), worker -> merge(slice, share, shares, worker)));
         }
     }
 
-    private void merge(SeriesSlice slice, long share, int shares, PieceWorker worker)
+    private void merge(SeriesSlice slice, int share, int shares, PieceWorker worker)
             throws IOException {
         var own = new WantedSeries(SeriesSelector.of(series, files));
         try (var reader = SliceReader.open(series, slice, own, files)) {
-            if (shares > 1) {
-                int count = reader.part(0, Long.MAX_VALUE / 2).map(SliceReader.Part::to).orElse(0);
-                int from = (int) (count * share / shares);
-                reader.select(
-                        new SliceReader.Part(slice, from, (int) (count * (share + 1) / shares), 0));
-            }
+            reader.selectShare(share, shares);
             for (var run = reader.next();
                     run.isPresent() && worker.wants(slice.times());
                     run = reader.next()) {

@@ -20,6 +20,9 @@ final class ColumnCondition {
     private static final long[] EVERYTHING = {Long.MIN_VALUE, Long.MAX_VALUE};
     private static final long[] NOTHING = {Long.MAX_VALUE, Long.MIN_VALUE};
 
+    /// So many keys are compared one by one faster than they are searched.
+    private static final int COMPARED_MAX = 16;
+
     private final ColumnType type;
     private final boolean wantsNull;
 
@@ -31,6 +34,9 @@ final class ColumnCondition {
 
     /// Each the first and the last key.
     private final long[][] ranges;
+
+    /// If there are several ranges, each has one key or none. These keys, ascending.
+    private final long[] listed;
 
     private final Operator textOperator;
     private final byte[][] texts;
@@ -61,6 +67,12 @@ final class ColumnCondition {
             ranges = values.stream().map(value -> range(operator, value)).toArray(long[][]::new);
             texts = new byte[0][];
         }
+        listed =
+                Arrays.stream(ranges)
+                        .filter(range -> range[0] == range[1])
+                        .mapToLong(range -> range[0])
+                        .sorted()
+                        .toArray();
     }
 
     /// @param predicate whose constants are of the column's kind
@@ -117,10 +129,12 @@ final class ColumnCondition {
     int narrow(ColumnValues values, int[] rows, int count) {
         int kept = 0;
         boolean hasNulls = values.validity().isPresent();
-        if (!hasNulls
-                && ranges.length == 1
-                && !isReal
-                && values instanceof ColumnValues.Longs all) {
+        if (!hasNulls && !isReal && values instanceof ColumnValues.Longs all) {
+            return ranges.length == 1
+                    ? narrow(all.values(), rows, count)
+                    : narrowToListed(all.values(), rows, count);
+        }
+        if (!hasNulls && values instanceof ColumnValues.Doubles all) {
             return narrow(all.values(), rows, count);
         }
         for (int i = 0; i < count; i++) {
@@ -137,13 +151,40 @@ final class ColumnCondition {
     private int narrow(long[] values, int[] rows, int count) {
         long first = ranges[0][0];
         long last = ranges[0][1];
-        long flip = type == ColumnType.UINT64 ? Long.MIN_VALUE : 0;
+        if (first > last) {
+            return isNegated ? count : 0;
+        }
+        long flip = wholeKey(0);
+        int negation = isNegated ? 1 : 0;
+        // One comparison without a sign needs no branch.
+        long bound = (last - first) ^ Long.MIN_VALUE;
         int kept = 0;
         for (int i = 0; i < count; i++) {
             int row = rows[i];
-            long key = values[row] ^ flip;
+            long distance = ((values[row] ^ flip) - first) ^ Long.MIN_VALUE;
             rows[kept] = row;
-            kept += (key >= first && key <= last) != isNegated ? 1 : 0;
+            kept += (distance <= bound ? 1 : 0) ^ negation;
+        }
+        return kept;
+    }
+
+    private int narrowToListed(long[] values, int[] rows, int count) {
+        long flip = wholeKey(0);
+        int kept = 0;
+        for (int i = 0; i < count; i++) {
+            int row = rows[i];
+            rows[kept] = row;
+            kept += isListed(values[row] ^ flip) != isNegated ? 1 : 0;
+        }
+        return kept;
+    }
+
+    private int narrow(double[] values, int[] rows, int count) {
+        int kept = 0;
+        for (int i = 0; i < count; i++) {
+            int row = rows[i];
+            rows[kept] = row;
+            kept += holds(ValuePage.sortKey(values[row])) ? 1 : 0;
         }
         return kept;
     }
@@ -165,12 +206,21 @@ final class ColumnCondition {
     }
 
     private boolean holds(long key) {
-        for (long[] range : ranges) {
-            if (key >= range[0] && key <= range[1]) {
-                return !isNegated;
-            }
+        boolean isIn =
+                ranges.length == 1 ? key >= ranges[0][0] && key <= ranges[0][1] : isListed(key);
+        return isIn != isNegated;
+    }
+
+    private boolean isListed(long key) {
+        if (listed.length > COMPARED_MAX) {
+            return Arrays.binarySearch(listed, key) >= 0;
         }
-        return isNegated;
+        long differs = -1;
+        for (long each : listed) {
+            long difference = each ^ key;
+            differs &= difference | -difference;
+        }
+        return differs >= 0;
     }
 
     private boolean holds(byte[] value) {

@@ -26,6 +26,12 @@ public record SeriesSlice(
     /// A data file and the path of its local copy.
     public record LocalFile(Path path, Manifest.DataFile file) {}
 
+    /// Of its sources, also of other times.
+    public long rowCount() {
+        return files.stream().mapToLong(each -> each.file().rowCount()).sum()
+                + memtables.stream().mapToLong(MemtableSnapshot::rowCount).sum();
+    }
+
     /// Divides the range so that each part has about so many rows in memtables. Together the parts
     /// have the whole range, the oldest first.
     public List<SeriesSlice> divide(int rowsInMemory) {

@@ -10,6 +10,9 @@ import java.util.Optional;
 /// time, and all of them before the next series. Several threads may each read a part of the
 /// series, with a reader of their own.
 public final class SliceReader implements Closeable {
+    /// With fewer rows, a share saves less than it takes to open the slice again.
+    private static final int SHARE_ROWS_MIN = 1 << 17;
+
     private final SeriesSlice slice;
     private final OpenSlice open;
     private final Deque<SourceRows> waiting = new ArrayDeque<>();
@@ -29,6 +32,22 @@ public final class SliceReader implements Closeable {
             SeriesRequest request, SeriesSlice slice, WantedSeries wanted, FileCaches files)
             throws IOException {
         return new SliceReader(slice, OpenSlice.open(request, slice, wanted, files));
+    }
+
+    /// Into how many shares the series of a slice are worth dividing: one for each processor at
+    /// most, because each opens the slice anew.
+    public static int shareCount(SeriesRequest request, SeriesSlice slice) {
+        int processors = Runtime.getRuntime().availableProcessors();
+        return slice.hasBlocks() && request.tagConditions().isEmpty()
+                ? Math.clamp(slice.rowCount() / SHARE_ROWS_MIN, 1, processors)
+                : 1;
+    }
+
+    /// Makes [#next] yield only one of so many equal shares of the series.
+    public void selectShare(int share, int shareCount) {
+        long count = open.seriesCount();
+        int from = (int) (count * share / shareCount);
+        select(new Part(slice, from, (int) (count * (share + 1) / shareCount), 0));
     }
 
     public SeriesSlice slice() {

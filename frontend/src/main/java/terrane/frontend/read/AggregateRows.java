@@ -82,8 +82,7 @@ final class AggregateRows {
             groupCount = 1;
             tags.add(List.of());
         }
-        int[] sorted = new GroupOrder(groupCount, sortKeys()).sorted();
-        order = Arrays.copyOf(sorted, (int) Math.min(groupCount, query.limit()));
+        order = new GroupOrder(groupCount, sortKeys()).first(query.limit());
     }
 
     /// Whether no group has rows in several regions, because groups have the columns that decide

@@ -1,12 +1,39 @@
 package terrane.frontend.read;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 
 /// Sorts groups by some numbers of each. If these fit into 63 bits with the group's own number, as
 /// they mostly do, plain integers are sorted.
 record GroupOrder(int groupCount, List<long[]> keys) {
     private static final int DIGIT_BITS = 8;
+
+    /// Of fewer groups than this share, a heap finds the first ones faster than a sort.
+    private static final int HEAP_SHARE = 32;
+
+    /// The first so many of [#sorted].
+    int[] first(long limit) {
+        if (limit == 0 || limit >= groupCount / HEAP_SHARE) {
+            return Arrays.copyOf(sorted(), (int) Math.min(groupCount, limit));
+        }
+        Comparator<Integer> order = this::compare;
+        var best = new PriorityQueue<>(order.thenComparing(Integer::compare).reversed());
+        for (int group = 0; group < groupCount; group++) {
+            if (best.size() < limit) {
+                best.add(group);
+            } else if (compare(group, best.element()) < 0) {
+                best.remove();
+                best.add(group);
+            }
+        }
+        int[] first = new int[best.size()];
+        for (int i = first.length - 1; i >= 0; i--) {
+            first[i] = best.remove();
+        }
+        return first;
+    }
 
     /// The groups, sorted by the first key, then by the next. Groups with equal keys keep their
     /// order.

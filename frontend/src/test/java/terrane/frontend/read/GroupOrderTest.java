@@ -27,6 +27,21 @@ class GroupOrderTest {
         }
     }
 
+    @Test
+    void theFirstGroupsAreThoseOfTheWholeOrder() {
+        var random = new SplittableRandom(8);
+        for (int run = 0; run < 200; run++) {
+            int count = random.nextInt(500);
+            var keys =
+                    List.of(
+                            random.longs(count, -5, 5).toArray(),
+                            random.longs(count, 0, 9).toArray());
+            int limit = random.nextInt(20);
+            assertThat(new GroupOrder(count, keys).first(limit))
+                    .isEqualTo(Arrays.copyOf(expected(count, keys), Math.min(count, limit)));
+        }
+    }
+
     private static int[] expected(int count, List<long[]> keys) {
         Comparator<Integer> order = (_, _) -> 0;
         for (long[] key : keys) {

@@ -25,6 +25,8 @@ final class RowExprBuilder {
     /// `coalesce` and its kin repeat their operands, and each part needs a vector in each thread.
     private static final int PARTS_MAX = 400;
 
+    private static final int MICROS_PER_SECOND = 1_000_000;
+
     private final FlatRelation relation;
     private final CutScope scope;
     private final ScanConstants constants;
@@ -191,8 +193,71 @@ final class RowExprBuilder {
             case "epoch_ns:1" -> build(arguments.getFirst(), ScanType.of(SqlType.NANOS));
             case "epoch_us:1" -> build(arguments.getFirst(), ScanType.of(SqlType.MICROS));
             case "epoch_ms:1" -> build(arguments.getFirst(), ScanType.of(SqlType.MILLIS));
+            case "epoch:1" -> seconds(arguments.getFirst());
+            case "date_part:2" ->
+                    arguments.getFirst().text().equals(Optional.of("epoch"))
+                            ? seconds(arguments.getLast())
+                            : arithmetic(call, type);
+            case "__epoch_s:1" -> Rounding.floor(micros(arguments.getFirst()), MICROS_PER_SECOND);
+            case "round:1", "round:2", "floor:1", "ceil:1", "ceiling:1", "trunc:1" ->
+                    rounded(call, type);
             default -> arithmetic(call, type);
         };
+    }
+
+    private RowExpr seconds(Expr time) {
+        return Operation.DIVIDE.of(
+                Operation.TO_REAL.of(micros(time)), new RowExpr.RealValue(MICROS_PER_SECOND));
+    }
+
+    private RowExpr micros(Expr time) {
+        boolean isCut = time.is(Kind.FUNCTION) && time.function().equals("__cut_nanos");
+        var given = isCut ? time.argument(0) : time;
+        unless(type(given).family() == ScanType.Family.TIME, "the scan has epochs only of times");
+        return isCut
+                ? Rounding.floor(build(given, ScanType.of(SqlType.NANOS)), 1_000)
+                : build(given, ScanType.of(SqlType.MICROS));
+    }
+
+    private RowExpr rounded(Expr call, ScanType type) {
+        var digits =
+                call.arguments().size() == 1
+                        ? Optional.of(0)
+                        : call.argument(1)
+                                .digits()
+                                .filter(text -> text.matches("\\d\\d?"))
+                                .map(Integer::parseInt)
+                                .filter(count -> count <= Rounding.DIGITS_MAX);
+        var own = type(call.argument(0));
+        boolean isExact =
+                type.family() == ScanType.Family.EXACT && own.family() == ScanType.Family.EXACT;
+        unless(
+                digits.isPresent() && (isExact || type.family() == ScanType.Family.DOUBLE),
+                "the scan does not compute %s as %s".formatted(call.function(), type.sql().name()));
+        if (!isExact) {
+            var real = build(call.argument(0), type);
+            return switch (call.function()) {
+                case "floor" -> Operation.FLOOR.of(real);
+                case "ceil", "ceiling" -> Operation.CEIL.of(real);
+                case "trunc" -> Rounding.truncate(real);
+                default ->
+                        digits.orElseThrow() == 0
+                                ? Operation.ROUND.of(real)
+                                : Rounding.toDigits(real, digits.orElseThrow());
+            };
+        }
+        var whole = build(call.argument(0));
+        if (own.scale() <= type.scale()) {
+            return own.convert(whole, type);
+        }
+        long divisor = ScanType.power(own.scale() - type.scale());
+        return type.narrowed(
+                switch (call.function()) {
+                    case "floor" -> Rounding.floor(whole, divisor);
+                    case "ceil", "ceiling" -> Rounding.ceil(whole, divisor);
+                    case "trunc" -> Rounding.truncate(whole, divisor);
+                    default -> Rounding.nearest(whole, divisor);
+                });
     }
 
     /// Both ignore a null.
@@ -214,10 +279,7 @@ final class RowExprBuilder {
                     case "//:2" -> isInteger ? Operation.DIVIDE : null;
                     case "%:2" -> isDouble || isInteger ? Operation.REMAINDER : null;
                     case "abs:1" -> Operation.ABS;
-                    case "floor:1" -> isDouble ? Operation.FLOOR : null;
-                    case "ceil:1", "ceiling:1" -> isDouble ? Operation.CEIL : null;
                     case "sqrt:1" -> isDouble ? Operation.SQRT : null;
-                    case "round:1" -> isDouble ? Operation.ROUND : null;
                     default -> null;
                 };
         if (operation == null || !(isDouble || type.family() == ScanType.Family.EXACT)) {

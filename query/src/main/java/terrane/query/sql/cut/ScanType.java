@@ -122,7 +122,7 @@ record ScanType(SqlType sql, Family family, int scale, IntegerRange range) {
                                 value, new RowExpr.WholeValue(power(to.scale - scale))));
     }
 
-    private static long power(int digits) {
+    static long power(int digits) {
         unless(digits <= LONG_DIGITS, "a decimal has too many digits");
         return Math.powExact(10L, digits);
     }

@@ -1,0 +1,37 @@
+-- Enough rows that several threads merge them, and that the caches of groups begin again.
+CREATE TABLE t (host STRING, dc STRING, ts TIMESTAMP TIME INDEX, a BIGINT, d DOUBLE, PRIMARY KEY (host, dc));
+
+INSERT INTO t SELECT 'h' || (100 + i % 50), 'd' || (i % 50 / 17), i / 50, i % 997, i % 997 FROM range(300000) AS r(i);
+
+ADMIN flush_table('t');
+
+INSERT INTO t SELECT 'h' || (100 + i % 50), 'd' || (i % 50 / 17), i / 50, 1000 + i % 3, 1000 + i % 3 FROM range(0, 300000, 7) AS r(i);
+
+ADMIN flush_table('t');
+
+SELECT dc, count(*), sum(a), min(d) FROM t WHERE d > 500.5 GROUP BY dc;
+methods: AGGREGATES
+| d0 | 58053 | 47124443 | 501.0 |
+| d1 | 58050 | 47124003 | 501.0 |
+| d2 | 54639 | 44356828 | 501.0 |
+
+SELECT dc, count(*) FROM t WHERE a IN (1, 500, 1002) GROUP BY dc;
+methods: AGGREGATES
+| d0 | 5036 |
+| d1 | 5030 |
+| d2 | 4736 |
+
+SELECT dc, count(*) FROM t WHERE d IN (40, 38, 36, 34, 32, 30, 28, 26, 24, 22, 20, 18, 16, 14, 12, 10, 8, 6, 4, 2) GROUP BY dc;
+methods: AGGREGATES
+| d0 | 1757 |
+| d1 | 1754 |
+| d2 | 1649 |
+
+SELECT count(*), sum(n * k) FROM (SELECT dc, a AS k, count(*) AS n FROM t GROUP BY dc, a);
+methods: PUSHDOWN
+| 3000 | 170919774 |
+
+SELECT host, a FROM t ORDER BY host DESC, ts DESC LIMIT 2;
+methods: PUSHDOWN
+| h149 | 1002 |
+| h149 | 849 |
