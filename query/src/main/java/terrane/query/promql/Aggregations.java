@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Aggregates series that are in the frontend's memory.
 record Aggregations(Grouping grouping, int steps, QueryMemory memory, PromAnnotations annotations) {
@@ -99,11 +98,6 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory, PromAnnota
         return count == values.length ? values : Arrays.copyOf(values, count);
     }
 
-    private static Stream<StepSeries> present(List<StepSeries> members, int step) {
-        QueryMemory.checkInterrupt();
-        return members.stream().filter(series -> series.has(step));
-    }
-
     /// NaN comes last in either direction.
     ///
     /// @param sign -1 for the greatest first; 0 for no order
@@ -182,24 +176,34 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory, PromAnnota
     List<StepSeries> countValues(String label, List<StepSeries> all) {
         LabelFunctions.checkName(label);
         var counts = new LinkedHashMap<Labels, StepSeries>();
-        for (int step = 0; step < steps; step++) {
-            for (var series : present(all, step).toList()) {
-                var histogram = series.histogram(step);
-                var text =
-                        histogram == null
-                                ? PromValues.plain(series.values()[step])
-                                : HistogramText.of(histogram);
-                var labels =
-                        series.labels()
-                                .with(label, text)
-                                .filter(name ->
-                                        grouping.isKept(name)
-                                                || (!grouping.isWithout() && name.equals(label)));
-                var count =
-                        counts.computeIfAbsent(labels, _ -> memory.series(labels, false, steps));
-                count.values()[step] = count.has(step) ? count.values()[step] + 1 : 1;
+        for (var series : all) {
+            QueryMemory.checkInterrupt();
+            var group = series.labels().filter(grouping::isKept);
+            boolean isShown = !grouping.isWithout() || grouping.isKept(label);
+            double[] values = series.values();
+            // Mostly a value is that of the step before.
+            StepSeries last = null;
+            for (int step = 0; step < steps; step++) {
+                if (!series.has(step)) {
+                    last = null;
+                    continue;
+                }
+                if (last == null
+                        || series.hasHistograms()
+                        || Double.compare(values[step], values[step - 1]) != 0) {
+                    var labels = isShown ? group.with(label, text(series, step)) : group;
+                    last = counts.computeIfAbsent(labels, _ -> memory.series(labels, false, steps));
+                }
+                last.values()[step] = last.has(step) ? last.values()[step] + 1 : 1;
             }
         }
         return List.copyOf(counts.values());
+    }
+
+    private static String text(StepSeries series, int step) {
+        var histogram = series.histogram(step);
+        return histogram == null
+                ? PromValues.plain(series.values()[step])
+                : HistogramText.of(histogram);
     }
 }
