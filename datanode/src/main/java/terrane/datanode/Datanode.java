@@ -239,6 +239,11 @@ public final class Datanode implements AutoCloseable {
         Objects.requireNonNull(regionServer).dropCaches();
     }
 
+    /// Of the rows that its regions have in memory and in files.
+    public long dataBytes() {
+        return Objects.requireNonNull(regionServer).dataBytes();
+    }
+
     /// Blocks until this datanode can never lead again, because another process has taken its peer
     /// id.
     ///

@@ -387,6 +387,11 @@ public final class FrontendServer implements AutoCloseable {
         QueryWarmUp.perform(database, clock);
     }
 
+    /// Whether no query runs, and no request of HTTP has for so long.
+    public boolean isQuietFor(Duration time) {
+        return requestGate.isQuietFor(time) && processes.processes().isEmpty();
+    }
+
     /// Waits until a metasrv has said which tables there are.
     ///
     /// @return whether that came in time

@@ -1,29 +1,57 @@
 package terrane.cli.local;
 
+import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.datanode.warmup.JvmWarmUp;
 import terrane.frontend.read.QueryWarmUp;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /// Repeats small queries of an imaginary table until the JVM has compiled their code, which it does
 /// after 200 calls. The start waits only for the classes to be loaded.
+///
+/// Once the cluster has some data, it also runs ordinary statements. That takes about ten seconds
+/// of CPU time, so it uses only the moments without requests.
 final class BackgroundWarmUp implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(BackgroundWarmUp.class.getName());
     private static final int ROUNDS = 256;
 
+    /// With less, a scan is short also before its code is compiled.
+    private static final long DATA_BYTES_MIN = 8 << 20;
+
+    private static final Duration DATA_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration QUIET_TIME = Duration.ofMillis(250);
+
     private final Thread thread;
 
+    /// @param dataBytes of all regions
+    /// @param isQuietFor whether no request has run for a time
+    record Cluster(LongSupplier dataBytes, Predicate<Duration> isQuietFor) {}
+
     /// @param scratch a folder that is created, and deleted at the end
-    BackgroundWarmUp(JvmWarmUp datanode, Path scratch) {
-        thread = Threads.platform("warm-up", () -> run(datanode, scratch));
+    BackgroundWarmUp(JvmWarmUp datanode, Path scratch, Cluster cluster, Clock clock) {
+        thread = Threads.platform("warm-up", () -> run(datanode, scratch, cluster, clock));
         thread.start();
     }
 
-    private static void run(JvmWarmUp datanode, Path scratch) {
+    private static void run(JvmWarmUp datanode, Path scratch, Cluster cluster, Clock clock) {
+        JvmWarmUp.Pause untilQuiet =
+                () -> {
+                    while (!cluster.isQuietFor().test(QUIET_TIME)) {
+                        clock.sleepUntilTick(QUIET_TIME);
+                    }
+                };
         try {
             QueryWarmUp.repeatSmallQueries(ROUNDS);
             datanode.repeatSmallQueries(scratch, ROUNDS);
+            while (cluster.dataBytes().getAsLong() < DATA_BYTES_MIN) {
+                clock.sleepUntilTick(DATA_INTERVAL);
+            }
+            untilQuiet.await();
+            datanode.repeatStatements(scratch, untilQuiet);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {

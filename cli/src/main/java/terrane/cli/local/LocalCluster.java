@@ -140,8 +140,32 @@ public final class LocalCluster implements AutoCloseable {
     void warmUp() {
         if (!plan.processes()) {
             var scratch = data.folder("datanode-0").resolve("warm-up");
-            warmUp = Optional.of(new BackgroundWarmUp(resources.warmUp(), scratch));
+            var datanodes = roles(DatanodeRole.class);
+            var frontend = roles(FrontendRole.class).getFirst().server();
+            var cluster =
+                    new BackgroundWarmUp.Cluster(
+                            () ->
+                                    datanodes.stream()
+                                            .mapToLong(each -> each.datanode().dataBytes())
+                                            .sum(),
+                            frontend::isQuietFor);
+            warmUp =
+                    Optional.of(
+                            new BackgroundWarmUp(resources.warmUp(), scratch, cluster, clock()));
         }
+    }
+
+    /// Those of a kind that run in this process.
+    private <R extends ServerRole> List<R> roles(Class<R> kind) {
+        var roles = new ArrayList<R>();
+        synchronized (nodes) {
+            for (var running : nodes) {
+                if (running.node() instanceof InProcessNode node && kind.isInstance(node.role())) {
+                    roles.add(kind.cast(node.role()));
+                }
+            }
+        }
+        return roles;
     }
 
     /// Stops all nodes, and starts them again with their data and on their ports.
@@ -292,14 +316,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /// Empties the caches of the datanodes that run in this process.
     public void dropCaches() {
-        synchronized (nodes) {
-            for (var running : nodes) {
-                if (running.node() instanceof InProcessNode node
-                        && node.role() instanceof DatanodeRole role) {
-                    role.datanode().dropCaches();
-                }
-            }
-        }
+        roles(DatanodeRole.class).forEach(role -> role.datanode().dropCaches());
     }
 
     /// The processor time so far by role, summed over its nodes. Nodes that run in this process

@@ -370,6 +370,17 @@ public final class RegionServer
         requestHandler.fetcher().clear();
     }
 
+    /// Of the rows that its regions have in memory and in files.
+    public long dataBytes() {
+        long bytes = regionMap.memoryBytes();
+        for (var replica : regionMap.all()) {
+            for (var file : replica.data().manifest().files()) {
+                bytes += file.sizeBytes();
+            }
+        }
+        return bytes;
+    }
+
     private DatanodeMetrics createMetrics() {
         var retained = writeBuffers.retained();
         return new DatanodeMetrics(

@@ -92,8 +92,8 @@ public final class JvmWarmUp {
     private static final long DUCKDB_BYTES = 64L << 20;
     private static final Duration DUCKDB_TIMEOUT = Duration.ofSeconds(10);
 
-    /// A typical batch, like that of the TSBS benchmark "cpu-only": 100 rows with ten tags and ten
-    /// values.
+    /// A typical batch, like that of the TSBS benchmark "cpu-only": 100 rows with ten tags, ten
+    /// doubles and two integers.
     private static final int ROWS = 100;
 
     private static final int TIME = 1;
@@ -101,6 +101,7 @@ public final class JvmWarmUp {
     private static final int TAGS = 10;
     private static final int FIELD = HOST + TAGS;
     private static final int VALUES = 10;
+    private static final int INTEGERS = 2;
 
     private static final TimeRange TIMES = new TimeRange(0, Duration.ofHours(1).toMillis());
     private static final RegionId REGION = new RegionId(0);
@@ -168,17 +169,38 @@ public final class JvmWarmUp {
                 });
     }
 
+    /// Is called between the steps of a long warm-up.
+    public interface Pause {
+        void await() throws InterruptedException;
+    }
+
+    /// Runs ordinary statements, for some seconds of processor time.
+    ///
+    /// @param scratch a folder that is created, and deleted at the end
+    public void repeatStatements(Path scratch, Pause pause) throws InterruptedException {
+        ask(
+                scratch,
+                (engine, flushed, unflushed) -> {
+                    try (var database = DuckDatabase.open(duckSettings(scratch), clock)) {
+                        new StatementWarmUp(engine, List.of(flushed, unflushed))
+                                .run(database, pause);
+                    }
+                });
+    }
+
+    private static DuckDatabase.Settings duckSettings(Path scratch) {
+        return new DuckDatabase.Settings(
+                DUCKDB_BYTES, 1, scratch, List.of(scratch), DUCKDB_TIMEOUT);
+    }
+
     private interface Questions {
         void ask(RegionEngine engine, RegionSources flushed, RegionSources unflushed)
                 throws InterruptedException;
     }
 
     private void ask(Path scratch, Questions questions) throws InterruptedException {
-        var settings =
-                new DuckDatabase.Settings(
-                        DUCKDB_BYTES, 1, scratch, List.of(scratch), DUCKDB_TIMEOUT);
         try (var allocator = platform.allocator();
-                var engine = platform.engine(settings, allocator);
+                var engine = platform.engine(duckSettings(scratch), allocator);
                 var data = new RegionData(manifest())) {
             apply(data, 0, fence());
             for (int tick = 1; tick <= TICKS; tick++) {
@@ -363,10 +385,12 @@ public final class JvmWarmUp {
         int id = 1;
         var times = new long[ROWS];
         var values = new double[ROWS];
+        var wholes = new long[ROWS];
         var codes = new int[ROWS];
         for (int row = 0; row < ROWS; row++) {
             times[row] = millis;
-            values[row] = row / 7.0;
+            wholes[row] = (row + 17 * millis / TICK_MILLIS) % ROWS;
+            values[row] = wholes[row] / 7.0;
             codes[row] = row;
         }
         columns.add(
@@ -384,6 +408,9 @@ public final class JvmWarmUp {
         for (int i = 0; i < VALUES; i++) {
             columns.add(
                     new ColumnValues.Doubles(id++, ColumnType.FLOAT64, Optional.empty(), values));
+        }
+        for (int i = 0; i < INTEGERS; i++) {
+            columns.add(new ColumnValues.Longs(id++, ColumnType.INT64, Optional.empty(), wholes));
         }
         return new RowBatch(1, ROWS, columns);
     }

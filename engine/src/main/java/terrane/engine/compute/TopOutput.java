@@ -209,6 +209,9 @@ final class TopOutput implements PieceOutput {
             var numbers = keys.get(i).numbers();
             values[i] = i == 0 || numbers.isEmpty() ? leading : numbers.get().of(block);
         }
+        if (isBeaten(values)) {
+            return;
+        }
         int step = isBackward ? -1 : 1;
         int end = isBackward ? -1 : block.count();
         int row = skip(leading, isBackward ? block.count() - 1 : 0, step, end);
@@ -219,6 +222,27 @@ final class TopOutput implements PieceOutput {
             row = skip(leading, row + step, step, end);
         }
         collect(block);
+    }
+
+    /// Whether the bounds of a block's keys show that none of its rows is better than the last one
+    /// that is kept. A later key decides where many rows have the best value of the first.
+    private boolean isBeaten(@Nullable RowVector[] values) {
+        if (best.size() < limit) {
+            return false;
+        }
+        var last = best.element();
+        for (int i = 0; i < values.length; i++) {
+            var key = keys.get(i);
+            var vector = key.numbers().isPresent() ? values[i] : null;
+            if (vector == null || vector.validity() != null || last.ranks[i] != 0) {
+                return false;
+            }
+            long bound = Math.min(key.directed(vector.least()), key.directed(vector.most()));
+            if (bound != last.numbers[i]) {
+                return bound > last.numbers[i];
+            }
+        }
+        return true;
     }
 
     /// Passes over rows whose first key is worse than the threshold.

@@ -15,12 +15,14 @@ public final class RequestGate {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition left = lock.newCondition();
     private int inside;
+    private long leftNanos;
     private boolean isSendingClientsAway;
     private boolean closed;
     private volatile Optional<TerraneException> clusterFailure = Optional.empty();
 
     public RequestGate(Clock clock) {
         this.clock = clock;
+        this.leftNanos = clock.nanos();
     }
 
     /// @throws TerraneException.Unavailable once the frontend shuts down
@@ -41,7 +43,18 @@ public final class RequestGate {
         lock.lock();
         try {
             inside--;
+            leftNanos = clock.nanos();
             left.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Whether no request has run for so long.
+    public boolean isQuietFor(Duration time) {
+        lock.lock();
+        try {
+            return inside == 0 && clock.passed(leftNanos + time.toNanos());
         } finally {
             lock.unlock();
         }
