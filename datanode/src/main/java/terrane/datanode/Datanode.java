@@ -11,6 +11,7 @@ import terrane.core.Readiness;
 import terrane.core.TerraneException;
 import terrane.core.lease.LeaseTerms;
 import terrane.core.table.AppendSwitch;
+import terrane.core.table.TableSchema;
 import terrane.datanode.heartbeat.DatanodeHeartbeat;
 import terrane.datanode.heartbeat.LeaseTable;
 import terrane.datanode.heartbeat.MetasrvSession;
@@ -29,6 +30,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// One datanode in this process.
 public final class Datanode implements AutoCloseable {
@@ -239,9 +241,9 @@ public final class Datanode implements AutoCloseable {
         Objects.requireNonNull(regionServer).dropCaches();
     }
 
-    /// Of the rows that its regions have in memory and in files.
-    public long dataBytes() {
-        return Objects.requireNonNull(regionServer).dataBytes();
+    /// Of the rows in memory and in files, in its regions of some tables.
+    public long dataBytes(Predicate<TableSchema> isCounted) {
+        return Objects.requireNonNull(regionServer).dataBytes(isCounted);
     }
 
     /// Blocks until this datanode can never lead again, because another process has taken its peer

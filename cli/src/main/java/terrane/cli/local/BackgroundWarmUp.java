@@ -1,20 +1,24 @@
 package terrane.cli.local;
 
+import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
+import terrane.datanode.Datanode;
 import terrane.datanode.warmup.JvmWarmUp;
+import terrane.engine.index.SeriesFilter;
+import terrane.frontend.FrontendServer;
 import terrane.frontend.read.QueryWarmUp;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.function.LongSupplier;
+import java.util.List;
 import java.util.function.Predicate;
 
 /// Repeats small queries of an imaginary table until the JVM has compiled their code, which it does
 /// after 200 calls. The start waits only for the classes to be loaded.
 ///
-/// Once the cluster has some data, it also runs ordinary statements. That takes about ten seconds
-/// of CPU time, so it uses only the moments without requests.
+/// Once the cluster has some data, it also runs ordinary statements or PromQL, whichever fits the
+/// tables. Each takes about ten seconds of CPU time, so it uses only the moments without requests.
 final class BackgroundWarmUp implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(BackgroundWarmUp.class.getName());
     private static final int ROUNDS = 256;
@@ -27,9 +31,12 @@ final class BackgroundWarmUp implements AutoCloseable {
 
     private final Thread thread;
 
-    /// @param dataBytes of all regions
-    /// @param isQuietFor whether no request has run for a time
-    record Cluster(LongSupplier dataBytes, Predicate<Duration> isQuietFor) {}
+    record Cluster(List<Datanode> datanodes, FrontendServer frontend) {
+        private boolean hasData(Predicate<TableSchema> isCounted) {
+            return datanodes.stream().mapToLong(each -> each.dataBytes(isCounted)).sum()
+                    >= DATA_BYTES_MIN;
+        }
+    }
 
     /// @param scratch a folder that is created, and deleted at the end
     BackgroundWarmUp(JvmWarmUp datanode, Path scratch, Cluster cluster, Clock clock) {
@@ -40,18 +47,28 @@ final class BackgroundWarmUp implements AutoCloseable {
     private static void run(JvmWarmUp datanode, Path scratch, Cluster cluster, Clock clock) {
         JvmWarmUp.Pause untilQuiet =
                 () -> {
-                    while (!cluster.isQuietFor().test(QUIET_TIME)) {
+                    while (!cluster.frontend().isQuietFor(QUIET_TIME)) {
                         clock.sleepUntilTick(QUIET_TIME);
                     }
                 };
         try {
             QueryWarmUp.repeatSmallQueries(ROUNDS);
             datanode.repeatSmallQueries(scratch, ROUNDS);
-            while (cluster.dataBytes().getAsLong() < DATA_BYTES_MIN) {
+            boolean needsStatements = true;
+            boolean needsMetrics = true;
+            while (needsStatements || needsMetrics) {
                 clock.sleepUntilTick(DATA_INTERVAL);
+                if (needsMetrics && cluster.hasData(SeriesFilter::hasLabels)) {
+                    needsMetrics = false;
+                    untilQuiet.await();
+                    datanode.repeatMetricQueries(scratch, untilQuiet);
+                }
+                if (needsStatements && cluster.hasData(schema -> !SeriesFilter.hasLabels(schema))) {
+                    needsStatements = false;
+                    untilQuiet.await();
+                    datanode.repeatStatements(scratch, untilQuiet);
+                }
             }
-            untilQuiet.await();
-            datanode.repeatStatements(scratch, untilQuiet);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {

@@ -140,15 +140,10 @@ public final class LocalCluster implements AutoCloseable {
     void warmUp() {
         if (!plan.processes()) {
             var scratch = data.folder("datanode-0").resolve("warm-up");
-            var datanodes = roles(DatanodeRole.class);
-            var frontend = roles(FrontendRole.class).getFirst().server();
             var cluster =
                     new BackgroundWarmUp.Cluster(
-                            () ->
-                                    datanodes.stream()
-                                            .mapToLong(each -> each.datanode().dataBytes())
-                                            .sum(),
-                            frontend::isQuietFor);
+                            roles(DatanodeRole.class).stream().map(DatanodeRole::datanode).toList(),
+                            roles(FrontendRole.class).getFirst().server());
             warmUp =
                     Optional.of(
                             new BackgroundWarmUp(resources.warmUp(), scratch, cluster, clock()));

@@ -370,12 +370,14 @@ public final class RegionServer
         requestHandler.fetcher().clear();
     }
 
-    /// Of the rows that its regions have in memory and in files.
-    public long dataBytes() {
-        long bytes = regionMap.memoryBytes();
-        for (var replica : regionMap.all()) {
-            for (var file : replica.data().manifest().files()) {
-                bytes += file.sizeBytes();
+    /// Of the rows in memory and in files, in its regions of some tables.
+    public long dataBytes(Predicate<TableSchema> isCounted) {
+        long bytes = 0;
+        for (var replica : regionMap.leading()) {
+            var data = replica.data();
+            if (isCounted.test(data.schema())) {
+                bytes += data.memoryBytes();
+                bytes += data.manifest().files().stream().mapToLong(file -> file.sizeBytes()).sum();
             }
         }
         return bytes;

@@ -1,19 +1,15 @@
 package terrane.datanode.warmup;
 
-import terrane.core.ClusterId;
+import static terrane.datanode.warmup.ImaginaryRegion.CLUSTER;
+import static terrane.datanode.warmup.ImaginaryRegion.EPOCH;
+import static terrane.datanode.warmup.ImaginaryRegion.ID;
+import static terrane.datanode.warmup.ImaginaryRegion.NODE;
+import static terrane.datanode.warmup.ImaginaryRegion.transfer;
+
 import terrane.core.Epoch;
-import terrane.core.Incarnation;
-import terrane.core.Node;
-import terrane.core.PeerId;
 import terrane.core.Randomness;
-import terrane.core.RegionId;
-import terrane.core.WalOffset;
-import terrane.core.WalPartition;
-import terrane.core.bytes.ByteReader;
-import terrane.core.bytes.ByteWriter;
 import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.rows.ColumnValues;
-import terrane.core.rows.PackedBatch;
 import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchCodec;
 import terrane.core.scan.AggregateRequest;
@@ -30,24 +26,15 @@ import terrane.core.table.Literal;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Clock;
-import terrane.core.wal.IdempotencyKey;
-import terrane.core.wal.IdempotencyWindow;
-import terrane.core.wal.WalRecord;
-import terrane.core.wal.WalRecordCodec;
 import terrane.datanode.HostPlatform;
 import terrane.duckdb.DuckDatabase;
-import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.ManifestStore;
 import terrane.engine.manifest.RegionPaths;
-import terrane.engine.memtable.Memtable;
-import terrane.engine.region.RegionData;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.RegionEngine.RegionSources;
-import terrane.engine.region.SourceFile;
 import terrane.engine.storage.LocalObjectStore;
 import terrane.query.result.RowText;
 import terrane.query.sql.analyze.QueryCheck;
-import terrane.wire.message.MessageCodec;
 import terrane.wire.message.RegionRequest;
 
 import java.io.IOException;
@@ -61,7 +48,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Claims, writes to and queries an imaginary region when the datanode starts, so that the JVM
@@ -104,10 +90,6 @@ public final class JvmWarmUp {
     private static final int INTEGERS = 2;
 
     private static final TimeRange TIMES = new TimeRange(0, Duration.ofHours(1).toMillis());
-    private static final RegionId REGION = new RegionId(0);
-    private static final Epoch EPOCH = new Epoch(1);
-    private static final ClusterId CLUSTER = new ClusterId(new UUID(0, 0));
-    private static final Node NODE = new Node(new PeerId(0), new Incarnation(0, 0));
 
     private final HostPlatform platform;
     private final Clock clock;
@@ -188,6 +170,11 @@ public final class JvmWarmUp {
                 });
     }
 
+    /// As [#repeatStatements], for PromQL.
+    public void repeatMetricQueries(Path scratch, Pause pause) throws InterruptedException {
+        withEngine(scratch, engine -> MetricWarmUp.run(engine, scratch, pause));
+    }
+
     private static DuckDatabase.Settings duckSettings(Path scratch) {
         return new DuckDatabase.Settings(
                 DUCKDB_BYTES, 1, scratch, List.of(scratch), DUCKDB_TIMEOUT);
@@ -199,26 +186,27 @@ public final class JvmWarmUp {
     }
 
     private void ask(Path scratch, Questions questions) throws InterruptedException {
+        withEngine(
+                scratch,
+                engine -> {
+                    try (var region = new ImaginaryRegion(schema())) {
+                        for (int tick = 1; tick <= TICKS; tick++) {
+                            region.write(RowBatchCodec.encode(batch(tick * TICK_MILLIS), schema()));
+                        }
+                        var flushed = region.flushed(engine, scratch.resolve("rows"));
+                        questions.ask(engine, flushed, region.unflushed());
+                    }
+                });
+    }
+
+    private interface EngineUser {
+        void use(RegionEngine engine) throws InterruptedException;
+    }
+
+    private void withEngine(Path scratch, EngineUser user) throws InterruptedException {
         try (var allocator = platform.allocator();
-                var engine = platform.engine(duckSettings(scratch), allocator);
-                var data = new RegionData(manifest())) {
-            apply(data, 0, fence());
-            for (int tick = 1; tick <= TICKS; tick++) {
-                byte[] rows = RowBatchCodec.encode(batch(tick * TICK_MILLIS), schema());
-                write(data, tick, rows);
-            }
-            var view = data.view();
-            var unflushed = new RegionSources(view.schema(), List.of(), view.memtables());
-            var files = new ArrayList<SourceFile>();
-            for (var file :
-                    engine.write(
-                            view.memtables().getFirst(),
-                            view.schema(),
-                            List.of(),
-                            scratch.resolve("rows"))) {
-                files.add(new SourceFile(file.path(), file.named(file.path().toString())));
-            }
-            questions.ask(engine, new RegionSources(view.schema(), files, List.of()), unflushed);
+                var engine = platform.engine(duckSettings(scratch), allocator)) {
+            user.use(engine);
         } finally {
             delete(scratch);
         }
@@ -245,7 +233,7 @@ public final class JvmWarmUp {
                         new RowRequest(rows(all, List.of(large)), new Selection.All()),
                         new RowRequest(rows(all, some), new Selection.ByTime(true)),
                         new RowRequest(rows(all, List.of()), new Selection.Last(List.of(HOST))))) {
-            var sent = new RegionRequest.SelectRows(REGION, EPOCH, NODE.incarnation(), request);
+            var sent = new RegionRequest.SelectRows(ID, EPOCH, NODE.incarnation(), request);
             var received = (RegionRequest.SelectRows) transfer(sent);
             receive(engine.rows(received.request(), region));
             writeText(engine, request, region);
@@ -270,7 +258,7 @@ public final class JvmWarmUp {
     private static void aggregate(
             RegionEngine engine, AggregateRequest request, RegionSources region)
             throws InterruptedException {
-        var sent = new RegionRequest.Aggregate(REGION, EPOCH, NODE.incarnation(), request);
+        var sent = new RegionRequest.Aggregate(ID, EPOCH, NODE.incarnation(), request);
         var received = (RegionRequest.Aggregate) transfer(sent);
         for (var groups : engine.aggregate(received.request(), region)) {
             transfer(new RegionRequest.ScanChunk(groups.size(), groups.toBytes()));
@@ -308,10 +296,11 @@ public final class JvmWarmUp {
 
     private void claims(Path scratch, long deadline) throws InterruptedException {
         try (var store = new LocalObjectStore(scratch, randomness)) {
-            var objects = new RegionPaths(REGION);
+            var objects = new RegionPaths(ID);
             var manifests = new ManifestStore(store, CLUSTER, objects, clock, randomness, TIMEOUT);
             for (int i = 1; i <= CLAIMS_MAX && !clock.passed(deadline); i++) {
-                manifests.claim(new Epoch(i), NODE.incarnation(), JvmWarmUp::manifest);
+                manifests.claim(
+                        new Epoch(i), NODE.incarnation(), () -> ImaginaryRegion.manifest(schema()));
             }
         } finally {
             delete(scratch);
@@ -333,50 +322,12 @@ public final class JvmWarmUp {
 
     private void writes(long deadline) {
         byte[] batch = RowBatchCodec.encode(batch(0), schema());
-        try (var data = new RegionData(manifest())) {
-            apply(data, 0, fence());
+        try (var region = new ImaginaryRegion(schema())) {
             for (int i = 1; i <= ROUNDS_MAX && !clock.passed(deadline); i++) {
-                write(data, i, batch);
+                region.write(batch);
             }
-            data.view();
+            var _ = region.unflushed();
         }
-    }
-
-    private static void write(RegionData data, int number, byte[] batch) {
-        var offset = new WalOffset(number);
-        var key = new IdempotencyKey(NODE.incarnation(), number, 0);
-        var sent =
-                new RegionRequest.Write(
-                        REGION,
-                        EPOCH,
-                        NODE.incarnation(),
-                        Optional.of(key),
-                        Optional.of(offset),
-                        1,
-                        batch);
-        var received = (RegionRequest.Write) transfer(sent);
-        var rows = PackedBatch.read(received.batch());
-        Memtable.check(rows, data.schema());
-        var header = new WalRecord.Header(REGION, EPOCH, number + 1L);
-        apply(data, number, new WalRecord.Rows(header, 1, received.key(), received.batch()));
-        transfer(new RegionRequest.Written(offset, offset.next(), Optional.empty()));
-    }
-
-    /// Encodes a message and decodes it again, as if it had been sent.
-    private static Object transfer(Object message) {
-        var out = new ByteWriter();
-        MessageCodec.encode(out, message);
-        return MessageCodec.decode(new ByteReader(out.toBytes()));
-    }
-
-    private static void apply(RegionData data, int offset, WalRecord record) {
-        var stored = WalRecordCodec.decode(WalRecordCodec.encode(CLUSTER, record));
-        data.apply(new WalOffset(offset), stored.record(), Optional.empty());
-    }
-
-    private static WalRecord fence() {
-        var header = new WalRecord.Header(REGION, EPOCH, 1);
-        return new WalRecord.Fence(header, NODE, 1, Optional.empty());
     }
 
     /// A row of each host.
@@ -428,22 +379,5 @@ public final class JvmWarmUp {
             columns.add(new Column(id, "c" + id, values.type(), semantic, id > TIME));
         }
         return new TableSchema(1, columns, MergeMode.LAST_ROW);
-    }
-
-    private static Manifest manifest() {
-        return new Manifest(
-                CLUSTER,
-                REGION,
-                1,
-                new Manifest.Writer(EPOCH, NODE.incarnation(), 0),
-                new WalPartition("rehearsal", 0),
-                "",
-                schema(),
-                WalOffset.ZERO,
-                Epoch.NONE,
-                List.of(),
-                new IdempotencyWindow.Image(WalOffset.ZERO, List.of()),
-                List.of(),
-                List.of());
     }
 }

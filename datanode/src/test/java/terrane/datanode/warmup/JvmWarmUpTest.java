@@ -28,18 +28,30 @@ class JvmWarmUpTest {
     /// A statement that could not be cut into pieces would end it.
     @Test
     void theWarmUpOfStatementsEndsAtAPauseAndLeavesNoFiles(@TempDir Path folder) {
-        var clock = new SystemClock();
-        var warmUp = new JvmWarmUp(HostPlatform.system(clock), clock, Randomness.system());
-        var steps = new AtomicInteger();
-        JvmWarmUp.Pause pause =
-                () -> {
-                    if (steps.incrementAndGet() > 30) {
-                        throw new InterruptedException("after one round");
-                    }
-                };
-
-        assertThatThrownBy(() -> warmUp.repeatStatements(folder.resolve("scratch"), pause))
-                .hasMessage("after one round");
+        assertThatThrownBy(() -> warmUp().repeatStatements(folder.resolve("scratch"), endAfter(30)))
+                .hasMessage("enough");
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void theWarmUpOfMetricsEndsAtAPauseAndLeavesNoFiles(@TempDir Path folder) {
+        assertThatThrownBy(
+                        () -> warmUp().repeatMetricQueries(folder.resolve("scratch"), endAfter(3)))
+                .hasMessage("enough");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    private static JvmWarmUp warmUp() {
+        var clock = new SystemClock();
+        return new JvmWarmUp(HostPlatform.system(clock), clock, Randomness.system());
+    }
+
+    private static JvmWarmUp.Pause endAfter(int steps) {
+        var count = new AtomicInteger();
+        return () -> {
+            if (count.incrementAndGet() > steps) {
+                throw new InterruptedException("enough");
+            }
+        };
     }
 }
