@@ -124,3 +124,15 @@ contains: PUSHDOWN: the leader
 -- A call that has failed where it did not count still fails where it does.
 SELECT sum(CASE WHEN b <> 0 THEN a / b END), sum(a / b) FROM t;
 error: Division by zero
+
+CREATE TABLE edges (k INT PRIMARY KEY, ts TIMESTAMP(9) TIME INDEX, d DOUBLE, m DECIMAL(6, 3));
+
+INSERT INTO edges VALUES (1, -1, -2.5, -2.55), (2, -1000000001, 0.285, 0.049), (3, 1999, 1e308, -0.001), (4, -1000000000, -0.125, 999.95);
+
+-- An epoch is cut to microseconds towards the past. Halves are rounded away from zero.
+SELECT k, max(epoch(ts)) * 1e6, max(to_unixtime(ts)), max(round(d, 2)), max(round(m, 1)), max(floor(m)), max(ceil(m)), max(trunc(m)) FROM edges GROUP BY k;
+methods: PUSHDOWN
+| 1 | -1.0 | -1 | -2.5 | -2.6 | -3 | -2 | -2 |
+| 2 | -1000001.0 | -2 | 0.28 | 0.0 | 0 | 1 | 0 |
+| 3 | 1.0 | 0 | 1.0E308 | 0.0 | -1 | 0 | 0 |
+| 4 | -1000000.0 | -1 | -0.13 | 1000.0 | 999 | 1000 | 999 |

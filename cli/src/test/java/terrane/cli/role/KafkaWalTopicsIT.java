@@ -134,8 +134,10 @@ class KafkaWalTopicsIT {
             var wal = topics.prepare(cluster(4)).getFirst();
             append(wal, 5);
             topics.check(cluster(4), flushed(wal, 5));
+            topics.recheck(cluster(4), flushed(wal, 5));
 
             delete(wal, topics);
+            assertLost(() -> topics.recheck(cluster(4), flushed(wal, 5)), "does not exist");
             assertLost(() -> topics.check(cluster(4), flushed(wal, 5)), "does not exist");
             assertThat(topics.topicId(wal.topic())).isEmpty();
 

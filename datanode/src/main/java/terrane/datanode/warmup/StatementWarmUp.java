@@ -32,13 +32,11 @@ final class StatementWarmUp {
     /// The tags are `c2` to `c11`, the doubles `c12` to `c21`, and the integers `c22` and `c23`.
     private static final List<String> STATEMENTS =
             List.of(
-                    "SELECT c2, avg(c22 - c23), sum(c22 + c23) AS s FROM t GROUP BY 1 ORDER BY s"
-                        + " LIMIT 5",
+                    "SELECT c2, avg(c22 - c23), sum(c22 + c23) FROM t GROUP BY 1 ORDER BY 2",
                     "SELECT c3, avg(c12 * 2 + c13), min(c12), max(c13) FROM t GROUP BY 1",
                     "SELECT count(*), sum(c22) FROM t WHERE c22 < 9 OR (c23 > 50 AND c22 <> 20)",
                     "SELECT max(c22) FROM t WHERE c12 < 3 OR NOT c13 < 10",
-                    "SELECT date_trunc('minute', c1), min(c23) FROM t WHERE c2 LIKE 'h%' GROUP BY"
-                        + " 1",
+                    "SELECT date_bin('1m', c1), min(c23) FROM t WHERE c2 LIKE 'h%' GROUP BY 1",
                     "SELECT c2, max(c22), min(c23) FROM t GROUP BY 1 HAVING avg(c22) > 1",
                     "SELECT c3, stddev(c22), var_pop(c12) FROM t GROUP BY 1",
                     "SELECT median(c22), count(DISTINCT c2) FROM t WHERE c2 LIKE 'host_1%'",
@@ -47,8 +45,7 @@ final class StatementWarmUp {
                     "SELECT c3, sum(CASE WHEN c22 > 50 THEN c23 ELSE 0 END) FROM t GROUP BY 1",
                     "SELECT c1, c2, c12, c22 FROM t ORDER BY c22 DESC, c1 DESC LIMIT 5",
                     "SELECT c1, c2 FROM t ORDER BY c12 LIMIT 5",
-                    "SELECT c2, first_value(c22 ORDER BY c1), arg_max(c12, c1) + 1 FROM t GROUP BY"
-                        + " 1",
+                    "SELECT c2, first_value(c22), arg_max(c12, c1) + 1 FROM t GROUP BY 1",
                     "SELECT c1, c12 - lag(c12) OVER (ORDER BY c1) FROM t WHERE c2 = 'host_1'");
 
     /// The thorough compiler takes a loop after 5,000 calls, and a piece has a hundred series.

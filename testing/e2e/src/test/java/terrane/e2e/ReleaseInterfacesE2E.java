@@ -20,9 +20,29 @@ class ReleaseInterfacesE2E {
                 .filter(release -> release.format() != 8 && release.format() != 9);
     }
 
+    /// Level 7 has all their requests too.
+    private static boolean isRepeatedLater(Release release) {
+        return release.format() == 3 || release.format() == 5;
+    }
+
+    static Stream<Release> releasesWithOwnRequests() {
+        return releases().filter(release -> !isRepeatedLater(release));
+    }
+
+    static Stream<Release> otherReleases() {
+        return releases().filter(ReleaseInterfacesE2E::isRepeatedLater);
+    }
+
     @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("releasesWithOwnRequests")
     void programsOfAReleaseKeepWorking(Release release) throws Exception {
+        replay(release, "requests");
+    }
+
+    @Tag("soak")
+    @ParameterizedTest
+    @MethodSource("otherReleases")
+    void programsOfTheOtherReleasesKeepWorking(Release release) throws Exception {
         replay(release, "requests");
     }
 
