@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /// Decides who may create manifest versions of a region that this datanode leads: one flush,
 /// compaction or housekeeping round at a time, and none while a migration has frozen the manifest.
@@ -20,7 +21,11 @@ public final class ManifestLock {
     /// cannot be flushed.
     private static final Duration FROZEN_TIMEOUT = Duration.ofMinutes(2);
 
+    /// How often a holder that waits for a thaw checks whether the replica still leads.
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
     private final Clock clock;
+    private final BooleanSupplier leads;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private Optional<ProcedureId> frozenBy = Optional.empty();
@@ -28,8 +33,10 @@ public final class ManifestLock {
     private boolean isHeld;
     private boolean isCreating;
 
-    ManifestLock(Clock clock) {
+    /// @param leads whether the replica leads the region; takes no lock
+    ManifestLock(Clock clock, BooleanSupplier leads) {
         this.clock = clock;
+        this.leads = leads;
     }
 
     /// @return false if it is held already; otherwise the caller has to [#release] it
@@ -63,13 +70,15 @@ public final class ManifestLock {
     /// Waits until the manifest is not frozen. Then the holder may create versions until it calls
     /// [#release].
     ///
-    /// @return false if the manifest was frozen for all of that time
+    /// @return false if the manifest was frozen for all of that time, or if the replica no longer
+    ///   leads and it is frozen: no thaw follows a handover
     public boolean beginCreating(Duration timeout) throws InterruptedException {
         long deadline = clock.nanosAfter(timeout);
         lock.lock();
         try {
-            while (isFrozenNow() && !clock.passed(deadline)) {
-                clock.await(changed, clock.until(deadline));
+            while (isFrozenNow() && leads.getAsBoolean() && !clock.passed(deadline)) {
+                var left = clock.until(deadline);
+                clock.await(changed, left.compareTo(CHECK_INTERVAL) < 0 ? left : CHECK_INTERVAL);
             }
             isCreating = !isFrozenNow();
             return isCreating;

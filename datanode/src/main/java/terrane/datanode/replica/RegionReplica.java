@@ -110,7 +110,7 @@ public final class RegionReplica {
         this.manifests = manifests;
         this.dependencies = dependencies;
         this.clock = dependencies.clock();
-        this.manifestLock = new ManifestLock(clock);
+        this.manifestLock = new ManifestLock(clock, () -> role() instanceof RegionRole.Leading);
         this.worker = new RegionWorker(this, identity, data, dependencies);
         this.state = new RegionStateMachine(identity, data, worker, dependencies);
         this.writer = state.writer();

@@ -10,6 +10,7 @@ import terrane.core.time.SystemClock;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Shows what a freeze waits for, and what has to wait while the manifest is frozen.
 class ManifestLockTest {
@@ -18,7 +19,7 @@ class ManifestLockTest {
     private static final Duration NOT = Duration.ZERO;
     private static final Duration SOON = Duration.ofSeconds(10);
 
-    private final ManifestLock edits = new ManifestLock(new SystemClock());
+    private final ManifestLock edits = new ManifestLock(new SystemClock(), () -> true);
 
     @Test
     void onlyOneHoldsTheLock() {
@@ -45,6 +46,16 @@ class ManifestLockTest {
             edits.release();
             assertThat(frozen.get()).isTrue();
         }
+    }
+
+    @Test
+    void aHolderStopsWaitingForAThawWhenTheRegionIsHandedOver() throws Exception {
+        var checks = new AtomicInteger();
+        var handedOver = new ManifestLock(new SystemClock(), () -> checks.incrementAndGet() < 2);
+        handedOver.tryAcquire();
+        handedOver.freeze(MOVE, NOT);
+        assertThat(handedOver.beginCreating(SOON)).isFalse();
+        assertThat(checks).hasValue(2);
     }
 
     @Test
