@@ -56,8 +56,10 @@ public final class RecoveryChanges {
     /// is under way may have been in that log, and is not sent again.
     public static TableSchema schemaForClaim(Catalog catalog, RegionRecord region) {
         var table = catalog.table(region.id().table()).orElseThrow().table();
+        if (region.wal().generation() == 0) {
+            return table.schema();
+        }
         return TableChanges.altering(catalog, table.id())
-                .filter(_ -> region.wal().generation() > 0)
                 .map(Procedure.Altering::schema)
                 .orElse(table.schema());
     }
