@@ -65,6 +65,7 @@ public final class DuckDatabase implements AutoCloseable {
     }
 
     private final DuckDBConnection root;
+    private final LentRowsFunction lentRows = new LentRowsFunction();
     private final BufferAllocator allocator = new RootAllocator(ARROW_BYTES_MAX);
     private final DuckErrors errors;
     private final ExecutorService pool;
@@ -88,6 +89,11 @@ public final class DuckDatabase implements AutoCloseable {
         this.places = new Semaphore(sessionsMax);
         this.stepTimeout = stepTimeout;
         this.clock = clock;
+        try {
+            lentRows.register(root);
+        } catch (SQLException e) {
+            throw new IllegalStateException("DuckDB cannot be started", e);
+        }
     }
 
     /// Starts a datanode's database; blocks for some ten milliseconds.
@@ -188,7 +194,9 @@ public final class DuckDatabase implements AutoCloseable {
         if (!places.tryAcquire()) {
             throw errors.overloaded(sessionsMax);
         }
-        var session = new DuckSession(root, allocator, pool, errors, clock, timeLeft, this::forget);
+        var session =
+                new DuckSession(
+                        root, lentRows, allocator, pool, errors, clock, timeLeft, this::forget);
         sessions.add(session);
         return session;
     }

@@ -36,6 +36,7 @@ public final class DuckSession implements AutoCloseable {
     }
 
     private final DuckDBConnection root;
+    private final LentRowsFunction lentRows;
     private final BufferAllocator allocator;
     private final ExecutorService pool;
     private final DuckErrors errors;
@@ -51,6 +52,7 @@ public final class DuckSession implements AutoCloseable {
     /// @param left is called once, when the connection is closed
     DuckSession(
             DuckDBConnection root,
+            LentRowsFunction lentRows,
             BufferAllocator allocator,
             ExecutorService pool,
             DuckErrors errors,
@@ -58,6 +60,7 @@ public final class DuckSession implements AutoCloseable {
             Supplier<Duration> timeLeft,
             Consumer<DuckSession> left) {
         this.root = root;
+        this.lentRows = lentRows;
         this.allocator = allocator;
         this.pool = pool;
         this.errors = errors;
@@ -97,6 +100,13 @@ public final class DuckSession implements AutoCloseable {
     public <T extends AutoCloseable> T keep(T resource) {
         resources.push(resource);
         return resource;
+    }
+
+    /// Lets the statements of this session read some rows, as often as they need.
+    ///
+    /// @return what stands in the place of a table's name
+    public String lend(LentRows rows) {
+        return keep(lentRows.lend(rows)).sql();
     }
 
     /// Runs a step on a platform thread and waits for it. It has ended when this returns or throws,

@@ -27,6 +27,7 @@ public final class CutExecutor {
     public void execute(CutSelect select, PieceSource source, Duration atMost, RowSink sink)
             throws InterruptedException {
         try (var session = database.session(database.clock().nanosAfter(atMost))) {
+            var relations = new PieceRelations();
             var ready = new ArrayList<CutSelect.Piece>();
             for (var piece : select.pieces()) {
                 // Its constants may read the pieces before it.
@@ -34,24 +35,26 @@ public final class CutExecutor {
                         .anyMatch(given ->
                                 ready.stream()
                                         .anyMatch(each -> given.sql().contains(each.relation())))) {
-                    load(session, ready, source);
+                    load(session, ready, source, relations);
                     ready.clear();
                 }
-                ready.add(withConstants(session, piece));
+                ready.add(withConstants(session, piece, relations));
             }
-            load(session, ready, source);
-            Results.read(session, select.sql(), sink);
+            load(session, ready, source, relations);
+            Results.read(session, relations.apply(select.sql()), sink);
         }
     }
 
-    private static CutSelect.Piece withConstants(DuckSession session, CutSelect.Piece piece)
+    private static CutSelect.Piece withConstants(
+            DuckSession session, CutSelect.Piece piece, PieceRelations relations)
             throws InterruptedException {
         var values = new ArrayList<RowExpr>();
         for (var given : piece.givens()) {
+            String sql = relations.apply(given.sql());
             var text =
                     session.run(() -> {
                         try (var statement = session.statement();
-                                var rows = statement.executeQuery(given.sql())) {
+                                var rows = statement.executeQuery(sql)) {
                             return rows.next()
                                     ? Optional.ofNullable(rows.getString(1))
                                     : Optional.<String>empty();
@@ -77,7 +80,11 @@ public final class CutExecutor {
                 piece.reason());
     }
 
-    private static void load(DuckSession session, List<CutSelect.Piece> pieces, PieceSource source)
+    private static void load(
+            DuckSession session,
+            List<CutSelect.Piece> pieces,
+            PieceSource source,
+            PieceRelations relations)
             throws InterruptedException {
         var loads = pieces.stream().map(piece -> new PieceLoad(session, piece)).toList();
         try (var parts = source.compute(pieces)) {
@@ -86,8 +93,9 @@ public final class CutExecutor {
                 loads.get(part.get().piece()).add(part.get().arrow());
             }
         }
-        for (var load : loads) {
-            session.run(load::flush);
+        for (int i = 0; i < loads.size(); i++) {
+            String relation = pieces.get(i).relation();
+            loads.get(i).end().ifPresent(lent -> relations.replace(relation, lent));
         }
     }
 }
