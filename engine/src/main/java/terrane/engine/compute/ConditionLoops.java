@@ -1,11 +1,16 @@
 package terrane.engine.compute;
 
+import terrane.engine.series.ValuePage;
+
 import java.io.IOException;
 import java.util.Objects;
 
 /// Comparisons, logic with three values, and choices, over vectors. Bounds that decide for all rows
 /// save reading them.
 final class ConditionLoops {
+    private static final long FINITE_LEAST = ValuePage.sortKey(-Double.MAX_VALUE);
+    private static final long FINITE_MOST = ValuePage.sortKey(Double.MAX_VALUE);
+
     private ConditionLoops() {}
 
     static RowVector less(RowVector left, RowVector right, RowVector out, int count) {
@@ -13,9 +18,17 @@ final class ConditionLoops {
             return ofOperands(
                     out.constant(count, left.most() < right.least() ? 1 : 0), left, right, count);
         }
+        var bits = BitLoops.less(left, right, out, count);
+        if (bits != null) {
+            return bits;
+        }
         long[] into = out.begin(count, 0, 1).longs();
         if (left.isReal()) {
-            less(left.doubles(), right.doubles(), into, count);
+            if (isFinite(left) && isFinite(right)) {
+                lessFinite(left.doubles(), right.doubles(), into, count);
+            } else {
+                less(left.doubles(), right.doubles(), into, count);
+            }
             return ofOperands(out, left, right, count);
         }
         long[] a = left.longs();
@@ -30,6 +43,17 @@ final class ConditionLoops {
             }
         }
         return ofOperands(out, left, right, count);
+    }
+
+    private static boolean isFinite(RowVector reals) {
+        return reals.least() >= FINITE_LEAST && reals.most() <= FINITE_MOST;
+    }
+
+    /// Without branches. Adding zero turns the difference -0.0 into 0.0.
+    private static void lessFinite(double[] a, double[] b, long[] into, int count) {
+        for (int i = 0; i < count; i++) {
+            into[i] = Double.doubleToRawLongBits((a[i] - b[i]) + 0.0) >>> 63;
+        }
     }
 
     /// NaN is the greatest number.
@@ -90,6 +114,10 @@ final class ConditionLoops {
         if (right.isConstant()) {
             return right.least() == 0 ? right : left;
         }
+        var bits = BitLoops.combine(true, left, right, out, block.count());
+        if (bits != null) {
+            return bits;
+        }
         long[] a = left.longs();
         long[] b = right.longs();
         long[] into = out.begin(block.count(), 0, 1).longs();
@@ -108,6 +136,10 @@ final class ConditionLoops {
         var right = guarded(second, left, false, block);
         if (right.isConstant()) {
             return right.least() == 1 ? right : left;
+        }
+        var bits = BitLoops.combine(false, left, right, out, block.count());
+        if (bits != null) {
+            return bits;
         }
         long[] a = left.longs();
         long[] b = right.longs();
@@ -150,6 +182,10 @@ final class ConditionLoops {
     static RowVector not(RowVector condition, RowVector out, int count) {
         if (condition.isConstant()) {
             return out.constant(count, condition.least() ^ 1);
+        }
+        long[] truths = condition.truths();
+        if (truths != null) {
+            return BitLoops.not(truths, out, count);
         }
         long[] values = condition.longs();
         long[] into = out.begin(count, 0, 1).longs();

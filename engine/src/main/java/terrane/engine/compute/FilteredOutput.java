@@ -30,7 +30,8 @@ final class FilteredOutput implements PieceOutput {
     }
 
     @Override
-    public void add(RowBlock block, long @Nullable [] passed) throws IOException {
+    public void add(RowBlock block, @Nullable RowVector condition) throws IOException {
+        long[] passed = condition == null ? null : condition.longs();
         int from = block.from();
         int count = conditions.select(block.run(), from, from + block.count());
         int[] selected = conditions.selected();

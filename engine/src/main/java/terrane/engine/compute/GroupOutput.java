@@ -100,7 +100,7 @@ final class GroupOutput implements PieceOutput {
     }
 
     @Override
-    public void add(RowBlock block, long @Nullable [] passed) throws IOException {
+    public void add(RowBlock block, @Nullable RowVector passed) throws IOException {
         rowCount += block.count();
         for (var partial : partials) {
             partial.load(block, passed);
@@ -131,7 +131,7 @@ final class GroupOutput implements PieceOutput {
         return length / (double) spans.get().length() * STRETCH_ROWS_MIN > block.count();
     }
 
-    private void addSpans(RowBlock block, long @Nullable [] passed) throws IOException {
+    private void addSpans(RowBlock block, @Nullable RowVector passed) throws IOException {
         int from = 0;
         while (from < block.count()) {
             int to = block.count();
@@ -149,11 +149,8 @@ final class GroupOutput implements PieceOutput {
         }
     }
 
-    private void addStretch(RowBlock block, long @Nullable [] passed, int from, int to) {
-        int first = from;
-        while (passed != null && first < to && passed[first] == 0) {
-            first++;
-        }
+    private void addStretch(RowBlock block, @Nullable RowVector passed, int from, int to) {
+        int first = passed == null ? from : passed.firstTrue(from, to);
         if (first < to) {
             int group = group(block, first);
             for (var partial : partials) {
@@ -165,10 +162,11 @@ final class GroupOutput implements PieceOutput {
     /// @param rowTimes null if all rows lie in the span of [#key]
     private void addRows(
             RowBlock block,
-            long @Nullable [] passed,
+            @Nullable RowVector condition,
             int from,
             int to,
             long @Nullable [] rowTimes) {
+        long[] passed = condition == null ? null : condition.longs();
         int count = 0;
         for (int row = from; row < to; row++) {
             selected[count] = row;

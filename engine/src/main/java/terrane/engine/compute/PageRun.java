@@ -17,8 +17,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// At most [RowBlock#ROWS_MAX] rows of one series in one page of a sorted source. It moves on, and
-/// copies only what is asked for.
+/// At most [RowBlock#ROWS_MAX] rows in one page of a sorted source: of one series, unless the
+/// [PieceWorker] joins several. It moves on, and copies only what is asked for.
 final class PageRun implements SeriesRun {
     private final SortedSource source;
     private final SeriesTable.View series;

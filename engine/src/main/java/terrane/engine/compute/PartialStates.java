@@ -23,12 +23,12 @@ final class PartialStates {
     private final CompiledExpr first;
     private final CompiledExpr last;
 
-    /// Of the block: both operands, and 1 for each row that counts, or null if all do.
+    /// Of the block: both operands, and which rows count, or null if all do.
     private RowVector values = new RowVector(false);
 
     private RowVector companions = values;
-    private long @Nullable [] counted;
-    private final long[] mask = new long[RowBlock.ROWS_MAX];
+    private @Nullable RowVector counted;
+    private final RowVector mask = new RowVector(false);
     private final double[] gathered;
     private final double[] gatheredCompanions;
 
@@ -82,23 +82,25 @@ final class PartialStates {
     }
 
     /// Computes the operands for the calls that follow.
-    void load(RowBlock block, long @Nullable [] passed) throws IOException {
+    void load(RowBlock block, @Nullable RowVector passed) throws IOException {
         values = first.of(block);
         companions = isSingle ? values : last.of(block);
         long[] valid = values.validity();
-        if (valid == null || passed == null) {
-            counted = valid == null ? passed : valid;
+        if (valid == null) {
+            counted = passed;
             return;
         }
+        long[] other = passed == null ? valid : passed.longs();
+        long[] both = mask.begin(block.count(), 0, 1).longs();
         for (int i = 0; i < block.count(); i++) {
-            mask[i] = valid[i] & passed[i];
+            both[i] = valid[i] & other[i];
         }
         counted = mask;
     }
 
     /// Adds neighbouring rows of one group.
     void addStretch(int group, int from, int to) {
-        int count = counted == null ? to - from : (int) Sums.of(counted, from, to);
+        int count = counted == null ? to - from : counted.countTrue(from, to);
         if (count == 0) {
             return;
         }
@@ -184,17 +186,18 @@ final class PartialStates {
                     values.firstRow() + from,
                     values.firstRow() + to);
         }
+        long[] counting = counted == null ? null : counted.longs();
         if (!WholeLoops.isWithin(values, SUMMAND_BOUND)) {
-            return Sums.exact(values.longs(), counted, from, to);
+            return Sums.exact(values.longs(), counting, from, to);
         }
-        return counted == null
+        return counting == null
                 ? Sums.of(values.longs(), from, to)
-                : Sums.of(values.longs(), counted, from, to);
+                : Sums.of(values.longs(), counting, from, to);
     }
 
     /// The doubles that count, from place 0 on.
     private double[] gather(RowVector source, int from, int to, double[] into) {
-        long[] counting = Objects.requireNonNull(counted);
+        long[] counting = Objects.requireNonNull(counted).longs();
         double[] all = source.doubles();
         int count = 0;
         for (int i = from; i < to; i++) {
@@ -272,7 +275,7 @@ final class PartialStates {
 
     private int extremeRow(int from, int to) {
         long flip = wantsLeast() ? 0 : -1;
-        long[] counting = counted;
+        long[] counting = counted == null ? null : counted.longs();
         long best = Long.MAX_VALUE;
         int found = -1;
         for (int row = from; row < to; row++) {

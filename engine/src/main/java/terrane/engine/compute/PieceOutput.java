@@ -8,8 +8,8 @@ import java.io.IOException;
 
 /// Keeps what a piece wants of the rows that pass its filters.
 interface PieceOutput {
-    /// @param passed 1 for each row that counts and 0 for the others; null if all do
-    void add(RowBlock block, long @Nullable [] passed) throws IOException;
+    /// @param passed true for the rows that count; null if all do
+    void add(RowBlock block, @Nullable RowVector passed) throws IOException;
 
     /// Whether a row of some times could change the result.
     default boolean wants(TimeRange times) {

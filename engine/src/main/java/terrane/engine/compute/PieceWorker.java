@@ -35,6 +35,10 @@ public final class PieceWorker {
     private final Optional<CompiledExpr> onTags;
     private final Optional<CompiledExpr> onRows;
     private final PieceOutput output;
+
+    /// Whether a block may have the rows of several series, because nothing tells them apart.
+    private final boolean canJoinSeries;
+
     private long rowsRead;
 
     /// The columns of the request, followed by those of its partial aggregates.
@@ -51,6 +55,7 @@ public final class PieceWorker {
                 all(
                         request.filters().stream().filter(each -> !compiler.readsOnlyTags(each)),
                         compiler);
+        this.canJoinSeries = canJoinSeries(request, compiler);
         var rows = new RowCollector(series, columns);
         this.output =
                 switch (request.shape()) {
@@ -64,6 +69,24 @@ public final class PieceWorker {
                             new FilteredOutput(
                                     series, request.rows().limit(), rows, rowBytes(columns));
                 };
+    }
+
+    /// Tags count only in the filters that choose series, and times not at all: they ascend only
+    /// within a series.
+    private static boolean canJoinSeries(PieceRequest request, ExprCompiler compiler) {
+        if (!(request.shape() instanceof Shape.Grouped(var keys, var spans, var partials))) {
+            return false;
+        }
+        var computed =
+                Stream.of(
+                                keys.stream(),
+                                partials.stream().flatMap(each -> each.operands().stream()),
+                                request.filters().stream().filter(f -> !compiler.readsOnlyTags(f)))
+                        .flatMap(expressions -> expressions.flatMap(RowExpr::columnIds));
+        return spans.isEmpty()
+                && computed.allMatch(id -> compiler.column(id).semantic() == Column.Semantic.FIELD)
+                && request.rows().columnIds().stream()
+                        .noneMatch(id -> compiler.column(id).semantic() == Column.Semantic.TAG);
     }
 
     private static Optional<CompiledExpr> all(Stream<RowExpr> conditions, ExprCompiler compiler) {
@@ -98,11 +121,20 @@ public final class PieceWorker {
     /// @param numbers of series
     public void read(SortedSource source, int[] numbers, TimeRange times) throws IOException {
         var run = new PageRun(source, series.columns());
-        for (int number : numbers) {
+        boolean joinsSeries = canJoinSeries && times.equals(TimeRange.ALL);
+        int next = 0;
+        while (next < numbers.length) {
+            int number = numbers[next++];
             int row = source.firstRow(number);
             int end = source.endRow(number);
             if (row == end || !wants(run.series(), number)) {
                 continue;
+            }
+            while (joinsSeries
+                    && next < numbers.length
+                    && source.firstRow(numbers[next]) == end
+                    && (onTags.isEmpty() || wants(run.series(), numbers[next]))) {
+                end = source.endRow(numbers[next++]);
             }
             if (times.from() > Long.MIN_VALUE) {
                 row = source.firstAtOrAfter(row, end, times.from());
@@ -142,7 +174,7 @@ public final class PieceWorker {
             output.add(block, null);
         } else if (passed.most() == 1) {
             block.guard(passed, true);
-            output.add(block, passed.longs());
+            output.add(block, passed);
         }
     }
 

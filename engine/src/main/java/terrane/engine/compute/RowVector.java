@@ -25,6 +25,8 @@ final class RowVector {
     private @Nullable ValuePage page;
     private @Nullable TimePage times;
     private int firstRow;
+    private final long[] ownTruths = new long[RowBlock.ROWS_MAX / Long.SIZE];
+    private boolean hasTruths;
 
     /// An integer or the bits of a double, and at how many places the array has it.
     private long constant;
@@ -36,7 +38,8 @@ final class RowVector {
         NOTHING,
         CONSTANT,
         VALUES,
-        TIMES
+        TIMES,
+        TRUTHS
     }
 
     RowVector(boolean isReal) {
@@ -87,6 +90,30 @@ final class RowVector {
         return firstRow;
     }
 
+    /// A bit for each row in which this condition is true; null unless it was computed so. Such a
+    /// condition has no nulls.
+    long @Nullable [] truths() {
+        return hasTruths ? ownTruths : null;
+    }
+
+    /// In how many of some rows this condition is true.
+    int countTrue(int from, int to) {
+        return hasTruths ? BitLoops.count(ownTruths, from, to) : (int) Sums.of(longs(), from, to);
+    }
+
+    /// The first of some rows in which this condition is true, or else `to`.
+    int firstTrue(int from, int to) {
+        if (hasTruths) {
+            return BitLoops.first(ownTruths, from, to);
+        }
+        long[] values = longs();
+        int row = from;
+        while (row < to && values[row] == 0) {
+            row++;
+        }
+        return row;
+    }
+
     long[] longs() {
         if (pending != Pending.NOTHING) {
             fill();
@@ -122,6 +149,8 @@ final class RowVector {
             fillConstant();
         } else if (pending == Pending.TIMES) {
             Objects.requireNonNull(times).read(firstRow, firstRow + count, longs);
+        } else if (pending == Pending.TRUTHS) {
+            BitLoops.spread(ownTruths, longs, count);
         } else if (isReal) {
             var source = Objects.requireNonNull(page);
             System.arraycopy(source.doubles(), firstRow - source.firstRow(), doubles, 0, count);
@@ -148,6 +177,7 @@ final class RowVector {
         validity = null;
         page = null;
         times = null;
+        hasTruths = false;
         pending = Pending.NOTHING;
         constantCount = 0;
         return this;
@@ -206,6 +236,22 @@ final class RowVector {
         begin(rows, values.time(row), values.time(row + rows - 1)).pending = Pending.TIMES;
         times = values;
         firstRow = row;
+        return this;
+    }
+
+    /// The array for [#ofTruths].
+    long[] ownTruths() {
+        return ownTruths;
+    }
+
+    /// Becomes the condition whose bits the caller has written. Those behind the rows are ignored.
+    RowVector ofTruths(int rows) {
+        int trueCount = BitLoops.count(ownTruths, 0, rows);
+        if (trueCount == 0 || trueCount == rows) {
+            return constant(rows, trueCount == 0 ? 0 : 1);
+        }
+        begin(rows, 0, 1).pending = Pending.TRUTHS;
+        hasTruths = true;
         return this;
     }
 

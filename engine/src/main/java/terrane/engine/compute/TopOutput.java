@@ -196,7 +196,7 @@ final class TopOutput implements PieceOutput {
     }
 
     @Override
-    public void add(RowBlock block, long @Nullable [] passed) throws IOException {
+    public void add(RowBlock block, @Nullable RowVector condition) throws IOException {
         var first = keys.isEmpty() ? Optional.<CompiledExpr>empty() : keys.getFirst().numbers();
         var leading = first.isPresent() ? first.get().of(block) : null;
         if (leading != null
@@ -212,6 +212,7 @@ final class TopOutput implements PieceOutput {
         if (isBeaten(values)) {
             return;
         }
+        long[] passed = condition == null ? null : condition.longs();
         int step = isBackward ? -1 : 1;
         int end = isBackward ? -1 : block.count();
         int row = skip(leading, isBackward ? block.count() - 1 : 0, step, end);

@@ -18,6 +18,9 @@ public final class ValuePage implements ScanCache.Entry {
     private static final long EVEN_BYTES = 0x00FF_00FF_00FF_00FFL;
     private static final long LANES = 0x0001_0001_0001_0001L;
 
+    /// A product with it has the lowest bits of eight bytes in its highest byte.
+    private static final long GATHER = 0x0102_0408_1020_4080L;
+
     /// Of bytes, the sum before every so many is kept: 6 % more memory, and a sum of any length
     /// reads two lines of the processor's cache.
     private static final int SUM_ROWS = 64;
@@ -168,6 +171,40 @@ public final class ValuePage implements ScanCache.Entry {
             }
         } else {
             System.arraycopy(longs, first, into, 0, rows);
+        }
+    }
+
+    /// Whether each integer takes one byte.
+    public boolean hasBytes() {
+        return bytes.length > 0;
+    }
+
+    /// Compares eight bytes at a time. Sets a bit for each of some rows whose value is less than a
+    /// limit, and clears the rest of the last word.
+    ///
+    /// @param limit neither less nor greater than all values of the page, which [#hasBytes]
+    public void findLess(int from, int to, long limit, long[] into) {
+        int first = from - firstRow;
+        int rows = to - from;
+        byte own = (byte) (limit - base);
+        long limits = Byte.toUnsignedLong(own) * (SIGNS >>> 7);
+        int whole = rows / Long.SIZE;
+        for (int i = 0; i < whole; i++) {
+            long word = 0;
+            for (int shift = 0; shift < Long.SIZE; shift += Long.BYTES) {
+                long eight = (long) WORD.get(bytes, first + i * Long.SIZE + shift);
+                long isNotLess = (eight | SIGNS) - (limits & ~SIGNS); // of the lower seven bits
+                long less = (eight & ~limits) | ~((eight ^ limits) | isNotLess);
+                word |= (((less & SIGNS) >>> 7) * GATHER) >>> 56 << shift;
+            }
+            into[i] = word;
+        }
+        if (rows > whole * Long.SIZE) {
+            long word = 0;
+            for (int i = whole * Long.SIZE; i < rows; i++) {
+                word |= (long) ((bytes[first + i] - own) >>> 31) << i;
+            }
+            into[whole] = word;
         }
     }
 
