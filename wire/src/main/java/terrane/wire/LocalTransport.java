@@ -7,6 +7,7 @@ import terrane.core.time.Threads;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /// Connects nodes of the same process without sockets, and all others through another transport.
@@ -14,6 +15,9 @@ public final class LocalTransport implements Transport {
     private final Transport remote;
     private final Clock clock;
     private final ConcurrentHashMap<Address, LocalListener> listeners = new ConcurrentHashMap<>();
+
+    /// Held from before a socket is bound until its listener is known.
+    private final ReentrantLock opening = new ReentrantLock();
 
     /// @param remote for other processes; closed with this transport
     public LocalTransport(Transport remote, Clock clock) {
@@ -24,14 +28,34 @@ public final class LocalTransport implements Transport {
     @Override
     public Channel dial(Address to, Duration timeout) throws InterruptedException {
         var listener = listeners.get(to);
-        return listener == null ? remote.dial(to, timeout) : listener.connect();
+        if (listener != null) {
+            return listener.connect();
+        }
+        var channel = remote.dial(to, timeout);
+        // Nodes start together, so that may be the socket of one that has just begun to listen.
+        opening.lock();
+        try {
+            listener = listeners.get(to);
+        } finally {
+            opening.unlock();
+        }
+        if (listener == null) {
+            return channel;
+        }
+        channel.close();
+        return listener.connect();
     }
 
     @Override
     public Listener listen(Address bind, Consumer<Channel> accepted) {
-        var listener = new LocalListener(remote.listen(bind, accepted), accepted);
-        listeners.put(listener.address(), listener);
-        return listener;
+        opening.lock();
+        try {
+            var listener = new LocalListener(remote.listen(bind, accepted), accepted);
+            listeners.put(listener.address(), listener);
+            return listener;
+        } finally {
+            opening.unlock();
+        }
     }
 
     @Override

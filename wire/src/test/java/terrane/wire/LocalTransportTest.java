@@ -17,7 +17,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 @Timeout(60)
@@ -61,6 +63,43 @@ class LocalTransportTest {
         for (byte[] message : sent) {
             assertThat(server.receive()).isSameAs(message);
             assertThat(client.receive()).isSameAs(message);
+        }
+    }
+
+    @Test
+    void aNodeThatBeginsToListenDuringADialIsReachedWithoutASocket() throws Exception {
+        var dialling = new CountDownLatch(1);
+        var listening = new CountDownLatch(1);
+        var sockets = new TcpTransport(clock);
+        var late =
+                new Transport() {
+                    @Override
+                    public Channel dial(Address to, Duration timeout) throws InterruptedException {
+                        dialling.countDown();
+                        listening.await();
+                        return sockets.dial(to, timeout);
+                    }
+
+                    @Override
+                    public Listener listen(Address bind, Consumer<Channel> taker) {
+                        return sockets.listen(bind, taker);
+                    }
+
+                    @Override
+                    public void close() {
+                        sockets.close();
+                    }
+                };
+        var taken = listen(transport); // keeps a port for the node
+        try (var local = new LocalTransport(late, clock)) {
+            var dial = new FutureTask<>(() -> local.dial(taken.address(), LONG));
+            Threads.virtual("dial", dial);
+            dialling.await();
+            taken.close();
+            var _ = local.listen(taken.address(), _ -> {});
+            listening.countDown();
+
+            assertThat(dial.get()).isInstanceOf(LocalChannel.class);
         }
     }
 
