@@ -75,7 +75,7 @@ public final class RaftCatalogStore implements CatalogStore {
     private final Address bind;
     private final RaftPace pace;
     private volatile LocalMembers localMembers = new LocalMembers();
-    private volatile Optional<Thread> localElections = Optional.empty();
+    private volatile Optional<Thread> localWatch = Optional.empty();
 
     private RaftCatalogStore(
             RaftServer server,
@@ -214,13 +214,10 @@ public final class RaftCatalogStore implements CatalogStore {
     /// Makes this member known to the others of its process, until it is closed.
     public RaftCatalogStore among(LocalMembers members) {
         localMembers = members;
-        var own = group();
-        members.add(bind, own);
+        members.add(bind, group(), this);
         if (pace == RaftPace.ONE_PROCESS) {
-            localElections =
-                    Optional.of(
-                            Threads.virtual(
-                                    "local-elections", () -> members.keepElecting(own, clock)));
+            localWatch =
+                    Optional.of(Threads.virtual("local-members", () -> members.watch(this, clock)));
         }
         return this;
     }
@@ -375,7 +372,11 @@ public final class RaftCatalogStore implements CatalogStore {
                 role.hasFollowerInfo()
                         && role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs()
                                 <= time.toMillis();
-        return isHeard ? leader(division) : Optional.empty();
+        return leader(division).filter(leader -> isHeard || isLeaderHere(leader));
+    }
+
+    private boolean isLeaderHere(Member member) {
+        return pace == RaftPace.ONE_PROCESS && localMembers.isLeader(member.raft());
     }
 
     private Optional<Member> leader(DivisionInfo division) {
@@ -413,11 +414,14 @@ public final class RaftCatalogStore implements CatalogStore {
 
     @Override
     public boolean isReachable(Member member) {
+        if (pace == RaftPace.ONE_PROCESS && localMembers.isRunning(member.raft())) {
+            return true;
+        }
         return division().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
                 .filter(follower -> follower.getId().getId().toStringUtf8().equals(member.id()))
                 .anyMatch(follower ->
                         follower.getLastRpcElapsedTimeMs()
-                                < pace.stretch(REACHABLE_TIMEOUT_MILLIS));
+                                < pace.stretchSilence(REACHABLE_TIMEOUT_MILLIS));
     }
 
     @Override
@@ -461,7 +465,7 @@ public final class RaftCatalogStore implements CatalogStore {
 
     @Override
     public void close() {
-        localElections.ifPresent(Thread::interrupt);
+        localWatch.ifPresent(Thread::interrupt);
         localMembers.remove(bind);
         groupCommit.close();
         try {

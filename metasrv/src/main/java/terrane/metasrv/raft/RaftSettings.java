@@ -81,15 +81,16 @@ final class RaftSettings {
     }
 
     private static void timeouts(RaftProperties properties, RaftPace pace) {
-        var min = millis(pace.stretch(ELECTION_MILLIS_MIN));
-        var max = millis(pace.stretch(ELECTION_MILLIS_MAX));
+        var min = millis(pace.stretchSilence(ELECTION_MILLIS_MIN));
+        var max = millis(pace.stretchSilence(ELECTION_MILLIS_MAX));
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
                 properties, millis(pace.stretch(FIRST_ELECTION_MILLIS_MIN)));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
                 properties, millis(pace.stretch(FIRST_ELECTION_MILLIS_MAX)));
-        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, max);
+        RaftServerConfigKeys.Rpc.setRequestTimeout(
+                properties, millis(pace.stretch(ELECTION_MILLIS_MAX)));
         // A leader that has lost its majority soon steps down. No safety argument depends on it.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 properties, millis(pace.stretch(1000)));

@@ -156,6 +156,22 @@ class RaftCatalogStoreIT {
     }
 
     @Test
+    void followersOfOneProcessLearnOfACommitWithoutAHeartbeat() throws Exception {
+        var snapshots = RaftSettings.Snapshots.DEFAULT;
+        try (var cluster = new RaftCluster(3, directory, snapshots, RaftPace.ONE_PROCESS)) {
+            var local = new LocalMembers();
+            cluster.all().forEach(store -> store.among(local));
+            cluster.leader().commit(new Change.Initialize(CLUSTER));
+
+            for (var store : cluster.all()) {
+                assertThat(store.awaitChange(0, Duration.ofSeconds(8))).isTrue();
+                assertThat(store.leaderHeardWithin(Duration.ZERO))
+                        .contains(cluster.leadingMember());
+            }
+        }
+    }
+
+    @Test
     void quorumRoundFailsWithoutAMajority() throws Exception {
         try (var cluster = new RaftCluster(3, directory)) {
             var leader = cluster.leader();

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -142,6 +143,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         kafka.put("replica.fetch.max.bytes", Integer.toString(MESSAGE_BYTES_MAX));
         kafka.put("log.cleaner.dedupe.buffer.size", Integer.toString(DEDUPE_BUFFER_BYTES));
         kafka.put("num.network.threads", "2");
+        kafka.put("listener.name.controller.num.network.threads", "1");
         kafka.put("num.io.threads", "4");
         kafka.put("background.threads", "2");
         // Terrane has no consumer groups, and each thread wakes several times a second.
@@ -203,6 +205,7 @@ public final class EmbeddedBroker implements AutoCloseable {
     /// @param arguments as [BrokerProcess] passes them
     public static void serve(List<String> arguments) {
         ROOT.setLevel(Level.WARNING);
+        stopMeterTimers();
         EmbeddedBroker broker;
         try {
             broker = start(BrokerSettings.ofArguments(arguments));
@@ -211,14 +214,22 @@ public final class EmbeddedBroker implements AutoCloseable {
             Runtime.getRuntime().halt(BrokerProcess.EXIT_REFUSED);
             return;
         }
-        // Nobody reads the rates of this broker's meters, whose timers wake it 25 times a second.
-        KafkaYammerMetrics.defaultRegistry().shutdown();
         awaitEndOfInput(System.in);
         // If the shutdown hangs, the process exits anyway. The log survives that, as it survives a
         // kill.
         Threads.platform("broker-end", () -> haltAfter(BrokerProcess.STOP_TIMEOUT)).start();
         broker.close();
         Runtime.getRuntime().halt(0);
+    }
+
+    /// Nobody reads the rates of this broker's meters, whose timers would wake it 25 times a
+    /// second. So the pool of these timers gets no thread.
+    private static void stopMeterTimers() {
+        if (KafkaYammerMetrics.defaultRegistry().newScheduledThreadPool(0, "meter-tick")
+                instanceof ScheduledThreadPoolExecutor timers) {
+            timers.setThreadFactory(_ -> null);
+            timers.setRemoveOnCancelPolicy(true);
+        }
     }
 
     private static void awaitEndOfInput(InputStream input) {
