@@ -10,6 +10,7 @@ import io.helidon.webserver.http.ServerResponse;
 import terrane.core.Address;
 import terrane.core.TerraneException;
 import terrane.core.http.BrowserRequestCheck;
+import terrane.core.time.MetricsThread;
 
 import java.util.Optional;
 
@@ -23,6 +24,7 @@ final class StatusHttpServer implements HostPlatform.StatusPort {
 
     static StatusHttpServer start(
             Address bind, BrowserRequestCheck browsers, HostPlatform.NodeStatus status) {
+        var metrics = new MetricsThread();
         var server =
                 WebServer.builder()
                         .host(bind.host())
@@ -36,7 +38,9 @@ final class StatusHttpServer implements HostPlatform.StatusPort {
                                                 (request, answer) -> ready(request, answer, status))
                                         .get(
                                                 "/metrics",
-                                                (_, answer) -> answer.send(status.metrics())))
+                                                (_, answer) ->
+                                                        answer.send(
+                                                                metrics.write(status::metrics))))
                         .build()
                         .start();
         return new StatusHttpServer(server);

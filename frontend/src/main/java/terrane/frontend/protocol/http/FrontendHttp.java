@@ -21,6 +21,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.access.Audience;
 import terrane.core.http.BrowserRequestCheck;
+import terrane.core.time.MetricsThread;
 import terrane.frontend.protocol.tcp.ClientPort;
 import terrane.frontend.session.Session;
 import terrane.wire.tls.NodeTls;
@@ -62,6 +63,7 @@ public final class FrontendHttp implements ClientPort {
     private final List<EndpointInfo> registered = new ArrayList<>();
     private final String version;
     private final PrometheusMeterRegistry metrics;
+    private final MetricsThread metricsThread = new MetricsThread();
     private final WebServer server;
     private final ObjectMapper json = new ObjectMapper();
 
@@ -320,9 +322,10 @@ public final class FrontendHttp implements ClientPort {
                 .send(isReady ? "OK" : isLoaded ? "shutting down" : "no metasrv has answered yet");
     }
 
-    private void metrics(Session.Client client, ServerRequest request, ServerResponse response) {
+    private void metrics(Session.Client client, ServerRequest request, ServerResponse response)
+            throws InterruptedException {
         response.header(HeaderNames.CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")
-                .send(metrics.scrape());
+                .send(metricsThread.write(metrics::scrape));
     }
 
     @Override
