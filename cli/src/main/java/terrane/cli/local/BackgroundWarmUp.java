@@ -12,6 +12,7 @@ import terrane.frontend.read.QueryWarmUp;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
 
 /// Repeats small queries of an imaginary table until the JVM has compiled their code, which it does
@@ -29,6 +30,7 @@ final class BackgroundWarmUp implements AutoCloseable {
     private static final Duration DATA_INTERVAL = Duration.ofSeconds(2);
     private static final Duration QUIET_TIME = Duration.ofMillis(250);
 
+    private final CountDownLatch started = new CountDownLatch(1);
     private final Thread thread;
 
     record Cluster(List<Datanode> datanodes, FrontendServer frontend) {
@@ -44,7 +46,7 @@ final class BackgroundWarmUp implements AutoCloseable {
         thread.start();
     }
 
-    private static void run(JvmWarmUp datanode, Path scratch, Cluster cluster, Clock clock) {
+    private void run(JvmWarmUp datanode, Path scratch, Cluster cluster, Clock clock) {
         JvmWarmUp.Pause untilQuiet =
                 () -> {
                     while (!cluster.frontend().isQuietFor(QUIET_TIME)) {
@@ -54,6 +56,7 @@ final class BackgroundWarmUp implements AutoCloseable {
         try {
             QueryWarmUp.repeatSmallQueries(ROUNDS);
             datanode.repeatSmallQueries(scratch, ROUNDS);
+            started.countDown();
             boolean needsStatements = true;
             boolean needsMetrics = true;
             while (needsStatements || needsMetrics) {
@@ -73,7 +76,14 @@ final class BackgroundWarmUp implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.INFO, "the warm-up has ended early", e);
+        } finally {
+            started.countDown();
         }
+    }
+
+    /// Blocks until the small queries have ended.
+    void awaitStarted() throws InterruptedException {
+        started.await();
     }
 
     @Override

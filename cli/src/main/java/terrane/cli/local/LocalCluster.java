@@ -14,6 +14,7 @@ import terrane.core.Address;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
+import terrane.core.time.Threads;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.wal.broker.BrokerProcess;
 
@@ -47,6 +48,7 @@ public final class LocalCluster implements AutoCloseable {
     private final List<RunningNode> nodes = new ArrayList<>(); // guarded by itself
     private Optional<BrokerProcess> broker = Optional.empty();
     private Optional<BackgroundWarmUp> warmUp = Optional.empty();
+    private Optional<Thread> heapTrimmer = Optional.empty();
 
     /// @param processes whether every node gets a JVM of its own, instead of one for all
     /// @param settings for all nodes, each as `key=value`
@@ -136,7 +138,8 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /// Prepares the nodes of this process for their first queries, in the background.
+    /// Prepares the nodes of this process for their first queries, in the background. From then on
+    /// the process returns its heap when it is idle.
     void warmUp() {
         if (!plan.processes()) {
             var scratch = data.folder("datanode-0").resolve("warm-up");
@@ -144,9 +147,11 @@ public final class LocalCluster implements AutoCloseable {
                     new BackgroundWarmUp.Cluster(
                             roles(DatanodeRole.class).stream().map(DatanodeRole::datanode).toList(),
                             roles(FrontendRole.class).getFirst().server());
-            warmUp =
+            var begun = new BackgroundWarmUp(resources.warmUp(), scratch, cluster, clock());
+            warmUp = Optional.of(begun);
+            heapTrimmer =
                     Optional.of(
-                            new BackgroundWarmUp(resources.warmUp(), scratch, cluster, clock()));
+                            Threads.virtual("heap-trimmer", () -> HeapTrimmer.run(begun, clock())));
         }
     }
 
@@ -378,6 +383,7 @@ public final class LocalCluster implements AutoCloseable {
     /// Stops the frontend first, so that it can complete its requests, and the broker last.
     @Override
     public void close() {
+        heapTrimmer.ifPresent(Thread::interrupt);
         warmUp.ifPresent(BackgroundWarmUp::close);
         closeAll("frontend");
         closeAll("datanode");
