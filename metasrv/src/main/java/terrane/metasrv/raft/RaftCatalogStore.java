@@ -178,6 +178,9 @@ public final class RaftCatalogStore implements CatalogStore {
                             .setOption(RaftStorage.StartupOption.RECOVER)
                             .build();
             start(server, config.directory());
+            if (pace == RaftPace.ONE_PROCESS) {
+                PauseMonitor.stop(server);
+            }
             return new RaftCatalogStore(server, stateMachine, config, pace, clock);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start Raft: bind=" + config.bind(), e);

@@ -9,7 +9,6 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.Feature;
 import org.apache.kafka.server.common.MetadataVersion;
-import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
 import terrane.core.Address;
 import terrane.core.ErrorCode;
@@ -29,7 +28,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -205,7 +203,7 @@ public final class EmbeddedBroker implements AutoCloseable {
     /// @param arguments as [BrokerProcess] passes them
     public static void serve(List<String> arguments) {
         ROOT.setLevel(Level.WARNING);
-        stopMeterTimers();
+        IdleThreads.preventMeterTimers();
         EmbeddedBroker broker;
         try {
             broker = start(BrokerSettings.ofArguments(arguments));
@@ -214,22 +212,13 @@ public final class EmbeddedBroker implements AutoCloseable {
             Runtime.getRuntime().halt(BrokerProcess.EXIT_REFUSED);
             return;
         }
+        IdleThreads.endUnusedTimers();
         awaitEndOfInput(System.in);
         // If the shutdown hangs, the process exits anyway. The log survives that, as it survives a
         // kill.
         Threads.platform("broker-end", () -> haltAfter(BrokerProcess.STOP_TIMEOUT)).start();
         broker.close();
         Runtime.getRuntime().halt(0);
-    }
-
-    /// Nobody reads the rates of this broker's meters, whose timers would wake it 25 times a
-    /// second. So the pool of these timers gets no thread.
-    private static void stopMeterTimers() {
-        if (KafkaYammerMetrics.defaultRegistry().newScheduledThreadPool(0, "meter-tick")
-                instanceof ScheduledThreadPoolExecutor timers) {
-            timers.setThreadFactory(_ -> null);
-            timers.setRemoveOnCancelPolicy(true);
-        }
     }
 
     private static void awaitEndOfInput(InputStream input) {
