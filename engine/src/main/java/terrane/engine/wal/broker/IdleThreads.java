@@ -7,7 +7,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.regex.Pattern;
 
 /// Ends the threads of a broker's process that wake up all the time for features that it does not
-/// use. They would take a third of its CPU time while it is idle, and Kafka has no settings for
+/// use. They would take a fifth of its CPU time while it is idle, and Kafka has no settings for
 /// them.
 final class IdleThreads {
     /// The timers of ACLs, tiered storage, share groups, clients' telemetry and quotas.
