@@ -20,6 +20,8 @@ import terrane.query.plan.CutSelect;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.RowQuery;
 import terrane.query.plan.SelectPlan;
+import terrane.query.sql.AnalyzedSelect;
+import terrane.query.sql.PlanCache;
 import terrane.query.sql.SelectPlanner;
 import terrane.query.sql.parse.Statement.Select;
 import terrane.query.sql.simple.QueryScope;
@@ -56,6 +58,7 @@ public final class QueryPlanner {
 
     private static final String NOT_ONLY_TABLES = "it reads something else than stored tables";
 
+    private final PlanCache plans;
     private final SelectPlanner planner;
     private final CatalogCache cache;
     private final Clock clock;
@@ -75,11 +78,11 @@ public final class QueryPlanner {
     ///   something else
     public QueryPlanner(
             SelectPlanner planner, CatalogCache cache, Clock clock, boolean hasDirectScan) {
-        this(planner, cache, clock, hasDirectScan, _ -> Optional.empty());
+        this(new PlanCache(planner, clock), cache, clock, hasDirectScan, _ -> Optional.empty());
     }
 
     private QueryPlanner(
-            SelectPlanner planner,
+            PlanCache plans,
             CatalogCache cache,
             Clock clock,
             boolean hasDirectScan,
@@ -87,7 +90,8 @@ public final class QueryPlanner {
         this.followers = followers;
         this.clock = clock;
         this.hasDirectScan = hasDirectScan;
-        this.planner = planner;
+        this.plans = plans;
+        this.planner = plans.planner();
         this.cache = cache;
     }
 
@@ -122,7 +126,7 @@ public final class QueryPlanner {
 
     /// Plans for reads that go to followers.
     QueryPlanner with(Followers asked) {
-        return new QueryPlanner(planner, cache, clock, hasDirectScan, asked);
+        return new QueryPlanner(plans, cache, clock, hasDirectScan, asked);
     }
 
     Optional<TableRoute.Leader> follower(RegionId region) throws InterruptedException {
@@ -155,10 +159,9 @@ public final class QueryPlanner {
         return planner.plan(analyze(select, session));
     }
 
-    private SelectPlanner.AnalyzedSelect analyze(Select select, Session session)
-            throws InterruptedException {
+    private AnalyzedSelect analyze(Select select, Session session) throws InterruptedException {
         var tables = new TqlTables(ReadableTables.of(cache, session.client()), select.schema());
-        return planner.analyze(
+        return plans.analyze(
                 tables.rewrite(select.sql()),
                 select.schema(),
                 session.timeZone(),
@@ -258,8 +261,7 @@ public final class QueryPlanner {
         return Optional.empty();
     }
 
-    private Optional<QueryPlan> pushdown(
-            SelectPlanner.AnalyzedSelect select, Map<Method, String> excluded)
+    private Optional<QueryPlan> pushdown(AnalyzedSelect select, Map<Method, String> excluded)
             throws InterruptedException {
         if (!select.readsOnlyTables()) {
             excluded.putIfAbsent(Method.PUSHDOWN, NOT_ONLY_TABLES);

@@ -97,32 +97,16 @@ public final class SelectPlanner {
         return plan(analyze(sql, schema, zone, tables, variables));
     }
 
-    /// A SELECT whose tree is ready for DuckDB.
-    public static final class AnalyzedSelect {
-        /// Has the text as it was written.
-        private final SelectPlan unprinted;
-
-        /// Empty if that text is ready too.
-        private final Optional<JsonNode> tree;
-
-        private AnalyzedSelect(SelectPlan unprinted, Optional<JsonNode> tree) {
-            this.unprinted = unprinted;
-            this.tree = tree;
-        }
-
-        /// Whether it reads stored tables, and nothing else.
-        public boolean readsOnlyTables() {
-            return !unprinted.scans().isEmpty()
-                    && unprinted.virtual().isEmpty()
-                    && unprinted.tql().isEmpty();
-        }
-    }
-
     /// The second half of planning, for a DuckDB that gets the rows of the tables.
     public SelectPlan plan(AnalyzedSelect select) throws InterruptedException {
-        try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
-            return print(session, select);
+        var plan = select.printed;
+        if (plan == null) {
+            try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
+                plan = print(session, select);
+            }
+            select.printed = plan;
         }
+        return plan;
     }
 
     private SelectPlan print(DuckSession session, AnalyzedSelect select)
@@ -140,18 +124,25 @@ public final class SelectPlanner {
         try (var session = database.session(deadline)) {
             String text = QuerySyntax.toDuck(TqlQuery.replaceAll(sql, SelectPlanner::refuse));
             var tree = trees.parse(session, text);
-            boolean isExpanded = expand(session, tree, schema, tables, variables);
+            boolean isExpanded = expand(session, tree, schema, tables);
+            var scope = new CatalogExpansion.Scope(schema, tables, variables);
+            boolean hasCatalog = CatalogExpansion.expand(catalog, session, tree, scope);
             var _ = walk(tree, schema, tables); // refuses what may not even be bound
             var binder = new Binder(session, functions(session), answers);
             var rules = new Rules(session, tables.dialect(), database.clock().now());
             var analysis =
                     new Analyzer(binder, tables, schema, rules).analyze(QueryNode.root(tree), zone);
             var walk = walk(tree, schema, tables);
-            boolean isUnchanged = !isExpanded && !analysis.isChanged() && walk.mentions().isEmpty();
+            boolean isUnchanged =
+                    !isExpanded
+                            && !hasCatalog
+                            && !analysis.isChanged()
+                            && walk.mentions().isEmpty();
             var select =
                     new AnalyzedSelect(
                             replace(walk).plan(text, isUnchanged || !walk.hasCommonTables()),
-                            isUnchanged ? Optional.empty() : Optional.of(tree));
+                            isUnchanged ? Optional.empty() : Optional.of(tree),
+                            hasCatalog || rules.hasReadClock());
             // A query with parameters is only described, and planned again with their values.
             if (analysis.untyped().isPresent() && !QueryNode.hasParameters(tree)) {
                 var plan = print(session, select);
@@ -167,21 +158,13 @@ public final class SelectPlanner {
     /// Puts queries in the places of views and of the tables that Terrane makes up.
     ///
     /// @return whether the tree has changed
-    private boolean expand(
-            DuckSession session,
-            JsonNode tree,
-            String schema,
-            TableLookup tables,
-            SessionVariables variables)
+    private static boolean expand(
+            DuckSession session, JsonNode tree, String schema, TableLookup tables)
             throws InterruptedException {
         boolean hasViews = ViewExpansion.expand(session, tree, schema, tables);
         boolean hasFields = JsonFields.rewrite(tree, tables, schema);
         boolean hasNumbers = NumbersTable.expand(tree, schema, tables);
-        var scope = new CatalogExpansion.Scope(schema, tables, variables);
-        return CatalogExpansion.expand(catalog, session, tree, scope)
-                || hasViews
-                || hasFields
-                || hasNumbers;
+        return hasViews || hasFields || hasNumbers;
     }
 
     private static TerraneException untyped(String expression) {
@@ -223,6 +206,17 @@ public final class SelectPlanner {
     ///
     /// @param select reads only stored tables
     public ParsedQuery<CutSelect> cut(AnalyzedSelect select) throws InterruptedException {
+        var cut = select.cut;
+        try {
+            cut = cut == null ? cutAnew(select) : cut;
+        } catch (TerraneException.Rejected e) {
+            return new ParsedQuery<>(Optional.empty(), e.text()); // the next attempt may succeed
+        }
+        select.cut = cut;
+        return cut;
+    }
+
+    private ParsedQuery<CutSelect> cutAnew(AnalyzedSelect select) throws InterruptedException {
         try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
             var binder = new Binder(session, functions(session), answers);
             var cutter = new SelectCutter(session, binder, trees, select.unprinted.scans());
@@ -230,8 +224,6 @@ public final class SelectPlanner {
                     Optional.of(cutter.cut(select.tree.orElseThrow().deepCopy())), "");
         } catch (OtherQueryException e) {
             return new ParsedQuery<>(Optional.empty(), e.reason());
-        } catch (TerraneException.Rejected e) {
-            return new ParsedQuery<>(Optional.empty(), e.text());
         } catch (Binder.Interrupted e) {
             throw e.original();
         }

@@ -44,6 +44,7 @@ public final class RangeRewriter {
     private final ZoneId zone;
     private final JsonNode time;
     private final SlotGrid grid;
+    private final boolean isAlignedToNow;
     private final String fill;
     private final List<JsonNode> keys;
     private final SameExpression same;
@@ -75,7 +76,9 @@ public final class RangeRewriter {
                 now.minusNanos(
                         now.get(ChronoField.NANO_OF_SECOND)
                                 % SlotGrid.tick(source.timeType()).toNanos());
-        var origin = SlotOrigin.of(RangeDurations.argument(align, 1), zone, cutNow);
+        var to = RangeDurations.argument(align, 1);
+        var origin = SlotOrigin.of(to, zone, cutNow);
+        this.isAlignedToNow = !origin.equals(SlotOrigin.of(to, zone, cutNow.plusSeconds(1)));
         this.grid = new SlotGrid(step, origin, zone, source.timeType());
         this.fill = SqlNodes.text(RangeDurations.argument(align, 2)).orElse("");
         var by = RangeDurations.argument(align, 3);
@@ -87,6 +90,11 @@ public final class RangeRewriter {
                                 .map(argument -> argument.path("expression"))
                                 .filter(key -> !SelectNames.isA(key, "CONSTANT"))
                                 .toList();
+    }
+
+    /// Whether the slots depend on the time that it was given.
+    public boolean isAlignedToNow() {
+        return isAlignedToNow;
     }
 
     private static JsonNode column(List<String> names) {

@@ -24,11 +24,17 @@ public final class Rules implements Rewriter {
     private final DuckSession session;
     private final Dialect dialect;
     private final Instant now;
+    private boolean hasReadClock;
 
     public Rules(DuckSession session, Dialect dialect, Instant now) {
         this.session = session;
         this.dialect = dialect;
         this.now = now;
+    }
+
+    /// Whether the rewritten query would be another one at another time.
+    public boolean hasReadClock() {
+        return hasReadClock;
     }
 
     @Override
@@ -114,8 +120,11 @@ public final class Rules implements Rewriter {
         TreeNotes.removeFromExpressions(select.node());
         site.noteChange();
         try {
-            new RangeRewriter(select.node(), source, site.binder().functions(), site.zone(), now)
-                    .rewrite(session);
+            var rewriter =
+                    new RangeRewriter(
+                            select.node(), source, site.binder().functions(), site.zone(), now);
+            hasReadClock |= rewriter.isAlignedToNow();
+            rewriter.rewrite(session);
         } catch (InterruptedException e) {
             throw new Binder.Interrupted(e);
         }

@@ -1,0 +1,61 @@
+package terrane.query.sql;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.query.plan.CutSelect;
+import terrane.query.plan.ParsedQuery;
+import terrane.query.plan.SelectPlan;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.Optional;
+
+/// A SELECT whose tree is ready for DuckDB, with what [SelectPlanner] has made of it since. Many
+/// threads may share it, so nobody changes the tree.
+public final class AnalyzedSelect {
+    /// Of a node of the tree with its name, and its part of the texts and pieces.
+    private static final int NODE_BYTES = 160;
+
+    /// Has the text as it was written.
+    final SelectPlan unprinted;
+
+    /// Empty if that text is ready too.
+    final Optional<JsonNode> tree;
+
+    private final boolean readsSession;
+
+    volatile @Nullable SelectPlan printed;
+    volatile @Nullable ParsedQuery<CutSelect> cut;
+
+    /// @param readsSession whether the tree has the value of a variable, or the time of planning
+    AnalyzedSelect(SelectPlan unprinted, Optional<JsonNode> tree, boolean readsSession) {
+        this.unprinted = unprinted;
+        this.tree = tree;
+        this.readsSession = readsSession;
+    }
+
+    /// Whether it reads stored tables, and nothing else.
+    public boolean readsOnlyTables() {
+        return !unprinted.scans().isEmpty()
+                && unprinted.virtual().isEmpty()
+                && unprinted.tql().isEmpty();
+    }
+
+    /// Whether it also answers the same statement later, and that of another client.
+    boolean isRepeatable() {
+        return readsOnlyTables() && !readsSession;
+    }
+
+    /// Roughly, without the tables.
+    long sizeBytes() {
+        return tree.map(AnalyzedSelect::sizeBytes).orElse(0L);
+    }
+
+    private static long sizeBytes(JsonNode node) {
+        long bytes = NODE_BYTES + (node.isString() ? 4L * node.stringValue().length() : 0);
+        for (var child : node) {
+            bytes += sizeBytes(child);
+        }
+        return bytes;
+    }
+}

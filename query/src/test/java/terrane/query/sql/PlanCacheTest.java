@@ -1,0 +1,139 @@
+package terrane.query.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.table.Table;
+import terrane.core.table.TableName;
+import terrane.core.time.SystemClock;
+import terrane.duckdb.DuckDatabase;
+import terrane.query.plan.TableLookup;
+import terrane.query.sql.dialect.SessionVariables;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+
+class PlanCacheTest {
+    private static final String SQL = "SELECT sum(n + 1) FROM t WHERE ts > now() - INTERVAL '1h'";
+
+    private static DuckDatabase database;
+    private static SelectPlanner planner;
+
+    private Instant now = Instant.EPOCH;
+    private TableLookup tables = tables("BIGINT");
+    private PlanCache plans = new PlanCache(planner, () -> now, 32 << 20);
+
+    @BeforeAll
+    static void open(@TempDir Path folder) {
+        database =
+                DuckDatabase.open(new DuckDatabase.Limits(folder, 64L << 20, 1), new SystemClock());
+        planner = new SelectPlanner(database);
+    }
+
+    @AfterAll
+    static void close() {
+        database.close();
+    }
+
+    private static TableLookup tables(String type) {
+        var cluster = new Cluster();
+        cluster.create(
+                "CREATE TABLE t (k STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, n " + type + ")");
+        return cluster.tables();
+    }
+
+    private AnalyzedSelect plan(String sql) throws InterruptedException {
+        return plans.analyze(sql, "public", ZoneOffset.UTC, tables, new SessionVariables());
+    }
+
+    @Test
+    void aRepeatedStatementIsPlannedAndCutOnce() throws InterruptedException {
+        var first = plan(SQL);
+        var cut = planner.cut(first);
+
+        assertThat(cut.query()).isPresent();
+        assertThat(plan(SQL)).isSameAs(first);
+        assertThat(planner.cut(plan(SQL))).isSameAs(cut);
+    }
+
+    @Test
+    void anotherTableOrZoneHasAnotherPlan() throws InterruptedException {
+        var first = plan(SQL);
+        var berlin = ZoneId.of("Europe/Berlin");
+
+        assertThat(plans.analyze(SQL, "public", berlin, tables, new SessionVariables()))
+                .isNotSameAs(first);
+        tables = tables("DOUBLE");
+        assertThat(plan(SQL).unprinted.scans().getFirst().table())
+                .isEqualTo(tables.all().getFirst());
+    }
+
+    @Test
+    void aClientThatMayNotReadTheTableGetsNoPlanOfAnother() throws InterruptedException {
+        var _ = plan(SQL);
+        tables =
+                new TableLookup() {
+                    @Override
+                    public Optional<Table> table(TableName name) {
+                        throw TerraneException.rejected(ErrorCode.INVALID_ARGUMENT, "not allowed");
+                    }
+
+                    @Override
+                    public List<Table> all() {
+                        return List.of();
+                    }
+                };
+
+        assertThatThrownBy(() -> plan(SQL)).hasMessageContaining("not allowed");
+    }
+
+    @Test
+    void aPlanEndsWithItsAgeAndWhenTheClockIsSetBack() throws InterruptedException {
+        var first = plan(SQL);
+        now = now.plus(PlanCache.AGE_MAX).plusMillis(1);
+        var second = plan(SQL);
+        now = now.minusMillis(1);
+
+        assertThat(second).isNotSameAs(first);
+        assertThat(plan(SQL)).isNotSameAs(second);
+    }
+
+    @Test
+    void valuesOfTheSessionOrOfTheClockAreNotKept() throws InterruptedException {
+        String range = "SELECT ts, max(n) RANGE '1m' FROM t ALIGN '1m' ";
+        for (var sql :
+                List.of(
+                        "SELECT current_user, n FROM t",
+                        "SELECT current_setting('application_name'), n FROM t",
+                        "SELECT n FROM t, information_schema.tables",
+                        range + "TO NOW",
+                        range + "TO (now() - INTERVAL '5s')")) {
+            assertThat(plan(sql)).as(sql).isNotSameAs(plan(sql));
+        }
+        assertThat(plan(range)).isSameAs(plan(range));
+    }
+
+    @Test
+    void theLeastRecentlyUsedPlansMakeRoom() throws InterruptedException {
+        plans = new PlanCache(planner, () -> now, 20 * plan(SQL).sizeBytes());
+        var used = plan(SQL);
+        var unused = plan(SQL + " ");
+        for (int i = 2; i < 25; i++) {
+            var _ = plan(SQL + " ".repeat(i));
+            assertThat(plan(SQL)).isSameAs(used);
+        }
+
+        assertThat(plan(SQL + " ")).isNotSameAs(unused);
+    }
+}
