@@ -136,3 +136,55 @@ methods: PUSHDOWN
 | 2 | -1000001.0 | -2 | 0.28 | 0.0 | 0 | 1 | 0 |
 | 3 | 1.0 | 0 | 1.0E308 | 0.0 | -1 | 0 | 0 |
 | 4 | -1000000.0 | -1 | -0.13 | 1000.0 | 999 | 1000 | 999 |
+
+-- A column that only the scan's conditions read is not sent. Each other way to mention it keeps it.
+SELECT a - lag(a) OVER (ORDER BY ts) FROM t WHERE host = 'a' AND b + 1 > 0;
+methods: PUSHDOWN
+| NULL |
+| 4 |
+
+SELECT upper("HOST"), a + 1 FROM t WHERE host = 'a' AND b > 0;
+methods: PUSHDOWN
+| A | 6 |
+
+SELECT #1, a + 1 FROM t WHERE host = 'a' AND b > 0;
+| a | 6 |
+
+SELECT x || '' FROM t u(x) WHERE b - 2 = 0;
+| a |
+
+SELECT one.a, other.a + 0 FROM t one JOIN t other USING (dc) WHERE one.b - 2 = 0 AND other.b - 3 = 0 AND one.dc LIKE 'e%';
+methods: PUSHDOWN
+| 5 | 9 |
+
+SELECT row_number() OVER () FROM t WHERE host LIKE 'z%';
+methods: PUSHDOWN
+| 1 |
+| 2 |
+
+-- The same statement after a change of its view or table has another plan.
+CREATE TABLE changing (k STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, n INT);
+
+INSERT INTO changing VALUES ('a', 1, 7);
+
+CREATE VIEW seen AS SELECT n FROM changing;
+
+SELECT max(n / 2) FROM seen;
+| 3 |
+
+CREATE OR REPLACE VIEW seen AS SELECT 3 * n AS n FROM changing;
+
+SELECT max(n / 2) FROM seen;
+| 10 |
+
+DROP TABLE changing;
+
+SELECT max(n / 2) FROM seen;
+error: changing
+
+CREATE TABLE changing (k STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, n DOUBLE);
+
+INSERT INTO changing VALUES ('a', 1, 7);
+
+SELECT max(n / 2) FROM seen;
+| 10.5 |

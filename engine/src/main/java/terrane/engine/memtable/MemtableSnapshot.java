@@ -1,5 +1,7 @@
 package terrane.engine.memtable;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.WalOffset;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableSchema;
@@ -26,6 +28,9 @@ public final class MemtableSnapshot {
     private final long[] firstTimes;
     private final Object identity;
     private final Footprint footprint;
+
+    /// Sorted when a query first needs it.
+    private volatile Memtable.Batch @Nullable [] bySampleTime;
 
     /// @param firstTimes of each series, if `ascends`
     MemtableSnapshot(
@@ -190,13 +195,11 @@ public final class MemtableSnapshot {
             return cuts;
         }
         long count = 0;
-        var sorted =
-                batches.stream()
-                        .filter(batch -> wanted.contains(batch.sampleTime()))
-                        .sorted(Comparator.comparingLong(Memtable.Batch::sampleTime))
-                        .toList();
-        for (var batch : sorted) {
+        for (var batch : bySampleTime()) {
             long from = batch.sampleTime();
+            if (!wanted.contains(from)) {
+                continue;
+            }
             if (count >= rows && from > wanted.from()) {
                 cuts.add(from);
                 count = 0;
@@ -204,6 +207,16 @@ public final class MemtableSnapshot {
             count += batch.rowCount();
         }
         return cuts;
+    }
+
+    private Memtable.Batch[] bySampleTime() {
+        var sorted = bySampleTime;
+        if (sorted == null) {
+            sorted = batches.toArray(Memtable.Batch[]::new);
+            Arrays.sort(sorted, Comparator.comparingLong(Memtable.Batch::sampleTime));
+            bySampleTime = sorted;
+        }
+        return sorted;
     }
 
     /// The rows of each record that has some of these series, and may have some of these times.

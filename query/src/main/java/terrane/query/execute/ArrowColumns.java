@@ -1,9 +1,11 @@
 package terrane.query.execute;
 
 import org.apache.arrow.vector.BaseIntVector;
+import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.BitVector;
 import org.apache.arrow.vector.DateDayVector;
 import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.Float8Vector;
 import org.apache.arrow.vector.FloatingPointVector;
 import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.VarCharVector;
@@ -12,6 +14,8 @@ import org.apache.arrow.vector.types.Types.MinorType;
 import terrane.core.rows.ColumnValues;
 import terrane.core.table.ColumnType;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntToLongFunction;
@@ -45,12 +49,32 @@ final class ArrowColumns {
         return Optional.of(
                 switch (vector) {
                     case VarCharVector texts -> texts(texts, type);
+                    case BigIntVector _, TimeStampVector _ -> longs(vector, type);
+                    case Float8Vector _ -> doubles(vector, type);
                     case FloatingPointVector reals -> reals(vector, reals, type);
                     case BitVector bits -> wholes(vector, type, bits::get);
                     case DateDayVector days -> wholes(vector, type, days::get);
-                    case TimeStampVector times -> wholes(vector, type, times::get);
                     default -> wholes(vector, type, ((BaseIntVector) vector)::getValueAsLong);
                 });
+    }
+
+    private static ColumnValues longs(FieldVector vector, ColumnType type) {
+        long[] values = new long[vector.getValueCount()];
+        cells(vector).asLongBuffer().get(values);
+        return new ColumnValues.Longs(0, type, validity(vector), values);
+    }
+
+    private static ColumnValues doubles(FieldVector vector, ColumnType type) {
+        double[] values = new double[vector.getValueCount()];
+        cells(vector).asDoubleBuffer().get(values);
+        return new ColumnValues.Doubles(0, type, validity(vector), values);
+    }
+
+    /// Of values of eight bytes.
+    private static ByteBuffer cells(FieldVector vector) {
+        return vector.getDataBuffer()
+                .nioBuffer(0, Long.BYTES * vector.getValueCount())
+                .order(ByteOrder.LITTLE_ENDIAN);
     }
 
     private static ColumnValues wholes(

@@ -70,14 +70,7 @@ public final class CutExecutor {
             }
         }
         var request = piece.request().with(values, piece.table().schema().timeIndex().id());
-        return new CutSelect.Piece(
-                piece.relation(),
-                piece.table(),
-                piece.namedIds(),
-                request,
-                piece.partTypes(),
-                List.of(),
-                piece.reason());
+        return piece.with(request, List.of());
     }
 
     private static void load(

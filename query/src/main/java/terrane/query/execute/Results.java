@@ -15,15 +15,23 @@ final class Results {
     private static final long BATCH_ROWS = 8_192;
 
     private final ArrowReader reader;
+    private boolean isEnded;
+
+    /// How many rows the last step has passed on.
+    private long newRows;
 
     private Results(ArrowReader reader) {
         this.reader = reader;
     }
 
     static void read(DuckSession session, String sql, RowSink sink) throws InterruptedException {
-        var results = session.run(() -> open(session, sql, sink));
-        while (session.run(() -> results.next(sink))) {
+        var results = session.run(() -> open(session, sql, sink).readOn(sink));
+        while (results.newRows > 0) {
             sink.flush();
+            if (results.isEnded) {
+                return;
+            }
+            var _ = session.run(() -> results.readOn(sink));
         }
     }
 
@@ -36,11 +44,16 @@ final class Results {
         return new Results(reader);
     }
 
-    private boolean next(RowSink sink) throws IOException {
-        boolean isMore = reader.loadNextBatch();
-        if (isMore) {
-            sink.add(reader.getVectorSchemaRoot());
+    /// A batch that is not full is mostly the last, so a small result takes only one step.
+    private Results readOn(RowSink sink) throws IOException {
+        newRows = 0;
+        while (newRows < BATCH_ROWS && !isEnded) {
+            isEnded = !reader.loadNextBatch();
+            if (!isEnded) {
+                sink.add(reader.getVectorSchemaRoot());
+                newRows += reader.getVectorSchemaRoot().getRowCount();
+            }
         }
-        return isMore;
+        return this;
     }
 }

@@ -38,6 +38,10 @@ public record CutSelect(String sql, List<Piece> pieces) {
             partTypes = List.copyOf(partTypes);
             givens = List.copyOf(givens);
         }
+
+        public Piece with(PieceRequest other, List<ConstantQuery> constants) {
+            return new Piece(relation, table, namedIds, other, partTypes, constants, reason);
+        }
     }
 
     public static String partName(int index) {
