@@ -160,12 +160,12 @@ public final class JvmWarmUp {
     ///
     /// @param scratch a folder that is created, and deleted at the end
     public void repeatStatements(Path scratch, Pause pause) throws InterruptedException {
-        ask(
+        withEngine(
                 scratch,
-                (engine, flushed, unflushed) -> {
-                    try (var database = DuckDatabase.open(duckSettings(scratch), clock)) {
-                        new StatementWarmUp(engine, List.of(flushed, unflushed))
-                                .run(database, pause);
+                engine -> {
+                    try (var hosts = new ImaginaryHosts(engine, scratch);
+                            var database = DuckDatabase.open(duckSettings(scratch), clock)) {
+                        new StatementWarmUp(engine, hosts.sources()).run(database, pause);
                     }
                 });
     }
@@ -265,7 +265,7 @@ public final class JvmWarmUp {
         }
     }
 
-    private static void writeText(RegionEngine engine, RowRequest request, RegionSources region)
+    static void writeText(RegionEngine engine, RowRequest request, RegionSources region)
             throws InterruptedException {
         try (var text =
                 engine.text(request, region, columns -> new RowText(columns, TextFormat.JSON))) {

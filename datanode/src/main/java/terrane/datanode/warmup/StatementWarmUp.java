@@ -1,9 +1,5 @@
 package terrane.datanode.warmup;
 
-import terrane.core.TableId;
-import terrane.core.partition.PartitionRule;
-import terrane.core.scan.PieceRequest;
-import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.duckdb.DuckDatabase;
 import terrane.engine.region.RegionEngine;
@@ -11,97 +7,123 @@ import terrane.engine.region.RegionEngine.RegionSources;
 import terrane.query.execute.CutExecutor;
 import terrane.query.execute.PieceSource;
 import terrane.query.plan.CutSelect;
+import terrane.query.plan.RowQuery;
 import terrane.query.plan.TableLookup;
-import terrane.query.result.CollectedRows;
+import terrane.query.result.DiscardedJson;
 import terrane.query.sql.SelectPlanner;
 import terrane.query.sql.dialect.SessionVariables;
+import terrane.query.sql.simple.QueryScope;
+import terrane.query.sql.simple.SimpleSelectParser;
 
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 
-/// Runs ordinary statements over the imaginary region of [JvmWarmUp]. They alternate, so that the
-/// JVM compiles the scan once for all kinds of pieces. Otherwise each new kind makes it compile the
-/// scan again, and runs several times slower meanwhile.
+/// Runs ordinary statements over [ImaginaryHosts]. They alternate, so that the JVM compiles the
+/// scan once for all kinds of pieces. Otherwise each new kind makes it compile the scan again, and
+/// runs several times slower meanwhile.
 final class StatementWarmUp {
-    /// The tags are `c2` to `c11`, the doubles `c12` to `c21`, and the integers `c22` and `c23`.
-    private static final List<String> STATEMENTS =
+    private static final List<String> WITH_PIECES =
             List.of(
-                    "SELECT c2, avg(c22 - c23), sum(c22 + c23) FROM t GROUP BY 1 ORDER BY 2",
-                    "SELECT c3, avg(c12 * 2 + c13), min(c12), max(c13) FROM t GROUP BY 1",
-                    "SELECT count(*), sum(c22) FROM t WHERE c22 < 9 OR (c23 > 50 AND c22 <> 20)",
-                    "SELECT max(c22) FROM t WHERE c12 < 3 OR NOT c13 < 10",
-                    "SELECT date_bin('1m', c1), min(c23) FROM t WHERE c2 LIKE 'h%' GROUP BY 1",
-                    "SELECT c2, max(c22), min(c23) FROM t GROUP BY 1 HAVING avg(c22) > 1",
-                    "SELECT c3, stddev(c22), var_pop(c12) FROM t GROUP BY 1",
-                    "SELECT median(c22), count(DISTINCT c2) FROM t WHERE c2 LIKE 'host_1%'",
-                    "SELECT c23, count(*), sum(c22) FROM t GROUP BY 1",
-                    "SELECT DISTINCT c4 FROM t",
-                    "SELECT c3, sum(CASE WHEN c22 > 50 THEN c23 ELSE 0 END) FROM t GROUP BY 1",
-                    "SELECT c1, c2, c12, c22 FROM t ORDER BY c22 DESC, c1 DESC LIMIT 5",
-                    "SELECT c1, c2 FROM t ORDER BY c12 LIMIT 5",
-                    "SELECT c2, first_value(c22), arg_max(c12, c1) + 1 FROM t GROUP BY 1",
-                    "SELECT c1, c12 - lag(c12) OVER (ORDER BY c1) FROM t WHERE c2 = 'host_1'");
+                    "SELECT host, avg(busy - idle), sum(busy + bytes) FROM t GROUP BY 1 ORDER BY 2",
+                    "SELECT dc, avg(heat * 2 + heat), min(heat), max(heat) FROM t GROUP BY 1",
+                    "SELECT count(*) FROM t WHERE busy < 9 OR idle > 90",
+                    "SELECT count(*), sum(busy) FROM t WHERE busy > 80 OR (idle < 9 AND busy <> 5)",
+                    "SELECT max(busy) FROM t WHERE heat < 3 OR NOT bytes < 90000000",
+                    "SELECT date_bin('1h', ts), min(idle) FROM t WHERE host LIKE '%1%' GROUP BY 1",
+                    "SELECT host, max(busy), min(idle) FROM t GROUP BY 1 HAVING avg(busy) > 1",
+                    "SELECT dc, stddev(busy), var_pop(heat) FROM t GROUP BY 1",
+                    "SELECT median(busy), count(DISTINCT host) FROM t WHERE host LIKE 'host_1%'",
+                    "SELECT idle, count(*), sum(busy) FROM t GROUP BY 1",
+                    "SELECT DISTINCT dc FROM t",
+                    "SELECT dc, sum(CASE WHEN busy > 50 THEN idle ELSE 0 END) FROM t GROUP BY 1",
+                    "SELECT ts, host, heat, busy FROM t ORDER BY busy DESC, ts DESC LIMIT 5",
+                    "SELECT ts, host FROM t ORDER BY heat LIMIT 5",
+                    "SELECT host, first_value(busy), arg_max(heat, ts) + 1 FROM t GROUP BY 1",
+                    "SELECT ts, host, heat * 2 FROM t WHERE host = '$host' AND busy + idle > 99",
+                    "SELECT ts, idle - lag(idle) OVER (ORDER BY ts) FROM t WHERE host = '$host'");
 
-    /// The thorough compiler takes a loop after 5,000 calls, and a piece has a hundred series.
-    private static final int ROUNDS = 32;
+    private static final List<String> WITH_ROWS =
+            List.of(
+                    "SELECT * FROM t ORDER BY ts DESC LIMIT 50",
+                    "SELECT * FROM t WHERE host = '$host' AND busy > 70",
+                    "SELECT ts, host, busy, idle FROM t WHERE host = '$host' AND idle < 30");
 
-    /// Planning takes most of the time, and the first compiler is enough for it.
-    private static final int PLANNED_EVERY = 5;
+    /// The thorough compiler takes a method after 20,000 calls, and a piece has 300 blocks.
+    private static final int ROUNDS = 70;
+
+    /// The first compiler takes a method after 200 calls, which is enough for planning and results.
+    private static final int WHOLE_EVERY = 5;
+
+    /// These are short, and most of their code runs once for each query.
+    private static final int ROW_QUERIES = 4;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final TableLookup TABLES = TableLookup.of(List.of(ImaginaryHosts.TABLE));
 
     private final RegionEngine engine;
-    private final List<RegionSources> regions;
-    private final Set<PieceRequest> requests = new LinkedHashSet<>();
+    private final RegionSources region;
 
-    /// @param regions of one schema
-    StatementWarmUp(RegionEngine engine, List<RegionSources> regions) {
+    StatementWarmUp(RegionEngine engine, RegionSources region) {
         this.engine = engine;
-        this.regions = regions;
+        this.region = region;
     }
 
     void run(DuckDatabase database, JvmWarmUp.Pause pause) throws InterruptedException {
-        var table =
-                new Table(
-                        new TableId(0),
-                        TableName.of("t"),
-                        regions.getFirst().schema(),
-                        PartitionRule.SINGLE,
-                        new TreeMap<>());
-        var tables = TableLookup.of(List.of(table));
         var planner = new SelectPlanner(database);
         var executor = new CutExecutor(database);
+        var cuts = new ArrayList<CutSelect>();
         for (int round = 0; round < ROUNDS; round++) {
-            for (var sql : round % PLANNED_EVERY == 0 ? STATEMENTS : List.<String>of()) {
+            for (int i = 0; i < ROW_QUERIES; i++) {
                 pause.await();
-                var select =
-                        planner.analyze(
-                                sql,
-                                TableName.SCHEMA,
-                                ZoneOffset.UTC,
-                                tables,
-                                new SessionVariables());
-                var cut = planner.cut(select).query().orElseThrow();
-                executor.execute(cut, this::compute, TIMEOUT, new CollectedRows());
+                selectRows(round * ROW_QUERIES + i);
             }
-            for (var request : requests) {
+            if (round % WHOLE_EVERY == 0) {
+                cuts.clear();
+                for (var sql : WITH_PIECES) {
+                    pause.await();
+                    cuts.add(cut(planner, ofHost(sql, round)));
+                    var json = new DiscardedJson();
+                    executor.execute(cuts.getLast(), this::compute, TIMEOUT, json);
+                    json.end();
+                }
+                continue;
+            }
+            for (var cut : cuts) {
                 pause.await();
-                var _ = compute(0, request);
+                compute(cut.pieces()).close();
             }
+        }
+    }
+
+    private static String ofHost(String sql, int number) {
+        return sql.replace("$host", "host_" + number % ImaginaryHosts.HOSTS);
+    }
+
+    private static CutSelect cut(SelectPlanner planner, String sql) throws InterruptedException {
+        var select =
+                planner.analyze(
+                        sql, TableName.SCHEMA, ZoneOffset.UTC, TABLES, new SessionVariables());
+        return planner.cut(select).query().orElseThrow();
+    }
+
+    private void selectRows(int number) throws InterruptedException {
+        for (var sql : WITH_ROWS) {
+            var parsed =
+                    SimpleSelectParser.parse(ofHost(sql, number), QueryScope.of(TABLES::table));
+            JvmWarmUp.writeText(
+                    engine, ((RowQuery) parsed.query().orElseThrow()).request(), region);
         }
     }
 
     private PieceSource.Parts compute(List<CutSelect.Piece> pieces) throws InterruptedException {
         var all = new ArrayList<PieceSource.Part>();
         for (int i = 0; i < pieces.size(); i++) {
-            requests.add(pieces.get(i).request());
-            all.addAll(compute(i, pieces.get(i).request()));
+            for (var part : engine.compute(pieces.get(i).request(), region)) {
+                all.add(new PieceSource.Part(i, part.arrow()));
+            }
         }
         var left = all.iterator();
         return new PieceSource.Parts() {
@@ -113,16 +135,5 @@ final class StatementWarmUp {
             @Override
             public void close() {}
         };
-    }
-
-    private List<PieceSource.Part> compute(int piece, PieceRequest request)
-            throws InterruptedException {
-        var parts = new ArrayList<PieceSource.Part>();
-        for (var region : regions) {
-            for (var part : engine.compute(request, region)) {
-                parts.add(new PieceSource.Part(piece, part.arrow()));
-            }
-        }
-        return parts;
     }
 }

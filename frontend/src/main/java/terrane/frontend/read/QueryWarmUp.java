@@ -2,11 +2,8 @@ package terrane.frontend.read;
 
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
-import org.apache.arrow.vector.VectorSchemaRoot;
-import org.apache.arrow.vector.dictionary.DictionaryProvider;
 import org.apache.arrow.vector.dictionary.DictionaryProvider.MapDictionaryProvider;
 import org.apache.arrow.vector.ipc.ArrowStreamWriter;
-import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.TableId;
@@ -25,14 +22,10 @@ import terrane.duckdb.DuckDatabase;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.AggregateQuery;
 import terrane.query.plan.TableLookup;
-import terrane.query.result.ArrowCompression;
-import terrane.query.result.JsonBuffer;
+import terrane.query.result.DiscardedJson;
 import terrane.query.result.QueryResult;
 import terrane.query.result.QueryResult.ResultColumn;
-import terrane.query.result.ResultFormat;
 import terrane.query.result.ResultVectors;
-import terrane.query.result.ResultWriter;
-import terrane.query.result.RowSink;
 import terrane.query.sql.SelectPlanner;
 import terrane.query.sql.parse.StatementParser;
 import terrane.query.sql.simple.QueryScope;
@@ -46,7 +39,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /// Reads the statements of dashboards and writes results when the frontend starts, so that the JVM
@@ -112,7 +104,7 @@ public final class QueryWarmUp {
             passGroups(BY_HOST, allHosts, executor.allocator());
             for (var sql : ROWS) {
                 var _ = SimpleSelectParser.parse(sql, QueryScope.of(TABLES::table));
-                var json = new Json();
+                var json = new DiscardedJson();
                 executor.read(rows, root -> json.begin(root.getSchema()), json::add);
                 json.end();
             }
@@ -143,7 +135,7 @@ public final class QueryWarmUp {
                         SimpleSelectParser.parse(sql, QueryScope.of(TABLES::table))
                                 .query()
                                 .orElseThrow();
-        var json = new Json();
+        var json = new DiscardedJson();
         new AggregateRows(query, List.of(List.of(AggregateGroups.of(groups))))
                 .pass(allocator, json);
         json.end();
@@ -190,44 +182,5 @@ public final class QueryWarmUp {
             throw new UncheckedIOException(e);
         }
         return out.toByteArray();
-    }
-
-    /// Writes a result, and forgets it.
-    private static final class Json implements RowSink {
-        private final ResultWriter writer =
-                ResultFormat.GREPTIMEDB_V1.writer(
-                        new JsonBuffer(),
-                        new ResultFormat.Options(Optional.empty(), ArrowCompression.NONE));
-        private long rowCount;
-
-        @Override
-        public void begin(Schema columns) {
-            writer.begin(0, columns);
-        }
-
-        @Override
-        public void add(VectorSchemaRoot rows) {
-            add(rows, new MapDictionaryProvider());
-        }
-
-        @Override
-        public void add(VectorSchemaRoot rows, DictionaryProvider dictionaries) {
-            writer.add(rows, dictionaries, rowCount == 0);
-            rowCount += rows.getRowCount();
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void end() {
-            writer.end(rowCount);
-            writer.finish(0);
-        }
-
-        @Override
-        public boolean hasSent() {
-            return false;
-        }
     }
 }
