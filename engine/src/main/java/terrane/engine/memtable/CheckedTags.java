@@ -30,9 +30,14 @@ record CheckedTags(
     /// Larger batches are not remembered, because they stay in memory.
     private static final int BATCH_BYTES_MAX = 256 << 10;
 
+    /// A request to many regions has many small batches, so these have further places.
+    private static final int SMALL_MAX = 512;
+
+    private static final int SMALL_BYTES_MAX = 16 << 10;
+
     /// Shared by all regions of a process.
     private static final AtomicReferenceArray<@Nullable CheckedTags> REMEMBERED =
-            new AtomicReferenceArray<>(REMEMBERED_MAX);
+            new AtomicReferenceArray<>(REMEMBERED_MAX + SMALL_MAX);
 
     /// @return null if these tags must be checked
     static @Nullable CheckedTags find(PackedBatch batch, TableSchema schema) {
@@ -42,7 +47,9 @@ record CheckedTags(
 
     private static int place(PackedBatch batch) {
         int sample = SeriesTable.sample(batch.bytes(), batch.tagsFrom(), batch.tagsTo());
-        return sample & (REMEMBERED_MAX - 1);
+        return batch.bytes().length <= SMALL_BYTES_MAX
+                ? REMEMBERED_MAX + (sample & (SMALL_MAX - 1))
+                : sample & (REMEMBERED_MAX - 1);
     }
 
     private boolean isIn(PackedBatch batch, TableSchema inSchema) {

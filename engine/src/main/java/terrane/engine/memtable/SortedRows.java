@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 /// file. Both are the same if the snapshot [is unique][MemtableSnapshot#isUnique].
 public final class SortedRows {
     private final MemtableSnapshot snapshot;
+    private final ParsedRecords records;
     private final TableSchema schema;
 
     /// The times that the region's older files cover.
@@ -82,11 +83,13 @@ public final class SortedRows {
     /// @param rowCounts by these numbers
     SortedRows(
             MemtableSnapshot snapshot,
+            ParsedRecords records,
             TableSchema schema,
             List<TimeRange> older,
             int[] series,
             int[] rowCounts) {
         this.snapshot = snapshot;
+        this.records = records;
         this.schema = schema;
         this.older = older;
         this.series = series;
@@ -109,10 +112,7 @@ public final class SortedRows {
         for (int i = 0; i < series.length; i++) {
             next[series[i]] = starts[i];
         }
-        for (var batch : snapshot.batches()) {
-            var record = snapshot.columns(batch);
-            scatter.accept(record, number(record.series(), next));
-        }
+        records.forEach(record -> scatter.accept(record, number(record.series(), next)));
     }
 
     /// Replaces the series of each row by the row's number.

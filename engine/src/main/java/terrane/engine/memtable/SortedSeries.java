@@ -24,7 +24,11 @@ public final class SortedSeries {
 
     private static final int MERGED_ROW_BYTES = 32;
 
+    /// Parsed records take at most this part of the memory of a slice, besides it.
+    private static final int RECORDS_SHARE = 4;
+
     private final MemtableSnapshot snapshot;
+    private final ParsedRecords records;
     private final TableSchema schema;
     private final List<TimeRange> older;
 
@@ -64,13 +68,18 @@ public final class SortedSeries {
                 TimeRange.union(
                         older.stream().filter(times -> times.overlaps(snapshot.times())).toList());
         this.rowCounts = new int[snapshot.series().count()];
-        for (var batch : snapshot.batches()) {
-            for (int number : snapshot.columns(batch).series()) {
-                rowCounts[number]++;
-            }
-        }
+        this.records = new ParsedRecords(snapshot, sliceBytesMax / RECORDS_SHARE);
+        countRows(records, rowCounts);
         this.numbers = rank();
         divide(sliceBytesMax / (snapshot.isUnique() ? UNIQUE_ROW_BYTES : MERGED_ROW_BYTES));
+    }
+
+    private static void countRows(ParsedRecords records, int[] counts) {
+        records.forEach(record -> {
+            for (int number : record.series()) {
+                counts[number]++;
+            }
+        });
     }
 
     /// Sorts the series by their tags, in key order, null first: one counting sort for each tag
@@ -154,7 +163,7 @@ public final class SortedSeries {
         if (last == null || sliceCount() > 1) {
             last = null; // its memory is free before the next one needs it
             int[] some = Arrays.copyOfRange(numbers, firstRank(slice), sliceEnds.get(slice));
-            last = new SortedRows(snapshot, schema, older, some, rowCounts);
+            last = new SortedRows(snapshot, records, schema, older, some, rowCounts);
         }
         return last;
     }

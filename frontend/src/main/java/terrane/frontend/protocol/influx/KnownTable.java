@@ -25,6 +25,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -70,6 +71,9 @@ final class KnownTable {
     private int generation;
     private @Nullable LineLayout lastLearned;
 
+    /// Of the last batch. The next one, mostly for another region, tends to have the same.
+    private @Nullable UsedLayouts lastUsed;
+
     private int rowCount;
     private int[] seriesOfRow = new int[ROWS_AT_FIRST];
     private int[] layoutOfRow = new int[ROWS_AT_FIRST];
@@ -78,6 +82,24 @@ final class KnownTable {
 
     /// For each series, 1 more than its number in the batch that is encoded; 0 again afterwards.
     private int[] numberInBatch = new int[64];
+
+    /// The forms of lines that the rows of a batch have.
+    ///
+    /// @param byNumber whether a row has the layout
+    /// @param fields those of these layouts, in the order of their ids
+    private record UsedLayouts(
+            boolean[] byNumber, List<LineLayout> layouts, List<FieldValues> fields) {
+        static UsedLayouts of(
+                boolean[] byNumber, Collection<LineLayout> all, Collection<FieldValues> allFields) {
+            var layouts = all.stream().filter(layout -> byNumber[layout.number]).toList();
+            var fields =
+                    allFields.stream()
+                            .filter(field -> layouts.stream().anyMatch(layout -> layout.has(field)))
+                            .sorted(Comparator.comparingInt(field -> field.column.id()))
+                            .toList();
+            return new UsedLayouts(byNumber, layouts, fields);
+        }
+    }
 
     /// @param tagSections all tables of a parser share them
     KnownTable(Table table, TagSections tagSections) {
@@ -145,6 +167,7 @@ final class KnownTable {
 
     private void forgetLayouts() {
         layouts.clear();
+        lastUsed = null;
         generation++;
     }
 
@@ -494,15 +517,14 @@ final class KnownTable {
         for (int i = 0; i < rows.count(); i++) {
             isUsed[layoutOfRow[rows.row(i)]] = true;
         }
-        var used = layouts.values().stream().filter(layout -> isUsed[layout.number]).toList();
-        var present =
-                fields.values().stream()
-                        .filter(field -> used.stream().anyMatch(layout -> layout.has(field)))
-                        .sorted(Comparator.comparingInt(field -> field.column.id()))
-                        .toList();
-        out.fields(present.size());
-        for (var field : present) {
-            field.write(out, rows, validity(field, rows, used));
+        var used = lastUsed;
+        if (used == null || !Arrays.equals(used.byNumber(), isUsed)) {
+            used = UsedLayouts.of(isUsed, layouts.values(), fields.values());
+            lastUsed = used;
+        }
+        out.fields(used.fields().size());
+        for (var field : used.fields()) {
+            field.write(out, rows, validity(field, rows, used.layouts()));
         }
     }
 

@@ -12,8 +12,9 @@ final class TagSections {
     /// The tags of some 400,000 series.
     private static final long BYTES_MAX = HeapLimit.of(8L << 20, 96);
 
-    /// A client with 100,000 hosts has 20 different batches of 5,000 rows.
-    private static final int SECTIONS_MAX = 64;
+    /// A client with 100,000 hosts has 20 different requests of 5,000 rows, and each of them has a
+    /// batch for each region.
+    private static final int SECTIONS_MAX = 1_024;
 
     /// In how many places a section may be.
     private static final int CHOICES = 4;

@@ -1,0 +1,39 @@
+package terrane.engine.memtable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The records of a flush, which goes through them once for each column. To parse a record takes a
+/// step for each of its columns too, so as many as fit stay parsed.
+final class ParsedRecords {
+    private static final int RECORD_BYTES = 160;
+    private static final int FIELD_BYTES = 48;
+
+    private final MemtableSnapshot snapshot;
+    private final List<BatchColumns> first = new ArrayList<>();
+
+    ParsedRecords(MemtableSnapshot snapshot, long bytesMax) {
+        this.snapshot = snapshot;
+        long bytes = 0;
+        while (first.size() < snapshot.batchCount() && bytes < bytesMax) {
+            first.add(parse(first.size()));
+            var rows = first.getLast().packed();
+            // A field may have a bit for each row.
+            bytes +=
+                    RECORD_BYTES
+                            + (long) rows.fields().size() * (FIELD_BYTES + rows.rowCount() / 8);
+        }
+    }
+
+    /// In the order of the log.
+    void forEach(Consumer<BatchColumns> action) {
+        for (int i = 0; i < snapshot.batchCount(); i++) {
+            action.accept(i < first.size() ? first.get(i) : parse(i));
+        }
+    }
+
+    private BatchColumns parse(int place) {
+        return snapshot.columns(snapshot.batches().get(place));
+    }
+}
