@@ -52,6 +52,7 @@ public final class FastLineParser {
     // Of the request that is being read.
     private String schema = TableName.SCHEMA;
     private SeriesCache cache;
+    private boolean hasMetChange;
 
     /// @param seed random, for the hashes
     public FastLineParser(TableLookup tables, long seed) {
@@ -71,6 +72,14 @@ public final class FastLineParser {
         if (SeriesCache.areFull(caches.values())) {
             forget();
         }
+        hasMetChange = false;
+        var parsed = tryParse(database, in, length, precision, nowNanos);
+        // After a split, clients wait for this request, and the code of `LineParser` may be cold.
+        return hasMetChange ? tryParse(database, in, length, precision, nowNanos) : parsed;
+    }
+
+    private Optional<List<List<RegionBatch>>> tryParse(
+            String database, byte[] in, int length, Precision precision, long nowNanos) {
         schema = database;
         cache = caches.computeIfAbsent(database, _ -> new SeriesCache(seed));
         batches = new LinkedHashMap<>();
@@ -128,6 +137,7 @@ public final class FastLineParser {
         var current = tables.stored(table.table().name());
         if (current.isEmpty() || !table.begin(current.get())) {
             forget();
+            hasMetChange = true;
             return false;
         }
         used.add(table);
