@@ -255,8 +255,7 @@ public final class JvmWarmUp {
         writeText(engine, new RowRequest(rows, new Selection.All()), region);
     }
 
-    private static void aggregate(
-            RegionEngine engine, AggregateRequest request, RegionSources region)
+    static void aggregate(RegionEngine engine, AggregateRequest request, RegionSources region)
             throws InterruptedException {
         var sent = new RegionRequest.Aggregate(ID, EPOCH, NODE.incarnation(), request);
         var received = (RegionRequest.Aggregate) transfer(sent);

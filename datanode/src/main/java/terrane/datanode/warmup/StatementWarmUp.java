@@ -6,6 +6,7 @@ import terrane.engine.region.RegionEngine;
 import terrane.engine.region.RegionEngine.RegionSources;
 import terrane.query.execute.CutExecutor;
 import terrane.query.execute.PieceSource;
+import terrane.query.plan.AggregateQuery;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.RowQuery;
 import terrane.query.plan.TableLookup;
@@ -31,6 +32,8 @@ final class StatementWarmUp {
                     "SELECT dc, avg(heat * 2 + heat), min(heat), max(heat) FROM t GROUP BY 1",
                     "SELECT count(*) FROM t WHERE busy < 9 OR idle > 90",
                     "SELECT count(*), sum(busy) FROM t WHERE busy > 80 OR (idle < 9 AND busy <> 5)",
+                    "SELECT count(*) FROM t WHERE busy < idle OR busy + idle = 150",
+                    "SELECT ts, busy FROM t WHERE (busy = 3 AND idle = 3) OR bytes % 9999 = 1",
                     "SELECT max(busy) FROM t WHERE heat < 3 OR NOT bytes < 90000000",
                     "SELECT date_bin('1h', ts), min(idle) FROM t WHERE host LIKE '%1%' GROUP BY 1",
                     "SELECT host, max(busy), min(idle) FROM t GROUP BY 1 HAVING avg(busy) > 1",
@@ -51,14 +54,26 @@ final class StatementWarmUp {
                     "SELECT * FROM t WHERE host = '$host' AND busy > 70",
                     "SELECT ts, host, busy, idle FROM t WHERE host = '$host' AND idle < 30");
 
-    /// The thorough compiler takes a method after 20,000 calls, and a piece has 300 blocks.
-    private static final int ROUNDS = 70;
+    private static final List<String> WITHOUT_DUCKDB =
+            List.of(
+                    "SELECT count(*), sum(idle) FROM t WHERE busy > 40 AND heat < 20",
+                    "SELECT dc, min(busy), max(heat), avg(idle) FROM t WHERE idle IN (1, 9) GROUP"
+                        + " BY 1",
+                    "SELECT sum(busy), min(idle), max(idle), sum(heat) FROM t",
+                    "SELECT * FROM t WHERE busy = 1 AND idle = 2",
+                    "SELECT * FROM t WHERE busy > 95 AND idle < 5 ORDER BY ts DESC LIMIT 20");
 
-    /// The first compiler takes a method after 200 calls, which is enough for planning and results.
-    private static final int WHOLE_EVERY = 5;
+    /// The thorough compiler takes a method after 20,000 calls, and a piece has 300 blocks.
+    private static final int ROUNDS = 48;
+
+    /// The first compiler takes a method after 200 calls, which is enough for the rest in DuckDB.
+    private static final int WHOLE_EVERY = 4;
+
+    /// Planning calls most of its methods many times.
+    private static final int PLANNED_EVERY = 12;
 
     /// These are short, and most of their code runs once for each query.
-    private static final int ROW_QUERIES = 4;
+    private static final int ROW_QUERIES = 2;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final TableLookup TABLES = TableLookup.of(List.of(ImaginaryHosts.TABLE));
@@ -80,20 +95,26 @@ final class StatementWarmUp {
                 pause.await();
                 selectRows(round * ROW_QUERIES + i);
             }
-            if (round % WHOLE_EVERY == 0) {
+            for (var sql : WITHOUT_DUCKDB) {
+                pause.await();
+                scan(sql);
+            }
+            if (round % PLANNED_EVERY == 0) {
                 cuts.clear();
                 for (var sql : WITH_PIECES) {
                     pause.await();
                     cuts.add(cut(planner, ofHost(sql, round)));
-                    var json = new DiscardedJson();
-                    executor.execute(cuts.getLast(), this::compute, TIMEOUT, json);
-                    json.end();
                 }
-                continue;
             }
             for (var cut : cuts) {
                 pause.await();
-                compute(cut.pieces()).close();
+                if (round % WHOLE_EVERY == 0) {
+                    var json = new DiscardedJson();
+                    executor.execute(cut, this::compute, TIMEOUT, json);
+                    json.end();
+                } else {
+                    compute(cut.pieces()).close();
+                }
             }
         }
     }
@@ -111,10 +132,14 @@ final class StatementWarmUp {
 
     private void selectRows(int number) throws InterruptedException {
         for (var sql : WITH_ROWS) {
-            var parsed =
-                    SimpleSelectParser.parse(ofHost(sql, number), QueryScope.of(TABLES::table));
-            JvmWarmUp.writeText(
-                    engine, ((RowQuery) parsed.query().orElseThrow()).request(), region);
+            scan(ofHost(sql, number));
+        }
+    }
+
+    private void scan(String sql) throws InterruptedException {
+        switch (SimpleSelectParser.parse(sql, QueryScope.of(TABLES::table)).query().orElseThrow()) {
+            case RowQuery rows -> JvmWarmUp.writeText(engine, rows.request(), region);
+            case AggregateQuery groups -> JvmWarmUp.aggregate(engine, groups.request(), region);
         }
     }
 

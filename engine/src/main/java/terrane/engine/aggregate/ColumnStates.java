@@ -1,6 +1,7 @@
 package terrane.engine.aggregate;
 
 import terrane.core.scan.AggregateRequest.Function;
+import terrane.engine.series.ValuePage;
 
 import java.util.Arrays;
 
@@ -94,6 +95,17 @@ final class ColumnStates {
                     };
         }
         counts[state] += count;
+    }
+
+    /// Whether this is a least or greatest value that the bounds of some rows cannot beat.
+    boolean keepsExtreme(int state, ValuePage page, int from, int to) {
+        if (counts[state] == 0 || (function != Function.MIN && function != Function.MAX)) {
+            return false;
+        }
+        long key = isDouble ? ValuePage.sortKey(doubles[state]) : longs[state];
+        return function == Function.MIN
+                ? key <= page.lowerBound(from, to)
+                : key >= page.upperBound(from, to);
     }
 
     /// Adds the first or the last of some values.

@@ -2,9 +2,7 @@ package terrane.engine.aggregate;
 
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
-import terrane.core.scan.SeriesChoice;
 import terrane.core.scan.TimeRange;
-import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
 import terrane.engine.aggregate.MergedRowCounter.Count;
@@ -14,6 +12,7 @@ import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 import terrane.engine.series.DataFileRows;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.MemtableRows;
+import terrane.engine.series.RowConditions;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
@@ -42,8 +41,12 @@ public final class RegionAggregation {
     /// about the same time.
     private static final int TASK_SERIES = 256;
 
+    /// So many rows of records are tested and sorted at a time.
+    private static final int TESTED_ROWS = 1 << 17;
+
     private final AggregateRequest request;
     private final TableSchema schema;
+    private final SeriesRequest series;
     private final int timeId;
     private final GroupStates states;
     private final FileCaches files;
@@ -86,9 +89,8 @@ public final class RegionAggregation {
         this.schema = schema;
         this.timeId = schema.timeIndex().id();
         this.files = files;
-        this.wanted =
-                new WantedSeries(
-                        new SeriesSelector(schema, request.conditions(), SeriesChoice.ALL, files));
+        this.series = MergedAggregation.series(request, schema);
+        this.wanted = new WantedSeries(SeriesSelector.of(series, files));
         boolean[] isDouble = new boolean[request.aggregates().size()];
         for (int i = 0; i < isDouble.length; i++) {
             var column = schema.column(request.aggregates().get(i).columnId());
@@ -123,12 +125,11 @@ public final class RegionAggregation {
         return wanted.selector().index(dataFile.name(), dataFile.path());
     }
 
-    /// Whether the aggregated columns stand in the file as they are now. A column may have come
-    /// later, with a value for older rows, or may have changed its type.
+    /// Whether the aggregated and tested columns stand in the file as they are now. A column may
+    /// have come later, with a value for older rows, or may have changed its type.
     public boolean canRead(LocalFile dataFile) throws IOException {
         var footer = files.footer(dataFile.name(), dataFile.path());
-        for (var aggregate : request.aggregates()) {
-            var column = schema.column(aggregate.columnId()).orElseThrow();
+        for (var column : series.columns()) {
             if (!DataFileRows.hasAsItIs(footer, column)) {
                 return false;
             }
@@ -144,9 +145,9 @@ public final class RegionAggregation {
         return separation.holds(dataFiles, memtables);
     }
 
-    private SeriesGroups groups(SeriesTable.View series) {
+    private SeriesGroups groups(SeriesTable.View view) {
         return groupsOfSeries.computeIfAbsent(
-                series, _ -> SeriesGroups.of(wanted.of(series), series, request, states));
+                view, _ -> SeriesGroups.of(wanted.of(view), view, request, states));
     }
 
     /// Adds rows of a data file. No other part may have versions of them.
@@ -172,8 +173,8 @@ public final class RegionAggregation {
                                         index(dataFile),
                                         timeId,
                                         files.pages()),
-                                timeId,
-                                times,
+                                series,
+                                narrowing(times, fileTimes),
                                 request,
                                 states));
     }
@@ -195,8 +196,8 @@ public final class RegionAggregation {
                         states ->
                                 new SeriesAggregation(
                                         part.rows(schema, files.pages()),
-                                        timeId,
-                                        times,
+                                        series,
+                                        narrowing(times, part.records().times()),
                                         request,
                                         states));
             } else {
@@ -222,17 +223,21 @@ public final class RegionAggregation {
     private void read(SeriesAggregation opened, SeriesGroups groups, int from, int to)
             throws IOException {
         try (opened) {
-            for (int i = from; i < to; i++) {
+            for (int i = from; i < to; i = opened.add(groups, i, to)) {
                 if (isCancelled.getAsBoolean()) {
                     throw new InterruptedIOException("the query was cancelled");
                 }
-                opened.add(groups.series()[i], groups.groups()[i]);
             }
+            rejectedRows.add(opened.rejectedRows());
         }
     }
 
     private void addUnsorted(MemtableSnapshot memtable, TimeRange times, SeriesGroups groups) {
-        if (groups.series().length > 0) {
+        if (groups.series().length > 0 && !series.rowConditions().isEmpty()) {
+            new SeriesSlice(times, List.of(), List.of(memtable), false)
+                    .divide(TESTED_ROWS)
+                    .forEach(this::addMerges);
+        } else if (groups.series().length > 0) {
             states.ensureCapacity();
             new MemtableAggregation(memtable, schema, times, request, states)
                     .run(groups.bySeries(memtable.series().count()));
@@ -246,6 +251,10 @@ public final class RegionAggregation {
             addKnown(new Count(rowCount, ofSource));
         }
         return isKnown;
+    }
+
+    private static TimeRange narrowing(TimeRange times, TimeRange ofSource) {
+        return covers(times, ofSource) ? TimeRange.ALL : times;
     }
 
     private static boolean covers(TimeRange times, TimeRange part) {
@@ -269,11 +278,10 @@ public final class RegionAggregation {
         }
     }
 
-    /// Whether there are conditions on more than tags. Then only [#addMerged] is possible.
-    public boolean hasRowConditions() {
-        return request.conditions().stream()
-                .map(condition -> schema.column(condition.columnId()).orElseThrow())
-                .anyMatch(column -> column.semantic() != Column.Semantic.TAG);
+    /// Whether a condition needs more than the pages of numbers. Then only [#addMerged] is
+    /// possible.
+    public boolean mustMerge() {
+        return !series.rowConditions().isEmpty() && !new RowConditions(series).needOnlyPages();
     }
 
     /// Adds rows that may have several versions in these files and memtables. No other part may
@@ -282,8 +290,7 @@ public final class RegionAggregation {
     /// @param slices whose times do not overlap
     public void addMerged(List<SeriesSlice> slices) throws IOException {
         if (!isCount) {
-            var series = MergedAggregation.series(request, schema);
-            slices.forEach(slice -> addMerges(series, slice));
+            slices.forEach(this::addMerges);
             return;
         }
         for (var slice : slices) {
@@ -291,7 +298,7 @@ public final class RegionAggregation {
         }
     }
 
-    private void addMerges(SeriesRequest series, SeriesSlice slice) {
+    private void addMerges(SeriesSlice slice) {
         int shares = SliceReader.shareCount(series, slice);
         for (int i = 0; i < shares; i++) {
             int share = i;

@@ -1,47 +1,51 @@
 package terrane.engine.aggregate;
 
-import org.jspecify.annotations.Nullable;
-
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.AggregateRequest.Aggregate;
+import terrane.core.scan.AggregateRequest.Function;
 import terrane.core.scan.TimeRange;
+import terrane.engine.mask.Masks;
+import terrane.engine.series.RowConditions;
+import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SortedSource;
+import terrane.engine.series.SourcePages;
 import terrane.engine.series.TimePage;
 import terrane.engine.series.ValuePage;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 
-/// Adds the rows of a sorted source to the states. Each series and span of time is one run of rows:
-/// this class finds the ends of the runs and leaves their values to [ColumnStates].
+/// Adds the rows of a sorted source to the states. The neighbouring rows of a series and a span of
+/// time that meet the conditions are one run: this class finds the runs and leaves their values to
+/// [ColumnStates].
 final class SeriesAggregation implements Closeable {
+    /// A shorter run is read faster than its bounds.
+    private static final int BOUNDED_ROWS_MIN = 128;
+
     private final SortedSource source;
-    private final int timeId;
     private final TimeRange times;
-    private final List<Aggregate> aggregates;
     private final GroupStates states;
+    private final SourcePages pages;
+    private final RowConditions conditions;
 
-    /// The page that was read last, of the time and for each aggregate.
-    private @Nullable TimePage time;
+    /// For each aggregate the place of its column in [SeriesRequest#columns].
+    private final int[] places;
 
-    private final @Nullable ValuePage[] pages;
+    /// Whether the neighbouring series of a group may be added as one.
+    private final boolean ignoresTimes;
 
-    /// For each aggregate whether its column is a field that some row has.
-    private final boolean[] hasValues;
+    /// The runs of the rows that are being added, and their parts that meet the conditions.
+    private final StateRuns spans = new StateRuns();
 
-    /// The runs of the rows that are being added: where they end, and their states.
-    private int[] ends = new int[64];
-
-    private int[] stateOfRun = new int[64];
-    private int runs;
+    private final StateRuns passed = new StateRuns();
 
     /// The rows that were cut last. Most series have the same times as the one before.
     private Rows divided = new Rows(0, 0, 0);
 
     private int dividedFrom;
     private int dividedGroup;
+    private long rejectedRows;
 
     /// @param interval 0 if the rows have no fixed one
     private record Rows(long firstTime, long interval, int count) {
@@ -53,36 +57,63 @@ final class SeriesAggregation implements Closeable {
         }
     }
 
-    /// @param times only rows of these count
+    /// @param series its conditions [need only pages][RowConditions#needOnlyPages]
+    /// @param times only rows of these count; [TimeRange#ALL] if that is all of them
     SeriesAggregation(
             SortedSource source,
-            int timeId,
+            SeriesRequest series,
             TimeRange times,
             AggregateRequest request,
-            GroupStates states)
-            throws IOException {
+            GroupStates states) {
         this.source = source;
-        this.timeId = timeId;
         this.times = times;
-        this.aggregates = request.aggregates();
         this.states = states;
-        this.pages = new ValuePage[aggregates.size()];
-        this.hasValues = new boolean[aggregates.size()];
-        for (int i = 0; i < hasValues.length; i++) {
-            int columnId = aggregates.get(i).columnId();
-            hasValues[i] = columnId != timeId && source.hasColumn(columnId);
+        this.pages = new SourcePages(source, series.columns());
+        this.conditions = new RowConditions(series);
+        List<Aggregate> aggregates = request.aggregates();
+        this.places = new int[aggregates.size()];
+        boolean needsTimes = request.bucketLength() != 0 || !times.equals(TimeRange.ALL);
+        for (int i = 0; i < places.length; i++) {
+            var function = aggregates.get(i).function();
+            places[i] = series.place(aggregates.get(i).columnId());
+            needsTimes |=
+                    function.isPoint()
+                            || (places[i] == SeriesRequest.TIME && function != Function.COUNT);
         }
+        this.ignoresTimes = !needsTimes;
     }
 
-    void add(int series, int group) throws IOException {
-        int row = source.firstRow(series);
-        int endRow = source.endRow(series);
+    /// Adds some series, from a place among them on.
+    ///
+    /// @return the place behind those that it has added
+    int add(SeriesGroups groups, int place, int endPlace) throws IOException {
+        int[] series = groups.series();
+        int group = groups.groups()[place];
+        int row = source.firstRow(series[place]);
+        int endRow = source.endRow(series[place]);
+        int next = place + 1;
+        if (!ignoresTimes) {
+            addSeries(row, endRow, group);
+            return next;
+        }
+        while (next < endPlace
+                && groups.groups()[next] == group
+                && source.firstRow(series[next]) == endRow) {
+            endRow = source.endRow(series[next++]);
+        }
         while (row < endRow) {
-            var page = time;
-            if (page == null || !page.has(row)) {
-                page = source.times(row);
-                time = page;
-            }
+            var page = source.times(row);
+            int end = Math.min(endRow, page.endRow());
+            add(page, row, end, group);
+            row = end;
+        }
+        return next;
+    }
+
+    private void addSeries(int firstRow, int endRow, int group) throws IOException {
+        int row = firstRow;
+        while (row < endRow) {
+            var page = source.times(row);
             int end = Math.min(endRow, page.endRow());
             int from = page.firstAtOrAfter(row, end, times.from());
             int to =
@@ -90,10 +121,7 @@ final class SeriesAggregation implements Closeable {
                             ? end
                             : page.firstAtOrAfter(from, end, times.to() + 1);
             if (from < to) {
-                divide(page, from, to, group);
-                for (int i = 0; i < aggregates.size(); i++) {
-                    addValues(i, from, to);
-                }
+                add(page, from, to, group);
             }
             if (to < end) {
                 return;
@@ -102,91 +130,94 @@ final class SeriesAggregation implements Closeable {
         }
     }
 
-    /// Cuts rows of one series where a span of time ends, and counts them.
+    /// How many rows have not met the conditions.
+    long rejectedRows() {
+        return rejectedRows;
+    }
+
+    private void add(TimePage page, int from, int to, int group) throws IOException {
+        long[] mask = conditions.isEmpty() ? null : conditions.find(pages, from, to);
+        int count = mask == null ? to - from : Masks.count(mask, 0, to - from);
+        rejectedRows += to - from - count;
+        if (count == 0) {
+            return;
+        }
+        divide(page, from, to, group);
+        var runs = spans;
+        if (mask != null && count < to - from) {
+            passed.select(spans, mask, from);
+            runs = passed;
+        }
+        addCounts(states.rows(), runs);
+        for (int i = 0; i < places.length; i++) {
+            if (places[i] == SeriesRequest.TIME) {
+                addTimes(states.column(i), runs, page);
+            } else {
+                addValues(states.column(i), places[i], runs, page);
+            }
+        }
+    }
+
+    /// Cuts rows of one series where a span of time ends.
     private void divide(TimePage page, int from, int to, int group) {
+        if (ignoresTimes) {
+            spans.clear();
+            spans.add(from, to, states.state(group, 0));
+            return;
+        }
         var rows = new Rows(page.time(from), page.interval(from, to), to - from);
         if (rows.hasTimesOf(divided)) {
-            int moreStates = states.statesBetween(dividedGroup, group);
-            for (int run = 0; run < runs; run++) {
-                ends[run] += from - dividedFrom;
-                stateOfRun[run] += moreStates;
-            }
+            spans.move(from - dividedFrom, states.statesBetween(dividedGroup, group));
         } else {
-            findRuns(page, from, to, group);
+            findSpans(page, from, to, group);
             divided = rows;
         }
         dividedFrom = from;
         dividedGroup = group;
-        var counts = states.rows();
-        for (int run = 0; run < runs; run++) {
-            counts.addCount(stateOfRun[run], ends[run] - (run == 0 ? from : ends[run - 1]));
-        }
     }
 
-    private void findRuns(TimePage page, int from, int to, int group) {
-        runs = 0;
+    private void findSpans(TimePage page, int from, int to, int group) {
+        spans.clear();
         int at = from;
         while (at < to) {
             long bucket = states.bucket(page.time(at));
             long bucketEnd = states.bucketEnd(bucket);
             int next = bucketEnd == Long.MAX_VALUE ? to : page.firstAtOrAfter(at, to, bucketEnd);
-            if (runs == ends.length) {
-                ends = Arrays.copyOf(ends, 2 * runs);
-                stateOfRun = Arrays.copyOf(stateOfRun, 2 * runs);
-            }
-            ends[runs] = next;
-            stateOfRun[runs++] = states.state(group, bucket);
+            spans.add(at, next, states.state(group, bucket));
             at = next;
         }
     }
 
-    private void addValues(int aggregate, int from, int to) throws IOException {
-        int columnId = aggregates.get(aggregate).columnId();
-        var column = states.column(aggregate);
-        if (columnId == timeId) {
-            addTimes(column, from);
+    private static void addCounts(ColumnStates column, StateRuns runs) {
+        for (int run = 0; run < runs.count(); run++) {
+            column.addCount(runs.state(run), runs.end(run) - runs.begin(run));
+        }
+    }
+
+    /// Of each run, the first and the last time are enough.
+    private static void addTimes(ColumnStates column, StateRuns runs, TimePage page) {
+        if (column.function() == Function.COUNT) {
+            addCounts(column, runs);
             return;
         }
-        if (!hasValues[aggregate]) {
-            return;
+        for (int run = 0; run < runs.count(); run++) {
+            int begin = runs.begin(run);
+            int end = runs.end(run);
+            column.addTimes(runs.state(run), page.time(begin), page.time(end - 1), end - begin);
         }
-        int row = from;
-        while (row < to) {
-            var page = pages[aggregate];
-            if (page == null || !page.has(row)) {
-                page = source.values(columnId, row);
-                pages[aggregate] = page;
-            }
-            int end = Math.min(to, page.endRow());
+    }
+
+    private void addValues(ColumnStates column, int place, StateRuns runs, TimePage timePage)
+            throws IOException {
+        var page = pages.page(place, runs.begin(0));
+        for (int run = 0; page != null && run < runs.count(); run++) {
+            int state = runs.state(run);
             if (column.function().isPoint()) {
-                addPoints(column, page, row, end);
+                addPoint(column, state, page, timePage, runs.begin(run), runs.end(run));
+            } else if (page.hasNulls()) {
+                addSome(column, state, page, runs.begin(run), runs.end(run));
             } else {
-                addPage(column, page, row, end);
-            }
-            row = end;
-        }
-    }
-
-    /// Adds the times of the runs. Of each, the first and the last are enough.
-    private void addTimes(ColumnStates column, int from) {
-        int row = from;
-        for (int run = 0; run < runs; run++) {
-            int end = ends[run];
-            if (time != null) {
-                column.addTimes(stateOfRun[run], time.time(row), time.time(end - 1), end - row);
-            }
-            row = end;
-        }
-    }
-
-    /// Adds the first or the last values of each run.
-    private void addPoints(ColumnStates column, ValuePage page, int from, int to) {
-        int begin = from;
-        for (int run = 0; run < runs && begin < to; run++) {
-            int end = Math.min(to, ends[run]);
-            if (begin < end && time != null) {
-                addPoint(column, stateOfRun[run], page, time, begin, end);
-                begin = end;
+                addAll(column, state, page, runs.begin(run), runs.end(run));
             }
         }
     }
@@ -206,28 +237,24 @@ final class SeriesAggregation implements Closeable {
         }
     }
 
-    /// Adds rows of one page.
-    private void addPage(ColumnStates column, ValuePage page, int from, int to) {
-        int first = page.firstRow();
-        double[] doubles = page.doubles();
-        int run = 0;
-        while (ends[run] <= from) {
-            run++;
+    /// Adds the rows between the nulls.
+    private static void addSome(ColumnStates column, int state, ValuePage page, int from, int to) {
+        int begin = page.firstValue(from, to);
+        while (begin < to) {
+            int end = page.firstNull(begin, to);
+            addAll(column, state, page, begin, end);
+            begin = page.firstValue(end, to);
         }
-        int row = from;
-        while (row < to) {
-            int end = Math.min(to, ends[run]);
-            int next = page.hasNulls() ? row + 1 : end;
-            if (!page.isNull(row)) {
-                if (doubles.length > 0 && column.function() != AggregateRequest.Function.COUNT) {
-                    column.addDoubles(stateOfRun[run], doubles, row - first, next - first);
-                } else {
-                    long result = page.result(column.function(), row, next);
-                    column.addResult(stateOfRun[run], result, next - row);
-                }
-            }
-            row = next;
-            run += row == ends[run] ? 1 : 0;
+    }
+
+    /// @param from the first of some rows that are not null
+    private static void addAll(ColumnStates column, int state, ValuePage page, int from, int to) {
+        if (to - from >= BOUNDED_ROWS_MIN && column.keepsExtreme(state, page, from, to)) {
+            column.addCount(state, to - from);
+        } else if (page.doubles().length > 0 && column.function() != Function.COUNT) {
+            column.addDoubles(state, page.doubles(), from - page.firstRow(), to - page.firstRow());
+        } else {
+            column.addResult(state, page.result(column.function(), from, to), to - from);
         }
     }
 

@@ -23,44 +23,23 @@ final class ConditionLoops {
             return bits;
         }
         long[] into = out.begin(count, 0, 1).longs();
+        int found;
         if (left.isReal()) {
             if (isFinite(left) && isFinite(right)) {
-                lessFinite(left.doubles(), right.doubles(), into, count);
+                found = VectorTests.lessFinite(left.doubles(), right.doubles(), into, count);
             } else {
-                less(left.doubles(), right.doubles(), into, count);
+                found = VectorTests.less(left.doubles(), right.doubles(), into, count);
             }
-            return ofOperands(out, left, right, count);
-        }
-        long[] a = left.longs();
-        long[] b = right.longs();
-        if (WholeLoops.canSubtract(left, right)) {
-            for (int i = 0; i < count; i++) {
-                into[i] = (a[i] - b[i]) >>> 63;
-            }
+        } else if (WholeLoops.canSubtract(left, right)) {
+            found = VectorTests.lessSmall(left.longs(), right.longs(), into, count);
         } else {
-            for (int i = 0; i < count; i++) {
-                into[i] = a[i] < b[i] ? 1 : 0;
-            }
+            found = VectorTests.less(left.longs(), right.longs(), into, count);
         }
-        return ofOperands(out, left, right, count);
+        return computed(out, found, left, right, count);
     }
 
     private static boolean isFinite(RowVector reals) {
         return reals.least() >= FINITE_LEAST && reals.most() <= FINITE_MOST;
-    }
-
-    /// Without branches. Adding zero turns the difference -0.0 into 0.0.
-    private static void lessFinite(double[] a, double[] b, long[] into, int count) {
-        for (int i = 0; i < count; i++) {
-            into[i] = Double.doubleToRawLongBits((a[i] - b[i]) + 0.0) >>> 63;
-        }
-    }
-
-    /// NaN is the greatest number.
-    private static void less(double[] a, double[] b, long[] into, int count) {
-        for (int i = 0; i < count; i++) {
-            into[i] = (a[i] >= b[i] ? 0 : 1) & (Double.isNaN(a[i]) ? 0 : 1);
-        }
     }
 
     static RowVector equal(RowVector left, RowVector right, RowVector out, int count) {
@@ -68,22 +47,26 @@ final class ConditionLoops {
         if (isApart || (left.least() == left.most() && right.least() == right.most())) {
             return ofOperands(out.constant(count, isApart ? 0 : 1), left, right, count);
         }
-        long[] into = out.begin(count, 0, 1).longs();
-        if (left.isReal()) {
-            double[] a = left.doubles();
-            double[] b = right.doubles();
-            for (int i = 0; i < count; i++) {
-                into[i] = a[i] == b[i] || (Double.isNaN(a[i]) && Double.isNaN(b[i])) ? 1 : 0;
-            }
-        } else {
-            long[] a = left.longs();
-            long[] b = right.longs();
-            for (int i = 0; i < count; i++) {
-                long different = a[i] ^ b[i];
-                into[i] = ((different | -different) >>> 63) ^ 1;
-            }
+        var bits = BitLoops.equal(left, right, out, count);
+        if (bits != null) {
+            return bits;
         }
-        return ofOperands(out, left, right, count);
+        long[] into = out.begin(count, 0, 1).longs();
+        int found;
+        if (left.isReal()) {
+            found = VectorTests.equal(left.doubles(), right.doubles(), into, count);
+        } else {
+            found = VectorTests.equal(left.longs(), right.longs(), into, count);
+        }
+        return computed(out, found, left, right, count);
+    }
+
+    /// Ends a condition whose rows were written one by one.
+    private static RowVector computed(
+            RowVector out, int found, RowVector left, RowVector right, int count) {
+        return left.validity() == null && right.validity() == null
+                ? out.counted(found)
+                : ofOperands(out, left, right, count);
     }
 
     /// Makes a condition null, and so 0, where an operand is null.
@@ -97,9 +80,7 @@ final class ConditionLoops {
         long[] values = out.longs();
         long[] valid =
                 Objects.requireNonNull(out.begin(count, 0, 1).nullWhere(left, right).validity());
-        for (int i = 0; i < count; i++) {
-            values[i] &= valid[i];
-        }
+        var _ = VectorTests.and(values, valid, values, count);
         return out;
     }
 
@@ -118,13 +99,15 @@ final class ConditionLoops {
         if (bits != null) {
             return bits;
         }
-        long[] a = left.longs();
-        long[] b = right.longs();
-        long[] into = out.begin(block.count(), 0, 1).longs();
-        for (int i = 0; i < block.count(); i++) {
-            into[i] = a[i] & b[i];
-        }
-        return decidedBy(0, left, right, out, block.count());
+        int found =
+                VectorTests.and(
+                        left.longs(),
+                        right.longs(),
+                        out.begin(block.count(), 0, 1).longs(),
+                        block.count());
+        return left.validity() == null && right.validity() == null
+                ? out.counted(found)
+                : decidedBy(0, left, right, out, block.count());
     }
 
     static RowVector or(CompiledExpr first, CompiledExpr second, RowVector out, RowBlock block)
@@ -141,21 +124,20 @@ final class ConditionLoops {
         if (bits != null) {
             return bits;
         }
-        long[] a = left.longs();
-        long[] b = right.longs();
-        long[] into = out.begin(block.count(), 0, 1).longs();
-        for (int i = 0; i < block.count(); i++) {
-            into[i] = a[i] | b[i];
-        }
-        return decidedBy(1, left, right, out, block.count());
+        int found =
+                VectorTests.or(
+                        left.longs(),
+                        right.longs(),
+                        out.begin(block.count(), 0, 1).longs(),
+                        block.count());
+        return left.validity() == null && right.validity() == null
+                ? out.counted(found)
+                : decidedBy(1, left, right, out, block.count());
     }
 
     /// AND and OR are null where an operand is, unless the other one has the value that decides.
     private static RowVector decidedBy(
             long value, RowVector left, RowVector right, RowVector out, int count) {
-        if (left.validity() == null && right.validity() == null) {
-            return out;
-        }
         long[] a = left.longs();
         long[] b = right.longs();
         long[] valid = out.ownValidity();
@@ -187,12 +169,8 @@ final class ConditionLoops {
         if (truths != null) {
             return BitLoops.not(truths, out, count);
         }
-        long[] values = condition.longs();
-        long[] into = out.begin(count, 0, 1).longs();
-        for (int i = 0; i < count; i++) {
-            into[i] = values[i] ^ 1;
-        }
-        return ofOperands(out, condition, condition, count);
+        int found = VectorTests.not(condition.longs(), out.begin(count, 0, 1).longs(), count);
+        return computed(out, found, condition, condition, count);
     }
 
     static RowVector isNull(RowVector values, RowVector out, int count) {
@@ -200,10 +178,7 @@ final class ConditionLoops {
         if (valid == null) {
             return out.constant(count, 0);
         }
-        long[] into = out.begin(count, 0, 1).longs();
-        for (int i = 0; i < count; i++) {
-            into[i] = valid[i] ^ 1;
-        }
+        var _ = VectorTests.not(valid, out.begin(count, 0, 1).longs(), count);
         return out;
     }
 

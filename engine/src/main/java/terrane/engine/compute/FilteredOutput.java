@@ -3,6 +3,7 @@ package terrane.engine.compute;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.scan.TimeRange;
+import terrane.engine.mask.Masks;
 import terrane.engine.series.RowCollector;
 import terrane.engine.series.RowConditions;
 import terrane.engine.series.SeriesRequest;
@@ -15,6 +16,7 @@ final class FilteredOutput implements PieceOutput {
     private final long limit;
     private final RowCollector rows;
     private final long rowsMax;
+    private final int[] places = new int[RowBlock.ROWS_MAX];
 
     /// @param limit so many rows are enough
     FilteredOutput(SeriesRequest series, long limit, RowCollector rows, int rowBytes) {
@@ -31,8 +33,13 @@ final class FilteredOutput implements PieceOutput {
 
     @Override
     public void add(RowBlock block, @Nullable RowVector condition) throws IOException {
-        long[] passed = condition == null ? null : condition.longs();
+        long[] truths = condition == null ? null : condition.truths();
         int from = block.from();
+        if (truths != null && conditions.isEmpty()) {
+            add(block, places, Masks.places(truths, block.count(), from, places));
+            return;
+        }
+        long[] passed = condition == null ? null : condition.longs();
         int count = conditions.select(block.run(), from, from + block.count());
         int[] selected = conditions.selected();
         int kept = 0;
@@ -40,6 +47,10 @@ final class FilteredOutput implements PieceOutput {
             selected[kept] = selected[i];
             kept += passed == null ? 1 : (int) passed[selected[i] - from];
         }
+        add(block, selected, kept);
+    }
+
+    private void add(RowBlock block, int[] selected, int kept) throws IOException {
         if (rows.count() + kept > rowsMax) {
             throw PieceWorker.tooLarge("rows");
         }

@@ -9,6 +9,7 @@ import terrane.engine.memtable.SeriesTable;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesRun;
 import terrane.engine.series.SortedSource;
+import terrane.engine.series.SourcePages;
 import terrane.engine.series.TimePage;
 import terrane.engine.series.ValuePage;
 
@@ -23,7 +24,7 @@ final class PageRun implements SeriesRun {
     private final SortedSource source;
     private final SeriesTable.View series;
     private final List<Column> columns;
-    private final @Nullable ValuePage[] pages;
+    private final SourcePages pages;
     private final @Nullable ColumnValues[] copies;
     private TimePage times = TimePage.of(0, 0, new long[0]);
     private int number;
@@ -35,7 +36,7 @@ final class PageRun implements SeriesRun {
         this.source = source;
         this.series = source.series();
         this.columns = columns;
-        this.pages = new ValuePage[columns.size()];
+        this.pages = new SourcePages(source, columns);
         this.copies = new ColumnValues[columns.size()];
     }
 
@@ -50,8 +51,13 @@ final class PageRun implements SeriesRun {
         return row + count;
     }
 
-    /// In the source.
-    int firstRow() {
+    @Override
+    public SourcePages pages() {
+        return pages;
+    }
+
+    @Override
+    public int firstRow() {
         return firstRow;
     }
 
@@ -63,13 +69,7 @@ final class PageRun implements SeriesRun {
     ///
     /// @return null if the source has no value of this column
     @Nullable ValuePage page(int column) throws IOException {
-        var page = pages[column];
-        if (page == null || !page.has(firstRow)) {
-            int id = columns.get(column).id();
-            page = page != null || source.hasColumn(id) ? source.values(id, firstRow) : null;
-            pages[column] = page;
-        }
-        return page;
+        return pages.page(column, firstRow);
     }
 
     @Override

@@ -2,6 +2,7 @@ package terrane.engine.compute;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.engine.mask.Masks;
 import terrane.engine.series.TimePage;
 import terrane.engine.series.ValuePage;
 
@@ -25,8 +26,11 @@ final class RowVector {
     private @Nullable ValuePage page;
     private @Nullable TimePage times;
     private int firstRow;
-    private final long[] ownTruths = new long[RowBlock.ROWS_MAX / Long.SIZE];
+    private final long[] ownTruths = new long[ValuePage.maskWords(RowBlock.ROWS_MAX)];
     private boolean hasTruths;
+
+    /// In how many rows a condition is true; negative if nobody has counted.
+    private int trueCount = -1;
 
     /// An integer or the bits of a double, and at how many places the array has it.
     private long constant;
@@ -98,13 +102,16 @@ final class RowVector {
 
     /// In how many of some rows this condition is true.
     int countTrue(int from, int to) {
-        return hasTruths ? BitLoops.count(ownTruths, from, to) : (int) Sums.of(longs(), from, to);
+        if (trueCount >= 0 && to - from == count) {
+            return trueCount;
+        }
+        return hasTruths ? Masks.count(ownTruths, from, to) : (int) Sums.of(longs(), from, to);
     }
 
     /// The first of some rows in which this condition is true, or else `to`.
     int firstTrue(int from, int to) {
         if (hasTruths) {
-            return BitLoops.first(ownTruths, from, to);
+            return Masks.firstSet(ownTruths, from, to);
         }
         long[] values = longs();
         int row = from;
@@ -150,7 +157,7 @@ final class RowVector {
         } else if (pending == Pending.TIMES) {
             Objects.requireNonNull(times).read(firstRow, firstRow + count, longs);
         } else if (pending == Pending.TRUTHS) {
-            BitLoops.spread(ownTruths, longs, count);
+            Masks.spread(ownTruths, longs, count);
         } else if (isReal) {
             var source = Objects.requireNonNull(page);
             System.arraycopy(source.doubles(), firstRow - source.firstRow(), doubles, 0, count);
@@ -178,6 +185,7 @@ final class RowVector {
         page = null;
         times = null;
         hasTruths = false;
+        trueCount = -1;
         pending = Pending.NOTHING;
         constantCount = 0;
         return this;
@@ -246,12 +254,24 @@ final class RowVector {
 
     /// Becomes the condition whose bits the caller has written. Those behind the rows are ignored.
     RowVector ofTruths(int rows) {
-        int trueCount = BitLoops.count(ownTruths, 0, rows);
-        if (trueCount == 0 || trueCount == rows) {
-            return constant(rows, trueCount == 0 ? 0 : 1);
+        int found = Masks.count(ownTruths, 0, rows);
+        if (found == 0 || found == rows) {
+            return constant(rows, found == 0 ? 0 : 1);
         }
         begin(rows, 0, 1).pending = Pending.TRUTHS;
         hasTruths = true;
+        trueCount = found;
+        return this;
+    }
+
+    /// Ends the condition without nulls that the caller has written into the array.
+    ///
+    /// @param found in how many rows it is true
+    RowVector counted(int found) {
+        if (found == 0 || found == count) {
+            return constant(count, found == 0 ? 0 : 1);
+        }
+        trueCount = found;
         return this;
     }
 

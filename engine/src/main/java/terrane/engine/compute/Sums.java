@@ -2,17 +2,23 @@ package terrane.engine.compute;
 
 import org.jspecify.annotations.Nullable;
 
-/// Adds up parts of arrays. Doubles go into four sums, because the processor adds these at once.
+/// Adds up parts of arrays. Values go into several sums, because the processor adds these at once.
 final class Sums {
     private Sums() {}
 
     /// The caller knows that the sum fits.
     static long of(long[] values, int from, int to) {
-        long sum = 0;
-        for (int i = from; i < to; i++) {
-            sum += values[i];
+        long a = 0;
+        long b = 0;
+        int i = from;
+        for (; i < to - 3; i += 4) {
+            a += values[i] + values[i + 1];
+            b += values[i + 2] + values[i + 3];
         }
-        return sum;
+        for (; i < to; i++) {
+            a += values[i];
+        }
+        return a + b;
     }
 
     /// @param counted 1 for each value that counts, and else 0

@@ -409,8 +409,9 @@ public final class AggregateScanner implements AutoCloseable {
         var aggregation =
                 new RegionAggregation(request, region.schema(), times, files, isCancelled::get);
         var direct = new DirectParts(reader(aggregation, region));
+        boolean mustMerge = aggregation.mustMerge();
         for (var part : parts) {
-            if (aggregation.hasRowConditions()
+            if (mustMerge
                     || part.hasDeletes(region.memtables())
                     || !canRead(aggregation, part)
                     || !isUnique(aggregation, region, part)) {

@@ -1,13 +1,17 @@
 package terrane.engine.series;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.Words;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
+import terrane.engine.mask.Masks;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -23,6 +27,9 @@ final class ColumnCondition {
     /// So many keys are compared one by one faster than they are searched.
     private static final int COMPARED_MAX = 16;
 
+    /// Each range of keys takes a pass over a page.
+    private static final int PASSES_MAX = 16;
+
     private final ColumnType type;
     private final boolean wantsNull;
 
@@ -37,6 +44,9 @@ final class ColumnCondition {
 
     /// If there are several ranges, each has one key or none. These keys, ascending.
     private final long[] listed;
+
+    /// As [#ranges], with neighbouring keys in one.
+    private final long[][] joined;
 
     private final Operator textOperator;
     private final byte[][] texts;
@@ -73,6 +83,19 @@ final class ColumnCondition {
                         .mapToLong(range -> range[0])
                         .sorted()
                         .toArray();
+        joined = ranges.length > 1 ? join(listed) : ranges;
+    }
+
+    private static long[][] join(long[] keys) {
+        var all = new ArrayList<long[]>();
+        for (long key : keys) {
+            if (!all.isEmpty() && (key == all.getLast()[1] || key - 1 == all.getLast()[1])) {
+                all.getLast()[1] = key;
+            } else {
+                all.add(new long[] {key, key});
+            }
+        }
+        return all.toArray(long[][]::new);
     }
 
     /// @param predicate whose constants are of the column's kind
@@ -120,6 +143,44 @@ final class ColumnCondition {
 
     private long wholeKey(long value) {
         return type == ColumnType.UINT64 ? value ^ Long.MIN_VALUE : value;
+    }
+
+    /// Whether [#find] is possible: the keys are those of a page.
+    boolean canTestPages() {
+        return switch (type.physical()) {
+                    case LONG -> !isReal && type != ColumnType.UINT64;
+                    case DOUBLE -> true;
+                    case BYTES -> false;
+                }
+                && joined.length <= PASSES_MAX;
+    }
+
+    /// Sets a bit for each of some rows that meets the condition.
+    ///
+    /// @param page null if all rows are null
+    /// @param into see [ValuePage#maskWords], as for `spare`
+    void find(@Nullable ValuePage page, int from, int to, long[] into, long[] spare) {
+        int rows = to - from;
+        Arrays.fill(into, 0, Masks.words(rows), page == null && wantsNull ? -1 : 0);
+        if (page == null) {
+            return;
+        }
+        if (wantsNull) {
+            page.findValues(from, to, spare);
+            Masks.not(spare, into, rows);
+            return;
+        }
+        for (long[] range : joined) {
+            page.findBetween(from, to, range[0], range[1], spare);
+            Masks.or(into, spare, into, rows);
+        }
+        if (isNegated) {
+            Masks.not(into, into, rows);
+        }
+        if (page.hasNulls()) {
+            page.findValues(from, to, spare);
+            Masks.and(into, spare, into, rows);
+        }
     }
 
     /// Keeps the places of those rows that meet the condition.

@@ -50,9 +50,18 @@ final class MemtableSource implements SeriesSource {
     /// The rows of one record that are wanted.
     private record Part(BatchColumns record, int[] rows) {}
 
-    MemtableSource(
-            MemtableSnapshot memtable, List<Column> columns, TimeRange range, SeriesSet wanted) {
-        this(memtable.series(), memtable.batches(range, wanted), columns, range, wanted);
+    /// The rows that a source has.
+    ///
+    /// @param conditions all must hold; null if a row that fails them may hide another version
+    record Wanted(TimeRange range, SeriesSet series, @Nullable RowConditions conditions) {
+        private int[] rows(BatchColumns record) {
+            int[] rows = record.rows(series);
+            return conditions == null ? rows : conditions.narrow(record, rows);
+        }
+    }
+
+    MemtableSource(MemtableSnapshot memtable, List<Column> columns, Wanted wanted) {
+        this(memtable.series(), memtable.batches(wanted.range(), wanted.series()), columns, wanted);
     }
 
     /// @param records some of the memtable whose series these are
@@ -60,9 +69,8 @@ final class MemtableSource implements SeriesSource {
             SeriesTable.View series,
             List<BatchColumns> records,
             List<Column> columns,
-            TimeRange range,
-            SeriesSet wanted) {
-        this(series, records, columns, range, wanted, IntUnaryOperator.identity());
+            Wanted wanted) {
+        this(series, records, columns, wanted, IntUnaryOperator.identity());
     }
 
     /// @param series some of the memtable's, among them all that are wanted
@@ -71,8 +79,7 @@ final class MemtableSource implements SeriesSource {
             SeriesTable.View series,
             List<BatchColumns> records,
             List<Column> columns,
-            TimeRange range,
-            SeriesSet wanted,
+            Wanted wanted,
             IntUnaryOperator numberOf) {
         this.series = series;
         this.columns = columns;
@@ -80,7 +87,10 @@ final class MemtableSource implements SeriesSource {
         this.ends = new int[series.count()];
         int[] seriesOfRow = new int[times.length];
         for (var record : records) {
-            int[] rows = record.rows(wanted);
+            int[] rows = wanted.rows(record);
+            if (rows.length == 0) {
+                continue;
+            }
             long[] recordTimes = record.times(rows);
             int[] numbers = record.series(rows);
             if (rowCount + rows.length > times.length) {
@@ -89,7 +99,7 @@ final class MemtableSource implements SeriesSource {
             }
             int count = 0;
             for (int i = 0; i < rows.length; i++) {
-                if (range.contains(recordTimes[i])) {
+                if (wanted.range().contains(recordTimes[i])) {
                     times[rowCount + count] = recordTimes[i];
                     int number = numberOf.applyAsInt(numbers[i]);
                     seriesOfRow[rowCount + count] = number;

@@ -1,5 +1,7 @@
 package terrane.engine.series;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
@@ -56,19 +58,40 @@ final class OpenSlice implements Closeable {
     /// The series of the files that have many; some files share theirs.
     private final Set<SeriesTable.View> large = new HashSet<>();
 
-    private OpenSlice(SeriesRequest request) {
+    /// Those that records are tested for before their rows are sorted; null if none.
+    private final @Nullable RowConditions early;
+
+    private OpenSlice(SeriesRequest request, SeriesSlice slice) {
         this.request = request;
+        this.early =
+                !request.rowConditions().isEmpty() && hidesNoRows(request, slice)
+                        ? new RowConditions(request)
+                        : null;
         this.searches =
                 request.rowConditions().stream()
                         .flatMap(condition -> WordSearch.of(condition, request.schema()).stream())
                         .toList();
     }
 
+    /// Whether no row of a memtable replaces or deletes another one.
+    private static boolean hidesNoRows(SeriesRequest request, SeriesSlice slice) {
+        var memtables = slice.memtables();
+        return request.schema().mergeMode() == MergeMode.APPEND
+                ? memtables.stream().noneMatch(MemtableSnapshot::hasDeletes)
+                : slice.files().isEmpty()
+                        && memtables.size() == 1
+                        && memtables.getFirst().isUnique();
+    }
+
+    private MemtableSource.Wanted wanted(TimeRange times, SeriesSet series) {
+        return new MemtableSource.Wanted(times, series, early);
+    }
+
     /// @param files what is known of data files
     static OpenSlice open(
             SeriesRequest request, SeriesSlice slice, WantedSeries series, FileCaches files)
             throws IOException {
-        var opened = new OpenSlice(request);
+        var opened = new OpenSlice(request, slice);
         try {
             var inOrder = new ArrayList<>(slice.files());
             inOrder.sort(Comparator.comparing(file -> file.file().lastOffset()));
@@ -113,7 +136,9 @@ final class OpenSlice implements Closeable {
             if (part.isBlock()) {
                 var rows = new MemtableRows(part, request.schema(), pages, selection.get());
                 wanted.add(chosen);
-                sources.add(new SharedPageSource(rows, request.columns(), times));
+                sources.add(
+                        new SharedPageSource(
+                                rows, request.columns(), narrowing(times, part.records().times())));
             } else {
                 add(part.records(), times, selection.get(), chosen);
             }
@@ -137,8 +162,7 @@ final class OpenSlice implements Closeable {
                         selection.series(),
                         found,
                         request.columns(),
-                        times,
-                        set,
+                        wanted(times, set),
                         number -> Arrays.binarySearch(selection.numbers(), number)));
     }
 
@@ -156,15 +180,15 @@ final class OpenSlice implements Closeable {
                                 memtable.series(),
                                 found.get(),
                                 request.columns(),
-                                times,
-                                SeriesSet.of(chosen)));
+                                wanted(times, SeriesSet.of(chosen))));
                 return;
             }
         }
         if (!slice.hasBlocks() || !memtable.isUnique()) {
             wanted.add(chosen);
             sources.add(
-                    new MemtableSource(memtable, request.columns(), times, SeriesSet.of(chosen)));
+                    new MemtableSource(
+                            memtable, request.columns(), wanted(times, SeriesSet.of(chosen))));
             return;
         }
         for (var part : MemtableRows.parts(memtable, times)) {
@@ -172,12 +196,13 @@ final class OpenSlice implements Closeable {
             sources.add(
                     part.isBlock()
                             ? new SharedPageSource(
-                                    part.rows(request.schema(), pages), request.columns(), times)
+                                    part.rows(request.schema(), pages),
+                                    request.columns(),
+                                    narrowing(times, part.records().times()))
                             : new MemtableSource(
                                     part.records(),
                                     request.columns(),
-                                    times,
-                                    SeriesSet.of(chosen)));
+                                    wanted(times, SeriesSet.of(chosen))));
         }
     }
 
@@ -185,11 +210,7 @@ final class OpenSlice implements Closeable {
             SeriesSlice.LocalFile local, TimeRange times, WantedSeries series, FileCaches files)
             throws IOException {
         var name = local.file().name();
-        var own = local.file().times();
-        var range =
-                new TimeRange(
-                        own.from() >= times.from() ? Long.MIN_VALUE : times.from(),
-                        own.to() <= times.to() ? Long.MAX_VALUE : times.to());
+        var range = narrowing(times, local.file().times());
         var index = series.selector().index(name, local.path());
         var chosen = series.of(index.series());
         if (chosen.isEmpty()) {
@@ -223,6 +244,13 @@ final class OpenSlice implements Closeable {
                                 files.openFiles());
         wanted.add(chosen);
         sources.add(source);
+    }
+
+    /// Without the ends that leave out no row of a source, and so need no search in each series.
+    private static TimeRange narrowing(TimeRange times, TimeRange own) {
+        return new TimeRange(
+                own.from() >= times.from() ? Long.MIN_VALUE : times.from(),
+                own.to() <= times.to() ? Long.MAX_VALUE : times.to());
     }
 
     /// @throws TerraneException.Rejected before the tags of several files would exhaust the heap

@@ -1,21 +1,41 @@
 package terrane.engine.series;
 
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.rows.ColumnValues;
 import terrane.core.scan.Predicate;
+import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.engine.mask.Masks;
+import terrane.engine.memtable.BatchColumns;
+import terrane.engine.memtable.StoredColumn;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 
-/// Finds the rows of runs that meet the conditions of a request on fields and the time.
+/// Finds the rows that meet the conditions of a request on fields and the time. Numbers in pages
+/// are tested where they lie. Not thread-safe.
 public final class RowConditions {
+    private final List<Column> columns;
     private final List<ColumnCondition> conditions;
 
     /// For each condition the place of its column in the request.
     private final int[] places;
 
+    /// For each condition whether [#find] tests it.
+    private final boolean[] testsPages;
+
     private int[] selected = new int[0];
 
+    /// Of all conditions so far, of the next one, and of one of its ranges.
+    private long[] mask = new long[0];
+
+    private long[] next = new long[0];
+    private long[] spare = new long[0];
+
     public RowConditions(SeriesRequest request) {
+        this.columns = request.columns();
         this.conditions =
                 request.rowConditions().stream()
                         .map(condition -> ColumnCondition.of(condition, type(request, condition)))
@@ -24,31 +44,108 @@ public final class RowConditions {
                 request.rowConditions().stream()
                         .mapToInt(condition -> request.place(condition.columnId()))
                         .toArray();
+        this.testsPages = new boolean[places.length];
+        for (int i = 0; i < places.length; i++) {
+            testsPages[i] = places[i] != SeriesRequest.TIME && conditions.get(i).canTestPages();
+        }
     }
 
     private static ColumnType type(SeriesRequest request, Predicate condition) {
         return request.columns().get(request.place(condition.columnId())).type();
     }
 
+    public boolean isEmpty() {
+        return places.length == 0;
+    }
+
+    /// Whether [#find] tests all conditions.
+    public boolean needOnlyPages() {
+        for (int i = 0; i < places.length; i++) {
+            if (!testsPages[i]) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Tests some rows of one page, by the conditions that need nothing else.
+    ///
+    /// @return a bit for each row; changes with the next call
+    public long[] find(SourcePages pages, int from, int to) throws IOException {
+        int rows = to - from;
+        if (mask.length < ValuePage.maskWords(rows)) {
+            mask = new long[2 * ValuePage.maskWords(rows)];
+            next = new long[mask.length];
+            spare = new long[mask.length];
+        }
+        Arrays.fill(mask, 0, Masks.words(rows), -1);
+        for (int i = 0; i < places.length && Masks.firstSet(mask, 0, rows) < rows; i++) {
+            if (testsPages[i]) {
+                conditions.get(i).find(pages.page(places[i], from), from, to, next, spare);
+                Masks.and(mask, next, mask, rows);
+            }
+        }
+        return mask;
+    }
+
     /// Tests the rows from `from` to before `to`.
     ///
     /// @return how many of them meet all conditions; [#selected] begins with their places
     public int select(SeriesRun run, int from, int to) throws IOException {
+        var pages = isEmpty() || from == to ? null : run.pages();
         int rows = to - from;
+        if (pages == null) {
+            selectAll(from, rows);
+        } else {
+            makeRoom(rows);
+            long[] bits = find(pages, run.firstRow() + from, run.firstRow() + to);
+            rows = Masks.places(bits, rows, from, selected);
+        }
+        for (int i = 0; i < places.length && rows > 0; i++) {
+            if (pages == null || !testsPages[i]) {
+                rows = conditions.get(i).narrow(run.values(places[i]), selected, rows);
+            }
+        }
+        return rows;
+    }
+
+    private void makeRoom(int rows) {
         if (selected.length < rows) {
             selected = new int[2 * rows];
         }
+    }
+
+    private void selectAll(int from, int rows) {
+        makeRoom(rows);
         for (int i = 0; i < rows; i++) {
             selected[i] = from + i;
         }
-        for (int i = 0; i < places.length && rows > 0; i++) {
-            rows = conditions.get(i).narrow(run.values(places[i]), selected, rows);
-        }
-        return rows;
     }
 
     /// In ascending order; changes with the next [#select].
     public int[] selected() {
         return selected;
+    }
+
+    /// Those of some rows of a record that meet all conditions.
+    ///
+    /// @param rows ascending
+    int[] narrow(BatchColumns record, int[] rows) {
+        int[] left = rows;
+        for (int i = 0; i < places.length && left.length > 0; i++) {
+            var column = columns.get(places[i]);
+            @Nullable ColumnValues values =
+                    record.column(StoredColumn.of(column), left).orElse(null);
+            if (values == null) {
+                values = ColumnValues.nulls(column.id(), column.type(), left.length);
+            }
+            selectAll(0, left.length);
+            int[] kept = new int[conditions.get(i).narrow(values, selected, left.length)];
+            for (int at = 0; at < kept.length; at++) {
+                kept[at] = left[selected[at]];
+            }
+            left = kept;
+        }
+        return left;
     }
 }

@@ -54,7 +54,10 @@ public final class RowsByTime {
         this.slices = new ArrayDeque<>(slices);
         this.isDescending = isDescending;
         this.left = limit;
-        this.rowsInMemory = limit <= FEW_ROWS ? GROWTH * Math.max(limit, GROWTH) : ROWS_MAX;
+        this.rowsInMemory =
+                limit <= FEW_ROWS
+                        ? GROWTH * Math.max(limit, GROWTH)
+                        : 2 * Math.min(limit, ROWS_MAX);
         this.files = files;
     }
 
@@ -78,7 +81,7 @@ public final class RowsByTime {
             for (var run = scan.next(); run.isPresent() && !wanted.isEmpty(); run = scan.next()) {
                 rowsRead += run.get().to() - run.get().from();
                 rows.add(run.get(), wanted);
-                if (rows.count() > (isFew ? 2 * left : ROWS_MAX)) {
+                if (rows.count() > 2 * Math.min(left, ROWS_MAX / 2)) {
                     if (left > ROWS_MAX / 2 && divide(slice, rows)) {
                         return new Part(List.of(), 0, rowsRead);
                     }

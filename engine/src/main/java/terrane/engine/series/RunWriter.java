@@ -46,6 +46,10 @@ public final class RunWriter {
 
     private int number;
     private int rowsAtOnce = 64;
+
+    /// Whether the conditions have left so few rows lately that more can be tested at once.
+    private boolean isSparse;
+
     private long rowsRead;
 
     /// @param columns of the result
@@ -83,8 +87,13 @@ public final class RunWriter {
                 }
                 next = current.from();
             }
-            int end = Math.min(current.to(), next + rowsAtOnce);
+            int end = Math.min(current.to(), next + (isSparse ? ROWS_MAX : rowsAtOnce));
             int count = conditions.select(current, next, end);
+            isSparse = count <= rowsAtOnce && !conditions.isEmpty();
+            if (count > rowsAtOnce) {
+                count = rowsAtOnce;
+                end = conditions.selected()[count];
+            }
             rowsRead += end - next;
             next = end;
             if (count > 0) {

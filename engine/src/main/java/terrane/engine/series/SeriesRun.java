@@ -1,5 +1,7 @@
 package terrane.engine.series;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.rows.ColumnValues;
 import terrane.engine.memtable.SeriesTable;
 
@@ -24,4 +26,14 @@ public interface SeriesRun {
     ///
     /// @param column its place in [SeriesRequest#columns]
     ColumnValues values(int column) throws IOException;
+
+    /// Null unless the rows lie in one page of each field, and need not be copied.
+    default @Nullable SourcePages pages() {
+        return null;
+    }
+
+    /// The row in [#pages] that has place 0 in [#values].
+    default int firstRow() {
+        return 0;
+    }
 }

@@ -1,5 +1,7 @@
 package terrane.engine.series;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.rows.ColumnValues;
 import terrane.engine.memtable.SeriesTable;
 
@@ -45,4 +47,9 @@ interface SeriesSource extends Closeable {
     /// The values of all rows that are decoded together with a row. They may change when another
     /// row is asked for.
     ColumnValues values(int column, int row) throws IOException;
+
+    /// See [SeriesRun#pages].
+    default @Nullable SourcePages pages() {
+        return null;
+    }
 }

@@ -23,6 +23,7 @@ final class SharedPageSource implements SeriesSource {
     private final SortedSource rows;
     private final List<Column> columns;
     private final TimeRange range;
+    private final SourcePages pages;
 
     /// For each column what was copied last.
     private final @Nullable Copied[] copied;
@@ -35,6 +36,7 @@ final class SharedPageSource implements SeriesSource {
         this.rows = rows;
         this.columns = columns;
         this.range = range;
+        this.pages = new SourcePages(rows, columns);
         this.copied = new Copied[columns.size()];
     }
 
@@ -99,6 +101,11 @@ final class SharedPageSource implements SeriesSource {
         return known.values();
     }
 
+    @Override
+    public SourcePages pages() {
+        return pages;
+    }
+
     /// All columns have their pages at the same rows.
     private ColumnValues copy(int number, int from, int to) throws IOException {
         var column = columns.get(number);
@@ -107,13 +114,14 @@ final class SharedPageSource implements SeriesSource {
             rows.times(from).read(from, to, values);
             return new ColumnValues.Longs(column.id(), column.type(), Optional.empty(), values);
         }
-        if (!rows.hasColumn(column.id())) {
-            return ColumnValues.nulls(column.id(), column.type(), to - from);
-        }
-        if (column.type().physical() == Physical.BYTES) {
+        boolean isText = column.type().physical() == Physical.BYTES;
+        if (isText && rows.hasColumn(column.id())) {
             return texts(column, from, to);
         }
-        var page = rows.values(column.id(), from);
+        var page = isText ? null : pages.page(number, from);
+        if (page == null) {
+            return ColumnValues.nulls(column.id(), column.type(), to - from);
+        }
         var validity = Optional.ofNullable(page.validity(from, to));
         if (column.type().physical() == Physical.DOUBLE) {
             var last = copied[number];

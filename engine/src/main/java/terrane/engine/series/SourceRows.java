@@ -1,5 +1,7 @@
 package terrane.engine.series;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.rows.ColumnValues;
 import terrane.engine.memtable.SeriesTable;
 
@@ -72,6 +74,16 @@ record SourceRows(SeriesSource source, int number, int from, int to) {
             @Override
             public ColumnValues values(int column) throws IOException {
                 return source.values(column, from);
+            }
+
+            @Override
+            public @Nullable SourcePages pages() {
+                return source.pages();
+            }
+
+            @Override
+            public int firstRow() {
+                return from - place;
             }
         };
     }

@@ -3,6 +3,8 @@ package terrane.engine.series;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.scan.AggregateRequest.Function;
+import terrane.engine.mask.Masks;
+import terrane.engine.mask.RangeTests;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -17,9 +19,6 @@ public final class ValuePage implements ScanCache.Entry {
     private static final long SIGNS = 0x8080_8080_8080_8080L;
     private static final long EVEN_BYTES = 0x00FF_00FF_00FF_00FFL;
     private static final long LANES = 0x0001_0001_0001_0001L;
-
-    /// A product with it has the lowest bits of eight bytes in its highest byte.
-    private static final long GATHER = 0x0102_0408_1020_4080L;
 
     /// Of bytes, the sum before every so many is kept: 6 % more memory, and a sum of any length
     /// reads two lines of the processor's cache.
@@ -42,7 +41,7 @@ public final class ValuePage implements ScanCache.Entry {
     private final long[] longs;
     private final double[] doubles;
 
-    /// Computed when a query first needs them.
+    /// Those of doubles are computed when a query first needs them.
     private volatile long @Nullable [] bounds;
 
     private ValuePage(
@@ -75,11 +74,14 @@ public final class ValuePage implements ScanCache.Entry {
     public static ValuePage of(
             int firstRow, int endRow, long @Nullable [] validity, long[] values) {
         int rows = endRow - firstRow;
+        long[] bounds = new long[2 * Math.ceilDiv(rows, BOUND_ROWS)];
         long least = Long.MAX_VALUE;
         long most = Long.MIN_VALUE;
-        for (int i = 0; i < rows; i++) {
-            least = Math.min(least, values[i]);
-            most = Math.max(most, values[i]);
+        for (int i = 0; i < bounds.length; i += 2) {
+            int from = i / 2 * BOUND_ROWS;
+            findBounds(values, from, Math.min(rows, from + BOUND_ROWS), bounds, i);
+            least = Math.min(least, bounds[i]);
+            most = Math.max(most, bounds[i + 1]);
         }
         long width = most - least; // negative if it does not fit
         byte[] bytes = new byte[0];
@@ -108,8 +110,30 @@ public final class ValuePage implements ScanCache.Entry {
         } else {
             longs = Arrays.copyOf(values, rows);
         }
-        return new ValuePage(
-                firstRow, endRow, validity, base, bytes, shorts, ints, longs, new double[0]);
+        var page =
+                new ValuePage(
+                        firstRow,
+                        endRow,
+                        validity,
+                        base,
+                        bytes,
+                        shorts,
+                        ints,
+                        longs,
+                        new double[0]);
+        page.bounds = bounds;
+        return page;
+    }
+
+    private static void findBounds(long[] values, int from, int to, long[] into, int at) {
+        long least = Long.MAX_VALUE;
+        long most = Long.MIN_VALUE;
+        for (int i = from; i < to; i++) {
+            least = Math.min(least, values[i]);
+            most = Math.max(most, values[i]);
+        }
+        into[at] = least;
+        into[at + 1] = most;
     }
 
     /// As the other, for floating-point numbers.
@@ -158,54 +182,108 @@ public final class ValuePage implements ScanCache.Entry {
         int first = from - firstRow;
         int rows = to - from;
         if (bytes.length > 0) {
-            for (int i = 0; i < rows; i++) {
-                into[i] = base + bytes[first + i];
-            }
+            widen(bytes, first, base, into, rows);
         } else if (shorts.length > 0) {
-            for (int i = 0; i < rows; i++) {
-                into[i] = base + shorts[first + i];
-            }
+            widen(shorts, first, base, into, rows);
         } else if (ints.length > 0) {
-            for (int i = 0; i < rows; i++) {
-                into[i] = base + ints[first + i];
-            }
+            widen(ints, first, base, into, rows);
         } else {
             System.arraycopy(longs, first, into, 0, rows);
         }
     }
 
-    /// Whether each integer takes one byte.
-    public boolean hasBytes() {
-        return bytes.length > 0;
+    private static void widen(byte[] values, int first, long base, long[] into, int rows) {
+        for (int i = 0; i < rows; i++) {
+            into[i] = base + values[first + i];
+        }
     }
 
-    /// Compares eight bytes at a time. Sets a bit for each of some rows whose value is less than a
-    /// limit, and clears the rest of the last word.
+    private static void widen(short[] values, int first, long base, long[] into, int rows) {
+        for (int i = 0; i < rows; i++) {
+            into[i] = base + values[first + i];
+        }
+    }
+
+    private static void widen(int[] values, int first, long base, long[] into, int rows) {
+        for (int i = 0; i < rows; i++) {
+            into[i] = base + values[first + i];
+        }
+    }
+
+    /// How many words [#findBetween] needs for so many rows.
+    public static int maskWords(int rows) {
+        return Masks.words(rows) + 1;
+    }
+
+    /// Sets a bit for each of some rows whose value lies in a range. What stands in the place of a
+    /// null counts too. The bounds decide for most rows, which are not read then.
     ///
-    /// @param limit neither less nor greater than all values of the page, which [#hasBytes]
-    public void findLess(int from, int to, long limit, long[] into) {
-        int first = from - firstRow;
-        int rows = to - from;
-        byte own = (byte) (limit - base);
-        long limits = Byte.toUnsignedLong(own) * (SIGNS >>> 7);
-        int whole = rows / Long.SIZE;
-        for (int i = 0; i < whole; i++) {
-            long word = 0;
-            for (int shift = 0; shift < Long.SIZE; shift += Long.BYTES) {
-                long eight = (long) WORD.get(bytes, first + i * Long.SIZE + shift);
-                long isNotLess = (eight | SIGNS) - (limits & ~SIGNS); // of the lower seven bits
-                long less = (eight & ~limits) | ~((eight ^ limits) | isNotLess);
-                word |= (((less & SIGNS) >>> 7) * GATHER) >>> 56 << shift;
+    /// @param least of doubles a [#sortKey], as is `most`
+    /// @param into see [#maskWords]
+    public void findBetween(int from, int to, long least, long most, long[] into) {
+        long[] all = bounds();
+        int first = (from - firstRow) & -Long.SIZE;
+        int word = 0;
+        for (int at = first; at < to - firstRow; ) {
+            int end = Math.min(to - firstRow, (at | (BOUND_ROWS - 1)) + 1);
+            long lower = all[at / BOUND_ROWS * 2];
+            long upper = all[at / BOUND_ROWS * 2 + 1];
+            boolean isInside = least <= lower && upper <= most;
+            if (isInside || upper < least || most < lower || most < least) {
+                for (; at < end; at += Long.SIZE) {
+                    into[word++] = isInside ? -1 : 0;
+                }
+                continue;
             }
-            into[i] = word;
-        }
-        if (rows > whole * Long.SIZE) {
-            long word = 0;
-            for (int i = whole * Long.SIZE; i < rows; i++) {
-                word |= (long) ((bytes[first + i] - own) >>> 31) << i;
+            long lowest = Math.max(least, lower);
+            long highest = Math.min(most, upper);
+            for (; at < end; at += Long.SIZE) {
+                into[word++] = between(at, lowest, highest);
             }
-            into[whole] = word;
         }
+        if (first < from - firstRow) {
+            Masks.copy(into, from - firstRow - first, into, to - from);
+        }
+    }
+
+    /// @param least within the bounds of the page, as is `most`
+    private long between(int at, long least, long most) {
+        int count = Math.min(Long.SIZE, endRow - firstRow - at);
+        if (bytes.length > 0) {
+            return RangeTests.between(bytes, at, count, least - base, most - base);
+        }
+        if (shorts.length > 0) {
+            return RangeTests.between(shorts, at, count, least - base, most - base);
+        }
+        if (ints.length > 0) {
+            return RangeTests.between(ints, at, count, least - base, most - base);
+        }
+        return longs.length > 0
+                ? RangeTests.between(longs, at, count, least, most)
+                : RangeTests.between(doubles, at, count, least, most);
+    }
+
+    /// Sets a bit for each of some rows that is not null.
+    void findValues(int from, int to, long[] into) {
+        if (validity == null) {
+            Arrays.fill(into, 0, Masks.words(to - from), -1);
+        } else {
+            Masks.copy(validity, from - firstRow, into, to - from);
+        }
+    }
+
+    /// The first of some rows that is not null, or else `to`.
+    public int firstValue(int from, int to) {
+        return validity == null
+                ? from
+                : firstRow + Masks.firstSet(validity, from - firstRow, to - firstRow);
+    }
+
+    /// The first of some rows that is null, or else `to`.
+    public int firstNull(int from, int to) {
+        return validity == null
+                ? to
+                : firstRow + Masks.firstClear(validity, from - firstRow, to - firstRow);
     }
 
     /// A bit for each of some rows that is not null; null if none is.
@@ -234,12 +312,11 @@ public final class ValuePage implements ScanCache.Entry {
         };
     }
 
-    /// Uses the bounds if some query has computed them.
     private long extreme(int from, int to, boolean isLeast) {
-        long[] known = to - from < BOUND_ROWS / 4 ? null : bounds;
-        if (known == null) {
+        if (to - from < BOUND_ROWS / 4) {
             return base + (isLeast ? least(from, to) : greatest(from, to));
         }
+        long[] known = bounds();
         long flip = isLeast ? 0 : -1; // turns the order round
         int side = isLeast ? 0 : 1;
         int first = Math.ceilDiv(from, BOUND_ROWS);
@@ -292,8 +369,7 @@ public final class ValuePage implements ScanCache.Entry {
 
     /// An integer in the order of the doubles: NaN is the greatest, and both zeros are equal.
     public static long sortKey(double value) {
-        long bits = Double.doubleToLongBits(value + 0.0); // -0.0 becomes 0.0
-        return bits ^ ((bits >> 63) & Long.MAX_VALUE);
+        return RangeTests.sortKey(value);
     }
 
     private long[] bounds() {
@@ -311,11 +387,6 @@ public final class ValuePage implements ScanCache.Entry {
     }
 
     private void findBounds(int from, int to, long[] into, int at) {
-        if (doubles.length == 0) {
-            into[at] = base + least(from, to);
-            into[at + 1] = base + greatest(from, to);
-            return;
-        }
         long least = Long.MAX_VALUE;
         long most = Long.MIN_VALUE;
         for (int i = from; i < to; i++) {

@@ -1,0 +1,4 @@
+/// Masks: a bit for each row that meets a condition, in words of 64. Each loop over values is a
+/// method of its own, so that it stays compiled when the JVM discards the code of its callers.
+@org.jspecify.annotations.NullMarked
+package terrane.engine.mask;
