@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,13 +33,18 @@ class PlanCacheTest {
 
     private Instant now = Instant.EPOCH;
     private TableLookup tables = tables("BIGINT");
-    private PlanCache plans = new PlanCache(planner, () -> now, 32 << 20);
+    private PlanCache plans;
 
     @BeforeAll
     static void open(@TempDir Path folder) {
         database =
                 DuckDatabase.open(new DuckDatabase.Limits(folder, 64L << 20, 1), new SystemClock());
         planner = new SelectPlanner(database);
+    }
+
+    @BeforeEach
+    void forget() {
+        plans = new PlanCache(planner, () -> now, 32 << 20);
     }
 
     @AfterAll
