@@ -1,7 +1,7 @@
 package terrane.engine.aggregate;
 
 import terrane.core.scan.AggregateRequest.Function;
-import terrane.engine.series.ValuePage;
+import terrane.engine.page.ValuePage;
 
 import java.util.Arrays;
 

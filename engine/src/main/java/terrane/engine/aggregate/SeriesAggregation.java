@@ -5,12 +5,12 @@ import terrane.core.scan.AggregateRequest.Aggregate;
 import terrane.core.scan.AggregateRequest.Function;
 import terrane.core.scan.TimeRange;
 import terrane.engine.mask.Masks;
+import terrane.engine.page.TimePage;
+import terrane.engine.page.ValuePage;
 import terrane.engine.series.RowConditions;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SortedSource;
 import terrane.engine.series.SourcePages;
-import terrane.engine.series.TimePage;
-import terrane.engine.series.ValuePage;
 
 import java.io.Closeable;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package terrane.engine.aggregate;
 
 import terrane.core.table.ColumnType;
 import terrane.engine.memtable.SeriesTable;
-import terrane.engine.series.ScanCache;
+import terrane.engine.page.ScanCache;
 
 import java.util.Arrays;
 

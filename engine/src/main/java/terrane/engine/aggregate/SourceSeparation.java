@@ -6,8 +6,8 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.TableSchema;
 import terrane.engine.aggregate.RegionAggregation.LocalFile;
 import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.page.ScanCache;
 import terrane.engine.series.DataFileRows;
-import terrane.engine.series.ScanCache;
 import terrane.engine.series.SeriesSelector;
 
 import java.io.IOException;

@@ -3,7 +3,7 @@ package terrane.engine.compute;
 import org.jspecify.annotations.Nullable;
 
 import terrane.engine.mask.Masks;
-import terrane.engine.series.ValuePage;
+import terrane.engine.page.ValuePage;
 
 /// Conditions with a bit for each row. They begin as comparisons of a page with a constant, and are
 /// combined and counted 64 rows at a time.

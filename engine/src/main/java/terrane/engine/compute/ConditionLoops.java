@@ -1,6 +1,6 @@
 package terrane.engine.compute;
 
-import terrane.engine.series.ValuePage;
+import terrane.engine.page.ValuePage;
 
 import java.io.IOException;
 import java.util.Objects;

@@ -6,12 +6,12 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.page.TimePage;
+import terrane.engine.page.ValuePage;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesRun;
 import terrane.engine.series.SortedSource;
 import terrane.engine.series.SourcePages;
-import terrane.engine.series.TimePage;
-import terrane.engine.series.ValuePage;
 
 import java.io.IOException;
 import java.util.Arrays;

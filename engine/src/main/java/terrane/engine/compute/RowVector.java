@@ -3,8 +3,8 @@ package terrane.engine.compute;
 import org.jspecify.annotations.Nullable;
 
 import terrane.engine.mask.Masks;
-import terrane.engine.series.TimePage;
-import terrane.engine.series.ValuePage;
+import terrane.engine.page.TimePage;
+import terrane.engine.page.ValuePage;
 
 import java.util.Arrays;
 import java.util.Objects;

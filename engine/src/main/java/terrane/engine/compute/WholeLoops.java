@@ -1,7 +1,7 @@
 package terrane.engine.compute;
 
 import terrane.core.scan.RowExpr.Operation;
-import terrane.engine.series.ValuePage;
+import terrane.engine.page.ValuePage;
 
 /// Arithmetic over vectors of integers. Where their bounds rule an overflow out, the loops have no
 /// branch, and the JVM computes several rows with one instruction.

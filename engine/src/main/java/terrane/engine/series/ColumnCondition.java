@@ -9,6 +9,7 @@ import terrane.core.scan.Words;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.engine.mask.Masks;
+import terrane.engine.page.ValuePage;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -6,6 +6,7 @@ import terrane.core.table.TableSchema;
 import terrane.engine.index.FileIndex;
 import terrane.engine.index.IndexBlocks;
 import terrane.engine.index.SeriesFilter;
+import terrane.engine.page.ScanCache;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.RangeReader;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;

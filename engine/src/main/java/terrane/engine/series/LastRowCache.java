@@ -13,6 +13,7 @@ import terrane.engine.memtable.BatchColumns;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.memtable.StoredColumn;
+import terrane.engine.page.ScanCache;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,6 +4,7 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.rows.ColumnValues.Longs;
 import terrane.core.table.Column;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.page.ScanCache;
 import terrane.engine.parquet.FileColumn;
 
 import java.io.IOException;

@@ -9,6 +9,9 @@ import terrane.engine.memtable.MemtableBlock;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.memtable.StoredColumn;
+import terrane.engine.page.ScanCache;
+import terrane.engine.page.TimePage;
+import terrane.engine.page.ValuePage;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,7 @@ import terrane.core.table.TableSchema;
 import terrane.engine.memtable.BatchColumns;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.StoredColumn;
+import terrane.engine.page.ScanCache;
 import terrane.engine.parquet.WordFilters;
 
 import java.util.ArrayList;

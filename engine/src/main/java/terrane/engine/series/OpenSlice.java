@@ -11,6 +11,7 @@ import terrane.core.table.MergeMode;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesSet;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.page.ScanCache;
 import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.RangeReader;

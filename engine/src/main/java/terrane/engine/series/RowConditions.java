@@ -9,6 +9,7 @@ import terrane.core.table.ColumnType;
 import terrane.engine.mask.Masks;
 import terrane.engine.memtable.BatchColumns;
 import terrane.engine.memtable.StoredColumn;
+import terrane.engine.page.ValuePage;
 
 import java.io.IOException;
 import java.util.Arrays;

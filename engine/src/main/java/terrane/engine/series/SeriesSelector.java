@@ -11,6 +11,7 @@ import terrane.engine.index.IndexBlocks;
 import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.page.ScanCache;
 import terrane.engine.parquet.PageLayout;
 import terrane.engine.parquet.RangeReader;
 import terrane.engine.parquet.SeriesIndex;

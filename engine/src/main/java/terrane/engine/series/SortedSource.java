@@ -2,6 +2,9 @@ package terrane.engine.series;
 
 import terrane.core.rows.ColumnValues;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.page.ScanCache;
+import terrane.engine.page.TimePage;
+import terrane.engine.page.ValuePage;
 
 import java.io.Closeable;
 import java.io.IOException;

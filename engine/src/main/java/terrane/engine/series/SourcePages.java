@@ -3,6 +3,8 @@ package terrane.engine.series;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.table.Column;
+import terrane.engine.page.TimePage;
+import terrane.engine.page.ValuePage;
 
 import java.io.IOException;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-import terrane.engine.series.ValuePage;
+import terrane.engine.page.ValuePage;
 
 import java.util.Arrays;
 import java.util.Random;

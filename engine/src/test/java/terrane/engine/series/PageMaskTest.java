@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import terrane.engine.page.ValuePage;
+
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Random;

@@ -40,8 +40,8 @@ public final class RepartitionProcedure {
     /// Afterwards the children get the parents' rows from shared storage.
     private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(3);
 
-    /// Lets the writes that have waited for the switch go first. The flush of the parents would take
-    /// the processors and the disk from them.
+    /// Lets the writes that have waited for the switch go first. The flush of the parents would
+    /// take the processors and the disk from them.
     private static final Duration SETTLING_DELAY = Duration.ofMillis(50);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);

@@ -39,7 +39,7 @@ public final class SelectCutter {
     private final KnownTrees trees;
     private final Map<String, TableScan> scans;
     private final List<CutSelect.Piece> pieces = new ArrayList<>();
-    private final MentionedNames mentioned = new MentionedNames();
+    private final RemainingNames remaining = new RemainingNames();
 
     /// What DuckDB has said of subqueries that stand alone.
     private final Map<JsonNode, Optional<SqlType>> subqueries = new HashMap<>();
@@ -67,9 +67,9 @@ public final class SelectCutter {
         unless(
                 pieces.stream().map(CutSelect.Piece::request).anyMatch(SelectCutter::isSelective),
                 pieces.getFirst().reason());
-        mentioned.add(tree);
+        remaining.add(tree);
         return new CutSelect(
-                trees.print(session, tree), pieces.stream().map(mentioned::narrow).toList());
+                trees.print(session, tree), pieces.stream().map(remaining::narrow).toList());
     }
 
     private CutScope newScope() {
@@ -220,7 +220,7 @@ public final class SelectCutter {
         for (var late : cut.late()) {
             var query = late.query().copy();
             cutQuery(query, newScope());
-            mentioned.add(query.node());
+            remaining.add(query.node());
             givens.add(new CutSelect.ConstantQuery(print(query), late.scale()));
         }
         unless(pieces.size() < PIECES_MAX, "it mentions more than %d tables".formatted(PIECES_MAX));

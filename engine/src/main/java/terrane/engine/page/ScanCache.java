@@ -1,4 +1,4 @@
-package terrane.engine.series;
+package terrane.engine.page;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ public final class ScanCache {
         long sizeBytes();
     }
 
-    ScanCache(long bytesMax) {
+    public ScanCache(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
@@ -69,7 +69,7 @@ public final class ScanCache {
         }
     }
 
-    void clear() {
+    public void clear() {
         lock.lock();
         try {
             entries.clear();

@@ -1,4 +1,4 @@
-package terrane.engine.series;
+package terrane.engine.page;
 
 import java.util.Arrays;
 
@@ -82,7 +82,7 @@ public final class TimePage implements ScanCache.Entry {
         return row >= firstRow && row < endRow;
     }
 
-    int firstRow() {
+    public int firstRow() {
         return firstRow;
     }
 

@@ -13,7 +13,7 @@ import java.util.Set;
 
 /// The names that are left for DuckDB after the cut. A column that only the scan's conditions read
 /// is not among them, and need not be sent.
-final class MentionedNames {
+final class RemainingNames {
     /// Every text of the trees, which is more than their names.
     private final Set<String> names = new HashSet<>();
 

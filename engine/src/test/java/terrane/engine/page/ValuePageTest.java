@@ -1,4 +1,4 @@
-package terrane.engine.series;
+package terrane.engine.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package terrane.engine.series;
+package terrane.engine.page;
 
 import org.jspecify.annotations.Nullable;
 
@@ -264,7 +264,7 @@ public final class ValuePage implements ScanCache.Entry {
     }
 
     /// Sets a bit for each of some rows that is not null.
-    void findValues(int from, int to, long[] into) {
+    public void findValues(int from, int to, long[] into) {
         if (validity == null) {
             Arrays.fill(into, 0, Masks.words(to - from), -1);
         } else {
@@ -289,7 +289,7 @@ public final class ValuePage implements ScanCache.Entry {
     /// A bit for each of some rows that is not null; null if none is.
     ///
     /// @param from a multiple of 64 behind [#firstRow]
-    long @Nullable [] validity(int from, int to) {
+    public long @Nullable [] validity(int from, int to) {
         int word = (from - firstRow) >> 6;
         return validity == null
                 ? null
