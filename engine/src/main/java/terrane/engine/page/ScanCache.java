@@ -2,20 +2,15 @@ package terrane.engine.page;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.LinkedHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Remembers what queries have learned of data that never changes: mostly decoded pages, because
-/// unpacking one takes longer than all the rest of a small query. Forgets what was not used for the
-/// longest time. Safe for many threads.
+/// unpacking one takes longer than all the rest of a small query. [CacheEntries] decides what is
+/// forgotten. Safe for many threads.
 public final class ScanCache {
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
-
-    /// In the order of their last use.
-    private final LinkedHashMap<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
-
-    private long sizeBytes;
+    private CacheEntries entries;
 
     /// @param source the name of a data file, which is random, or the identity of a memtable
     /// @param number tells the entries of one kind apart
@@ -28,12 +23,13 @@ public final class ScanCache {
 
     public ScanCache(long bytesMax) {
         this.bytesMax = bytesMax;
+        this.entries = new CacheEntries(bytesMax);
     }
 
     public @Nullable Entry find(Key key) {
         lock.lock();
         try {
-            return entries.get(key);
+            return entries.find(key);
         } finally {
             lock.unlock();
         }
@@ -42,11 +38,7 @@ public final class ScanCache {
     public void put(Key key, Entry entry) {
         lock.lock();
         try {
-            var before = entries.put(key, entry);
-            sizeBytes += size(entry) - (before == null ? 0 : size(before));
-            while (sizeBytes > bytesMax && entries.size() > 1) {
-                sizeBytes -= size(entries.pollFirstEntry().getValue());
-            }
+            entries.put(key, entry, size(entry));
         } finally {
             lock.unlock();
         }
@@ -63,7 +55,7 @@ public final class ScanCache {
     public boolean hasRoom(long bytes) {
         lock.lock();
         try {
-            return sizeBytes + bytes <= bytesMax - bytesMax / 10;
+            return entries.sizeBytes() + bytes <= bytesMax - bytesMax / 10;
         } finally {
             lock.unlock();
         }
@@ -72,8 +64,7 @@ public final class ScanCache {
     public void clear() {
         lock.lock();
         try {
-            entries.clear();
-            sizeBytes = 0;
+            entries = new CacheEntries(bytesMax);
         } finally {
             lock.unlock();
         }
@@ -81,6 +72,6 @@ public final class ScanCache {
 
     /// With the key and the place in the map.
     private static long size(Entry entry) {
-        return entry.sizeBytes() + 150;
+        return entry.sizeBytes() + 180;
     }
 }

@@ -1,0 +1,108 @@
+package terrane.engine.page;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.engine.page.ScanCache.Entry;
+import terrane.engine.page.ScanCache.Key;
+
+import java.util.LinkedHashMap;
+
+/// The entries of a [ScanCache]. Forgets what was not used for the longest time, with one
+/// exception. A repeated scan of more than fits would then lose each page just before it needs it.
+/// So a page that was forgotten, and comes back later than all others have, only passes through a
+/// small part of the cache, and the rest stays. Not thread-safe.
+final class CacheEntries {
+    /// The part of the cache that passing entries may take from the others.
+    private static final int PASSING_PART = 16;
+
+    /// A power of two. Keys that share a slot push each other out, and count as new then.
+    private static final int FORGOTTEN_SLOTS = 1 << 15;
+
+    private final long bytesMax;
+    private final Queue kept = new Queue();
+    private final Queue passing = new Queue();
+    private final int[] forgottenHashes = new int[FORGOTTEN_SLOTS];
+    private final long[] forgottenUses = new long[FORGOTTEN_SLOTS];
+
+    /// Serves as the time; the first use is 1.
+    private long uses;
+
+    private static final class Held {
+        final Entry entry;
+        final long sizeBytes;
+        long lastUse;
+
+        Held(Entry entry, long sizeBytes, long lastUse) {
+            this.entry = entry;
+            this.sizeBytes = sizeBytes;
+            this.lastUse = lastUse;
+        }
+    }
+
+    private static final class Queue {
+        /// In the order of their last use.
+        final LinkedHashMap<Key, Held> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+        long sizeBytes;
+
+        long oldestUse() {
+            return entries.isEmpty() ? Long.MAX_VALUE : entries.firstEntry().getValue().lastUse;
+        }
+
+        boolean remove(Key key) {
+            var held = entries.remove(key);
+            sizeBytes -= held == null ? 0 : held.sizeBytes;
+            return held != null;
+        }
+    }
+
+    CacheEntries(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    long sizeBytes() {
+        return kept.sizeBytes + passing.sizeBytes;
+    }
+
+    @Nullable Entry find(Key key) {
+        var held = kept.entries.get(key);
+        held = held == null ? passing.entries.get(key) : held;
+        if (held == null) {
+            return null;
+        }
+        held.lastUse = ++uses;
+        return held.entry;
+    }
+
+    /// The entry stays at least until the next one comes, however large it is.
+    void put(Key key, Entry entry, long sizeBytes) {
+        boolean wasKept = kept.remove(key);
+        boolean wasPassing = passing.remove(key);
+        boolean isFull = sizeBytes() + sizeBytes > bytesMax;
+        var queue = wasPassing || (!wasKept && isFull && comesBackLate(key)) ? passing : kept;
+        while (sizeBytes() > 0 && sizeBytes() + sizeBytes > bytesMax) {
+            boolean hasShare = passing.sizeBytes > bytesMax / PASSING_PART;
+            forgetOldest(hasShare || passing.oldestUse() < kept.oldestUse() ? passing : kept);
+        }
+        queue.entries.put(key, new Held(entry, sizeBytes, ++uses));
+        queue.sizeBytes += sizeBytes;
+    }
+
+    private boolean comesBackLate(Key key) {
+        int hash = key.hashCode();
+        long lastUse = forgottenHashes[slot(hash)] == hash ? forgottenUses[slot(hash)] : 0;
+        return lastUse > 0 && lastUse < kept.oldestUse() && !kept.entries.isEmpty();
+    }
+
+    private void forgetOldest(Queue queue) {
+        var oldest = queue.entries.pollFirstEntry();
+        queue.sizeBytes -= oldest.getValue().sizeBytes;
+        int hash = oldest.getKey().hashCode();
+        forgottenHashes[slot(hash)] = hash;
+        forgottenUses[slot(hash)] = oldest.getValue().lastUse;
+    }
+
+    private static int slot(int hash) {
+        return (hash * 0x9E37_79B9) >>> Integer.numberOfLeadingZeros(FORGOTTEN_SLOTS - 1);
+    }
+}

@@ -1,0 +1,75 @@
+package terrane.engine.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Random;
+import java.util.stream.IntStream;
+
+class ScanCacheTest {
+    private static final long PAGE_BYTES = 100_000;
+
+    /// Holds 100 pages.
+    private final ScanCache cache = new ScanCache(101 * PAGE_BYTES);
+
+    private record Page(long sizeBytes) implements ScanCache.Entry {}
+
+    private static ScanCache.Key key(String file, int page) {
+        return new ScanCache.Key(file, "values", page);
+    }
+
+    /// Reads each page twice, as neighbouring tasks do, and returns how many it had to decode.
+    private int scan(String file, int pages) {
+        int decoded = 0;
+        for (int i = 0; i < 2 * pages; i++) {
+            if (cache.find(key(file, i / 2)) == null) {
+                cache.put(key(file, i / 2), new Page(PAGE_BYTES));
+                decoded++;
+            }
+        }
+        return decoded;
+    }
+
+    @Test
+    void aRepeatedScanOfMoreThanFitsFindsMostOfWhatFits() {
+        assertThat(scan("a", 150)).isEqualTo(150);
+        for (int i = 0; i < 10; i++) {
+            assertThat(scan("a", 150)).isBetween(50, 60);
+        }
+    }
+
+    @Test
+    void newPagesReplaceOldOnesAtOnce() {
+        for (int i = 0; i < 3; i++) {
+            scan("a", 150);
+        }
+        assertThat(scan("b", 100)).isEqualTo(100);
+        assertThat(scan("b", 100)).isZero();
+    }
+
+    @Test
+    void forgottenPagesReturnOnceTheyAreUsedMoreThanTheOthers() {
+        scan("a", 90);
+        scan("b", 100);
+        scan("a", 90);
+        scan("a", 90);
+        assertThat(scan("a", 90)).isZero();
+    }
+
+    @Test
+    void theLastEntryIsFoundAndTheLimitHolds() {
+        var random = new Random(1);
+        for (int i = 0; i < 5_000; i++) {
+            var key = key("a", random.nextInt(300));
+            var page = new Page(random.nextLong(random.nextInt(50) == 0 ? 4_000_000 : PAGE_BYTES));
+            cache.put(key, page);
+            assertThat(cache.find(key)).isSameAs(page);
+        }
+        long bytes =
+                IntStream.range(0, 300)
+                        .mapToLong(i -> cache.find(key("a", i)) instanceof Page p ? p.sizeBytes : 0)
+                        .sum();
+        assertThat(bytes).isBetween(50 * PAGE_BYTES, 101 * PAGE_BYTES);
+    }
+}
