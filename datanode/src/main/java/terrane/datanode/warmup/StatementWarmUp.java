@@ -58,7 +58,7 @@ final class StatementWarmUp {
             List.of(
                     "SELECT count(*), sum(idle) FROM t WHERE busy > 40 AND heat < 20",
                     "SELECT dc, min(busy), max(heat), avg(idle) FROM t WHERE idle IN (1, 9) GROUP"
-                        + " BY 1",
+                            + " BY 1",
                     "SELECT sum(busy), min(idle), max(idle), sum(heat) FROM t",
                     "SELECT * FROM t WHERE busy = 1 AND idle = 2",
                     "SELECT * FROM t WHERE busy > 95 AND idle < 5 ORDER BY ts DESC LIMIT 20");
