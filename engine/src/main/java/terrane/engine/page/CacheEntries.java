@@ -2,9 +2,6 @@ package terrane.engine.page;
 
 import org.jspecify.annotations.Nullable;
 
-import terrane.engine.page.ScanCache.Entry;
-import terrane.engine.page.ScanCache.Key;
-
 import java.util.LinkedHashMap;
 
 /// The entries of a [ScanCache]. Forgets what was not used for the longest time, with one
@@ -28,11 +25,11 @@ final class CacheEntries {
     private long uses;
 
     private static final class Held {
-        final Entry entry;
+        final ScanCache.Entry entry;
         final long sizeBytes;
         long lastUse;
 
-        Held(Entry entry, long sizeBytes, long lastUse) {
+        Held(ScanCache.Entry entry, long sizeBytes, long lastUse) {
             this.entry = entry;
             this.sizeBytes = sizeBytes;
             this.lastUse = lastUse;
@@ -41,7 +38,7 @@ final class CacheEntries {
 
     private static final class Queue {
         /// In the order of their last use.
-        final LinkedHashMap<Key, Held> entries = new LinkedHashMap<>(16, 0.75f, true);
+        final LinkedHashMap<ScanCache.Key, Held> entries = new LinkedHashMap<>(16, 0.75f, true);
 
         long sizeBytes;
 
@@ -49,7 +46,7 @@ final class CacheEntries {
             return entries.isEmpty() ? Long.MAX_VALUE : entries.firstEntry().getValue().lastUse;
         }
 
-        boolean remove(Key key) {
+        boolean remove(ScanCache.Key key) {
             var held = entries.remove(key);
             sizeBytes -= held == null ? 0 : held.sizeBytes;
             return held != null;
@@ -64,7 +61,7 @@ final class CacheEntries {
         return kept.sizeBytes + passing.sizeBytes;
     }
 
-    @Nullable Entry find(Key key) {
+    ScanCache.@Nullable Entry find(ScanCache.Key key) {
         var held = kept.entries.get(key);
         held = held == null ? passing.entries.get(key) : held;
         if (held == null) {
@@ -75,7 +72,7 @@ final class CacheEntries {
     }
 
     /// The entry stays at least until the next one comes, however large it is.
-    void put(Key key, Entry entry, long sizeBytes) {
+    void put(ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
         boolean wasKept = kept.remove(key);
         boolean wasPassing = passing.remove(key);
         boolean isFull = sizeBytes() + sizeBytes > bytesMax;
@@ -88,7 +85,7 @@ final class CacheEntries {
         queue.sizeBytes += sizeBytes;
     }
 
-    private boolean comesBackLate(Key key) {
+    private boolean comesBackLate(ScanCache.Key key) {
         int hash = key.hashCode();
         long lastUse = forgottenHashes[slot(hash)] == hash ? forgottenUses[slot(hash)] : 0;
         return lastUse > 0 && lastUse < kept.oldestUse() && !kept.entries.isEmpty();
