@@ -188,11 +188,7 @@ final class PieceScan {
                         .filter(_ -> index.series().count() < DataFileIndexCache.MANY_SERIES);
         int from = 0;
         while (from < numbers.length) {
-            int to = from;
-            long rows = 0;
-            for (; to < numbers.length && rows < TASK_ROWS; to++) {
-                rows += index.index().endRow(numbers[to]) - index.index().firstRow(numbers[to]);
-            }
+            int to = countTask(index, numbers, from);
             int[] some = Arrays.copyOfRange(numbers, from, to);
             tasks.add(
                     new Task(
@@ -208,9 +204,24 @@ final class PieceScan {
                                     worker.read(source, some, range);
                                 }
                             }));
-            rowCount += rows;
             from = to;
         }
+    }
+
+    /// Counts the rows of a task's series. The loop is a method of its own, because the JVM needs a
+    /// second to compile it together with all that finds the series.
+    ///
+    /// @param from the place of the task's first series among the numbers
+    /// @return the place behind its last
+    private int countTask(DataFileIndex file, int[] numbers, int from) {
+        var index = file.index();
+        int to = from;
+        long rows = 0;
+        for (; to < numbers.length && rows < TASK_ROWS; to++) {
+            rows += index.endRow(numbers[to]) - index.firstRow(numbers[to]);
+        }
+        rowCount += rows;
+        return to;
     }
 
     private void addMerged(SeriesSlice slice) {
