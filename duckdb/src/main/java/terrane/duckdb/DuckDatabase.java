@@ -2,10 +2,7 @@ package terrane.duckdb;
 
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
-import org.duckdb.DuckDBConnection;
-import org.duckdb.DuckDBDriver;
 
-import terrane.core.Quoting;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 
@@ -13,18 +10,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /// An in-memory DuckDB database. It has a memory limit, and its statements can use no file outside
 /// its folders and change no setting. Its calls run on a few platform threads, because native calls
@@ -64,8 +57,7 @@ public final class DuckDatabase implements AutoCloseable {
         }
     }
 
-    private final DuckDBConnection root;
-    private final LentRowsFunction lentRows = new LentRowsFunction();
+    private final DuckInstances instances;
     private final BufferAllocator allocator = new RootAllocator(ARROW_BYTES_MAX);
     private final DuckErrors errors;
     private final ExecutorService pool;
@@ -76,31 +68,26 @@ public final class DuckDatabase implements AutoCloseable {
     private final Duration stepTimeout;
 
     private DuckDatabase(
-            DuckDBConnection root,
+            DuckInstances instances,
             DuckErrors errors,
             ExecutorService pool,
             int sessionsMax,
             Duration stepTimeout,
             Clock clock) {
-        this.root = root;
+        this.instances = instances;
         this.errors = errors;
         this.pool = pool;
         this.sessionsMax = sessionsMax;
         this.places = new Semaphore(sessionsMax);
         this.stepTimeout = stepTimeout;
         this.clock = clock;
-        try {
-            lentRows.register(root);
-        } catch (SQLException e) {
-            throw new IllegalStateException("DuckDB cannot be started", e);
-        }
     }
 
     /// Starts a datanode's database; blocks for some ten milliseconds.
     public static DuckDatabase open(Settings settings, Clock clock) {
         var limits = new Limits(settings.spill(), settings.memoryBytes(), settings.threads());
         return new DuckDatabase(
-                start(limits, settings.folders()),
+                DuckInstances.one(limits, settings.folders()),
                 DuckErrors.DATANODE,
                 Threads.nativePool("duck", Math.max(2, settings.threads())),
                 SESSIONS_MAX,
@@ -131,49 +118,12 @@ public final class DuckDatabase implements AutoCloseable {
             throw new UncheckedIOException("cannot create folder " + limits.folder(), e);
         }
         return new DuckDatabase(
-                start(limits, folders),
+                folders.isEmpty() ? DuckInstances.two(limits) : DuckInstances.one(limits, folders),
                 DuckErrors.FRONTEND,
                 Threads.nativePool("select", limits.threads()),
                 limits.threads() * QUEUED_PER_THREAD_MAX,
                 Duration.ofDays(365),
                 clock);
-    }
-
-    /// A database that reads files streams its results, because they may not fit into memory.
-    private static DuckDBConnection start(Limits limits, List<Path> folders) {
-        var properties = new Properties();
-        properties.setProperty("memory_limit", limits.memoryBytes() + "B");
-        properties.setProperty("threads", Integer.toString(limits.threads()));
-        properties.setProperty("temp_directory", limits.folder().toString());
-        properties.setProperty("autoinstall_known_extensions", "false");
-        properties.setProperty("autoload_known_extensions", "false");
-        properties.setProperty(
-                DuckDBDriver.JDBC_STREAM_RESULTS, Boolean.toString(!folders.isEmpty()));
-        try {
-            var connection = DriverManager.getConnection("jdbc:duckdb:", properties);
-            DuckSetup.apply(connection);
-            sandbox(connection, folders);
-            return connection.unwrap(DuckDBConnection.class);
-        } catch (SQLException e) {
-            throw new IllegalStateException("DuckDB cannot be started: " + limits, e);
-        }
-    }
-
-    /// The order matters: the last statement refuses every later change.
-    private static void sandbox(Connection root, List<Path> folders) throws SQLException {
-        try (var statement = root.createStatement()) {
-            if (!folders.isEmpty()) {
-                statement.execute(
-                        folders.stream()
-                                .map(folder ->
-                                        Quoting.text(folder.toAbsolutePath().normalize() + "/"))
-                                .collect(
-                                        Collectors.joining(
-                                                ", ", "SET allowed_directories = [", "]")));
-            }
-            statement.execute("SET enable_external_access = false");
-            statement.execute("SET lock_configuration = true");
-        }
     }
 
     /// A session in which each step has [Settings#stepTimeout], for results that are read slowly.
@@ -190,13 +140,18 @@ public final class DuckDatabase implements AutoCloseable {
         return session(() -> clock.until(deadlineNanos));
     }
 
+    /// As [#session(long)], for statements that take some milliseconds. They run on one thread and
+    /// with little memory, until [DuckSession#useAllThreads].
+    public DuckSession serialSession(long deadlineNanos) {
+        return session(deadlineNanos).serial();
+    }
+
     private DuckSession session(Supplier<Duration> timeLeft) {
         if (!places.tryAcquire()) {
             throw errors.overloaded(sessionsMax);
         }
         var session =
-                new DuckSession(
-                        root, lentRows, allocator, pool, errors, clock, timeLeft, this::forget);
+                new DuckSession(instances, allocator, pool, errors, clock, timeLeft, this::forget);
         sessions.add(session);
         return session;
     }
@@ -233,7 +188,7 @@ public final class DuckDatabase implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         try {
-            root.close();
+            instances.close();
         } catch (SQLException e) {
             throw new IllegalStateException("DuckDB cannot be stopped", e);
         }

@@ -4,6 +4,8 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.duckdb.DuckDBConnection;
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 
 import java.io.IOException;
@@ -35,8 +37,12 @@ public final class DuckSession implements AutoCloseable {
         T run() throws SQLException, IOException;
     }
 
-    private final DuckDBConnection root;
-    private final LentRowsFunction lentRows;
+    /// Some steps, and what lies between them.
+    public interface Work<T> {
+        T run(DuckSession session) throws InterruptedException;
+    }
+
+    private final DuckInstances instances;
     private final BufferAllocator allocator;
     private final ExecutorService pool;
     private final DuckErrors errors;
@@ -46,21 +52,20 @@ public final class DuckSession implements AutoCloseable {
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile boolean isCancelled;
+    private volatile boolean isSerial;
     private volatile @Nullable DuckDBConnection connection;
 
     /// @param timeLeft for a step that begins now
     /// @param left is called once, when the connection is closed
     DuckSession(
-            DuckDBConnection root,
-            LentRowsFunction lentRows,
+            DuckInstances instances,
             BufferAllocator allocator,
             ExecutorService pool,
             DuckErrors errors,
             Clock clock,
             Supplier<Duration> timeLeft,
             Consumer<DuckSession> left) {
-        this.root = root;
-        this.lentRows = lentRows;
+        this.instances = instances;
         this.allocator = allocator;
         this.pool = pool;
         this.errors = errors;
@@ -69,11 +74,48 @@ public final class DuckSession implements AutoCloseable {
         this.left = left;
     }
 
+    /// Before the first step.
+    DuckSession serial() {
+        isSerial = instances.areTwo();
+        return this;
+    }
+
+    /// Gives the later steps of a [DuckDatabase#serialSession] all threads and all memory. Lent
+    /// rows stay, and temporary tables do not. Call it between two steps.
+    ///
+    /// @return false if they had these already
+    public boolean useAllThreads() {
+        if (!isSerial) {
+            return false;
+        }
+        isSerial = false;
+        var open = connection;
+        if (open != null) {
+            keep(open);
+            connection = null;
+        }
+        return true;
+    }
+
+    /// Repeats work after [#useAllThreads] if DuckDB has run out of memory before.
+    public <T> T withEnoughMemory(Work<T> work) throws InterruptedException {
+        try {
+            return work.run(this);
+        } catch (TerraneException.Rejected e) {
+            boolean isOutOfMemory =
+                    e.code() == ErrorCode.TOO_LARGE && e.getCause() instanceof SQLException;
+            if (!isOutOfMemory || !useAllThreads()) {
+                throw e;
+            }
+            return work.run(this);
+        }
+    }
+
     /// Within a step.
     public DuckDBConnection connection() throws SQLException {
         var open = connection;
         if (open == null) {
-            open = root.duplicate();
+            open = (isSerial ? instances.serial() : instances.parallel()).duplicate();
             connection = open;
         }
         return open;
@@ -106,7 +148,7 @@ public final class DuckSession implements AutoCloseable {
     ///
     /// @return what stands in the place of a table's name
     public String lend(LentRows rows) {
-        return keep(lentRows.lend(rows)).sql();
+        return keep(instances.lentRows().lend(rows)).sql();
     }
 
     /// Runs a step on a platform thread and waits for it. It has ended when this returns or throws,

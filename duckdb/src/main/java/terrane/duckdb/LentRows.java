@@ -62,25 +62,48 @@ public record LentRows(List<String> names, List<ColumnType> types, List<Batch> b
     /// Writes some values of a column to the start of a vector.
     static void write(
             Optional<ColumnValues> column, int from, int count, DuckDBWritableVector into) {
-        var values = column.orElse(null);
-        if (values instanceof ColumnValues.Bytes texts) {
-            var some = new byte[count] @Nullable [];
-            for (int i = 0; i < count; i++) {
-                some[i] =
-                        texts.isNull(from + i) ? null : texts.dictionary()[texts.codes()[from + i]];
-            }
-            into.setStringUtf8Batch(0, some);
-            return;
+        switch (column.orElse(null)) {
+            case null -> writeNulls(count, into);
+            case ColumnValues.Bytes texts -> into.setStringUtf8Batch(0, texts(texts, from, count));
+            case ColumnValues.Doubles doubles -> writeDoubles(doubles, from, count, into);
+            case ColumnValues.Longs longs -> writeLongs(longs, from, count, into);
         }
+    }
+
+    private static void writeNulls(int count, DuckDBWritableVector into) {
         for (int i = 0; i < count; i++) {
-            if (values == null || values.isNull(from + i)) {
+            into.setNull(i);
+        }
+    }
+
+    private static byte[] @Nullable [] texts(ColumnValues.Bytes texts, int from, int count) {
+        var some = new byte[count] @Nullable [];
+        for (int i = 0; i < count; i++) {
+            some[i] = texts.isNull(from + i) ? null : texts.dictionary()[texts.codes()[from + i]];
+        }
+        return some;
+    }
+
+    private static void writeDoubles(
+            ColumnValues.Doubles doubles, int from, int count, DuckDBWritableVector into) {
+        for (int i = 0; i < count; i++) {
+            if (doubles.isNull(from + i)) {
                 into.setNull(i);
-            } else if (values instanceof ColumnValues.Longs longs) {
-                write(longs.type(), longs.values()[from + i], into, i);
-            } else if (values.type() == ColumnType.FLOAT32) {
-                into.setFloat(i, (float) ((ColumnValues.Doubles) values).values()[from + i]);
+            } else if (doubles.type() == ColumnType.FLOAT32) {
+                into.setFloat(i, (float) doubles.values()[from + i]);
             } else {
-                into.setDouble(i, ((ColumnValues.Doubles) values).values()[from + i]);
+                into.setDouble(i, doubles.values()[from + i]);
+            }
+        }
+    }
+
+    private static void writeLongs(
+            ColumnValues.Longs longs, int from, int count, DuckDBWritableVector into) {
+        for (int i = 0; i < count; i++) {
+            if (longs.isNull(from + i)) {
+                into.setNull(i);
+            } else {
+                write(longs.type(), longs.values()[from + i], into, i);
             }
         }
     }

@@ -26,7 +26,7 @@ public final class CutExecutor {
     /// @throws TerraneException.Rejected with code UNSUPPORTED if another method must run it
     public void execute(CutSelect select, PieceSource source, Duration atMost, RowSink sink)
             throws InterruptedException {
-        try (var session = database.session(database.clock().nanosAfter(atMost))) {
+        try (var session = database.serialSession(database.clock().nanosAfter(atMost))) {
             var relations = new PieceRelations();
             var ready = new ArrayList<CutSelect.Piece>();
             for (var piece : select.pieces()) {
@@ -41,7 +41,13 @@ public final class CutExecutor {
                 ready.add(withConstants(session, piece, relations));
             }
             load(session, ready, source, relations);
-            Results.read(session, relations.apply(select.sql()), sink);
+            String rest = relations.apply(select.sql());
+            // DuckDB computes the whole result before the sink gets a row.
+            var _ =
+                    session.withEnoughMemory(_ -> {
+                        Results.read(session, rest, sink);
+                        return true;
+                    });
         }
     }
 

@@ -76,7 +76,9 @@ final class PieceLoad {
                                 .getInt(Integer.BYTES);
         if (stream.size() > BYTES_MAX
                 || !Arrays.equals(schema, 0, schema.length, arrow, 0, length)) {
-            var _ = stream.size() > 0 && session.run(this::flush);
+            if (stream.size() > 0) {
+                store();
+            }
             schema = Arrays.copyOf(arrow, length);
             stream.writeBytes(schema);
         }
@@ -89,7 +91,9 @@ final class PieceLoad {
     Optional<String> end() throws InterruptedException {
         var few =
                 views == 0 && stream.size() <= LENT_BYTES_MAX ? copy() : Optional.<LentRows>empty();
-        var _ = few.isEmpty() && session.run(this::flush);
+        if (few.isEmpty()) {
+            store();
+        }
         return few.map(session::lend);
     }
 
@@ -136,6 +140,11 @@ final class PieceLoad {
             }
         }
         return Optional.of(new LentRows.Batch(rows.getRowCount(), values));
+    }
+
+    private void store() throws InterruptedException {
+        var _ = session.useAllThreads();
+        var _ = session.run(this::flush);
     }
 
     /// Within a step: makes the relation if it is not there, and inserts what was added.

@@ -31,6 +31,10 @@ public final class DiscardedJson implements RowSink {
         rowCount += rows.getRowCount();
     }
 
+    public long rowCount() {
+        return rowCount;
+    }
+
     @Override
     public void flush() {}
 

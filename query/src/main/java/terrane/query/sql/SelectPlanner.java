@@ -101,9 +101,7 @@ public final class SelectPlanner {
     public SelectPlan plan(AnalyzedSelect select) throws InterruptedException {
         var plan = select.printed;
         if (plan == null) {
-            try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
-                plan = print(session, select);
-            }
+            plan = inSession(session -> print(session, select));
             select.printed = plan;
         }
         return plan;
@@ -120,8 +118,7 @@ public final class SelectPlanner {
     public AnalyzedSelect analyze(
             String sql, String schema, ZoneId zone, TableLookup tables, SessionVariables variables)
             throws InterruptedException {
-        long deadline = database.clock().nanosAfter(TIMEOUT);
-        try (var session = database.session(deadline)) {
+        return inSession(session -> {
             String text = QuerySyntax.toDuck(TqlQuery.replaceAll(sql, SelectPlanner::refuse));
             var tree = trees.parse(session, text);
             boolean isExpanded = expand(session, tree, schema, tables);
@@ -150,6 +147,13 @@ public final class SelectPlanner {
                 throw untyped(binder.heading(analysis.untyped().get()));
             }
             return select;
+        });
+    }
+
+    /// Only very long statements need more memory than a serial session has.
+    private <T> T inSession(DuckSession.Work<T> work) throws InterruptedException {
+        try (var session = database.serialSession(database.clock().nanosAfter(TIMEOUT))) {
+            return session.withEnoughMemory(work);
         } catch (Binder.Interrupted e) {
             throw e.original();
         }
@@ -217,15 +221,15 @@ public final class SelectPlanner {
     }
 
     private ParsedQuery<CutSelect> cutAnew(AnalyzedSelect select) throws InterruptedException {
-        try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
-            var binder = new Binder(session, functions(session), answers);
-            var cutter = new SelectCutter(session, binder, trees, select.unprinted.scans());
-            return new ParsedQuery<>(
-                    Optional.of(cutter.cut(select.tree.orElseThrow().deepCopy())), "");
+        try {
+            return inSession(session -> {
+                var binder = new Binder(session, functions(session), answers);
+                var cutter = new SelectCutter(session, binder, trees, select.unprinted.scans());
+                return new ParsedQuery<>(
+                        Optional.of(cutter.cut(select.tree.orElseThrow().deepCopy())), "");
+            });
         } catch (OtherQueryException e) {
             return new ParsedQuery<>(Optional.empty(), e.reason());
-        } catch (Binder.Interrupted e) {
-            throw e.original();
         }
     }
 

@@ -1,0 +1,97 @@
+package terrane.duckdb;
+
+import org.duckdb.DuckDBConnection;
+import org.duckdb.DuckDBDriver;
+
+import terrane.core.Quoting;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Properties;
+import java.util.stream.Collectors;
+
+/// The instances of DuckDB behind a [DuckDatabase] (decision 0100). They have the same settings and
+/// functions, and share no table.
+///
+/// @param serial has no threads of its own and little memory; the same as `parallel` if there is
+///   only one
+record DuckInstances(
+        DuckDBConnection parallel, DuckDBConnection serial, LentRowsFunction lentRows) {
+    private static final long SERIAL_BYTES_MIN = 16L << 20;
+    private static final long SERIAL_BYTES_MAX = 128L << 20;
+
+    /// @param folders which SQL may read and write
+    static DuckInstances one(DuckDatabase.Limits limits, List<Path> folders) {
+        var lentRows = new LentRowsFunction();
+        var only = start(properties(limits), folders, lentRows);
+        return new DuckInstances(only, only, lentRows);
+    }
+
+    /// Their statements can use no files.
+    static DuckInstances two(DuckDatabase.Limits limits) {
+        var first = one(limits, List.of());
+        if (limits.threads() == 1) {
+            return first;
+        }
+        long bytes = Math.clamp(limits.memoryBytes() / 8, SERIAL_BYTES_MIN, SERIAL_BYTES_MAX);
+        var properties = properties(new DuckDatabase.Limits(limits.folder(), bytes, 1));
+        properties.setProperty("temp_directory", ""); // it fails instead of spilling
+        return new DuckInstances(
+                first.parallel, start(properties, List.of(), first.lentRows), first.lentRows);
+    }
+
+    private static Properties properties(DuckDatabase.Limits limits) {
+        var properties = new Properties();
+        properties.setProperty("memory_limit", limits.memoryBytes() + "B");
+        properties.setProperty("threads", Integer.toString(limits.threads()));
+        properties.setProperty("temp_directory", limits.folder().toString());
+        properties.setProperty("autoinstall_known_extensions", "false");
+        properties.setProperty("autoload_known_extensions", "false");
+        return properties;
+    }
+
+    /// An instance that reads files streams its results, because they may not fit into memory.
+    private static DuckDBConnection start(
+            Properties properties, List<Path> folders, LentRowsFunction lentRows) {
+        properties.setProperty(
+                DuckDBDriver.JDBC_STREAM_RESULTS, Boolean.toString(!folders.isEmpty()));
+        try {
+            var connection = DriverManager.getConnection("jdbc:duckdb:", properties);
+            DuckSetup.apply(connection);
+            sandbox(connection, folders);
+            lentRows.register(connection);
+            return connection.unwrap(DuckDBConnection.class);
+        } catch (SQLException e) {
+            throw new IllegalStateException("DuckDB cannot be started: " + properties, e);
+        }
+    }
+
+    /// The order matters: the last statement refuses every later change.
+    private static void sandbox(Connection root, List<Path> folders) throws SQLException {
+        try (var statement = root.createStatement()) {
+            if (!folders.isEmpty()) {
+                statement.execute(
+                        folders.stream()
+                                .map(folder ->
+                                        Quoting.text(folder.toAbsolutePath().normalize() + "/"))
+                                .collect(
+                                        Collectors.joining(
+                                                ", ", "SET allowed_directories = [", "]")));
+            }
+            statement.execute("SET enable_external_access = false");
+            statement.execute("SET lock_configuration = true");
+        }
+    }
+
+    boolean areTwo() {
+        return !parallel.equals(serial);
+    }
+
+    void close() throws SQLException {
+        serial.close();
+        parallel.close();
+    }
+}
