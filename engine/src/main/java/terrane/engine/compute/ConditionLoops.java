@@ -26,14 +26,14 @@ final class ConditionLoops {
         int found;
         if (left.isReal()) {
             if (isFinite(left) && isFinite(right)) {
-                found = VectorTests.lessFinite(left.doubles(), right.doubles(), into, count);
+                found = VectorTruths.lessFinite(left.doubles(), right.doubles(), into, count);
             } else {
-                found = VectorTests.less(left.doubles(), right.doubles(), into, count);
+                found = VectorTruths.less(left.doubles(), right.doubles(), into, count);
             }
         } else if (WholeLoops.canSubtract(left, right)) {
-            found = VectorTests.lessSmall(left.longs(), right.longs(), into, count);
+            found = VectorTruths.lessSmall(left.longs(), right.longs(), into, count);
         } else {
-            found = VectorTests.less(left.longs(), right.longs(), into, count);
+            found = VectorTruths.less(left.longs(), right.longs(), into, count);
         }
         return computed(out, found, left, right, count);
     }
@@ -54,9 +54,9 @@ final class ConditionLoops {
         long[] into = out.begin(count, 0, 1).longs();
         int found;
         if (left.isReal()) {
-            found = VectorTests.equal(left.doubles(), right.doubles(), into, count);
+            found = VectorTruths.equal(left.doubles(), right.doubles(), into, count);
         } else {
-            found = VectorTests.equal(left.longs(), right.longs(), into, count);
+            found = VectorTruths.equal(left.longs(), right.longs(), into, count);
         }
         return computed(out, found, left, right, count);
     }
@@ -80,7 +80,7 @@ final class ConditionLoops {
         long[] values = out.longs();
         long[] valid =
                 Objects.requireNonNull(out.begin(count, 0, 1).nullWhere(left, right).validity());
-        var _ = VectorTests.and(values, valid, values, count);
+        var _ = VectorTruths.and(values, valid, values, count);
         return out;
     }
 
@@ -100,7 +100,7 @@ final class ConditionLoops {
             return bits;
         }
         int found =
-                VectorTests.and(
+                VectorTruths.and(
                         left.longs(),
                         right.longs(),
                         out.begin(block.count(), 0, 1).longs(),
@@ -125,7 +125,7 @@ final class ConditionLoops {
             return bits;
         }
         int found =
-                VectorTests.or(
+                VectorTruths.or(
                         left.longs(),
                         right.longs(),
                         out.begin(block.count(), 0, 1).longs(),
@@ -169,7 +169,7 @@ final class ConditionLoops {
         if (truths != null) {
             return BitLoops.not(truths, out, count);
         }
-        int found = VectorTests.not(condition.longs(), out.begin(count, 0, 1).longs(), count);
+        int found = VectorTruths.not(condition.longs(), out.begin(count, 0, 1).longs(), count);
         return computed(out, found, condition, condition, count);
     }
 
@@ -178,7 +178,7 @@ final class ConditionLoops {
         if (valid == null) {
             return out.constant(count, 0);
         }
-        var _ = VectorTests.not(valid, out.begin(count, 0, 1).longs(), count);
+        var _ = VectorTruths.not(valid, out.begin(count, 0, 1).longs(), count);
         return out;
     }
 

@@ -10,6 +10,9 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.engine.filter.PageFilter;
+import terrane.engine.filter.PageFilterBuilder;
+import terrane.engine.mask.Masks;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.series.RowCollector;
 import terrane.engine.series.SeriesRequest;
@@ -20,6 +23,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One thread's share of a [PieceRequest]: filters the rows that it gets, and passes them to a
@@ -36,6 +40,15 @@ public final class PieceWorker {
     private final Optional<CompiledExpr> onRows;
     private final PieceOutput output;
 
+    /// Those filters of [#onRows] that are tested in whole pages, where rows are in pages.
+    private final Optional<PageFilter> inPages;
+
+    /// Their result for a block.
+    private final RowVector passedInPage = new RowVector(false);
+
+    /// That result, and the other filters.
+    private final Optional<CompiledExpr> afterPages;
+
     /// Whether a block may have the rows of several series, because nothing tells them apart.
     private final boolean canJoinSeries;
 
@@ -51,10 +64,18 @@ public final class PieceWorker {
         this.series = series;
         var compiler = new ExprCompiler(series);
         this.onTags = all(request.filters().stream().filter(compiler::readsOnlyTags), compiler);
-        this.onRows =
-                all(
-                        request.filters().stream().filter(each -> !compiler.readsOnlyTags(each)),
-                        compiler);
+        var filters = request.filters().stream().filter(f -> !compiler.readsOnlyTags(f)).toList();
+        this.onRows = all(filters.stream(), compiler);
+        var builder = new PageFilterBuilder(series);
+        var parts =
+                filters.stream()
+                        .collect(Collectors.partitioningBy(f -> builder.build(f).isPresent()));
+        this.inPages =
+                parts.getOrDefault(true, List.of()).stream()
+                        .reduce(RowExpr.Operation.AND::of)
+                        .flatMap(builder::build);
+        this.afterPages =
+                Optional.of(after(all(parts.getOrDefault(false, List.of()).stream(), compiler)));
         this.canJoinSeries = canJoinSeries(request, compiler);
         var rows = new RowCollector(series, columns);
         this.output =
@@ -91,6 +112,14 @@ public final class PieceWorker {
 
     private static Optional<CompiledExpr> all(Stream<RowExpr> conditions, ExprCompiler compiler) {
         return conditions.reduce(RowExpr.Operation.AND::of).map(compiler::compile);
+    }
+
+    private CompiledExpr after(Optional<CompiledExpr> others) {
+        var first = new CompiledExpr(false, _ -> passedInPage);
+        var out = new RowVector(false);
+        return others.map(rest ->
+                        new CompiledExpr(false, b -> ConditionLoops.and(first, rest, out, b)))
+                .orElse(first);
     }
 
     /// About what a row of the result takes while it is collected and sent.
@@ -143,9 +172,31 @@ public final class PieceWorker {
                 end = source.firstAtOrAfter(row, end, times.to() + 1);
             }
             while (row < end && output.wants(times)) {
-                row = run.moveTo(number, row, end);
-                add(run, 0);
+                if (inPages.isPresent()) {
+                    int to = Math.min(end, source.times(row).endRow());
+                    addPassed(run, number, row, to);
+                    row = to;
+                } else {
+                    row = run.moveTo(number, row, end);
+                    add(run, 0);
+                }
             }
+        }
+    }
+
+    /// Adds some rows of one page. Each block begins with a row that passes [#inPages].
+    private void addPassed(PageRun run, int number, int from, int to) throws IOException {
+        checkInterrupt();
+        int rows = to - from;
+        rowsRead += rows;
+        long[] mask = inPages.orElseThrow().find(run.pages(), from, to);
+        for (int at = Masks.firstSet(mask, 0, rows); at < rows; ) {
+            int next = run.moveTo(number, from + at, to) - from;
+            block.moveTo(run, 0);
+            Masks.copy(mask, at, passedInPage.ownTruths(), next - at);
+            var _ = passedInPage.ofTruths(next - at);
+            addBlock(afterPages);
+            at = Masks.firstSet(mask, next, rows);
         }
     }
 
@@ -164,12 +215,20 @@ public final class PieceWorker {
     }
 
     private void add(SeriesRun run, int from) throws IOException {
+        checkInterrupt();
+        block.moveTo(run, from);
+        rowsRead += block.count();
+        addBlock(onRows);
+    }
+
+    private static void checkInterrupt() throws InterruptedIOException {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("the query was cancelled");
         }
-        block.moveTo(run, from);
-        rowsRead += block.count();
-        var passed = onRows.isEmpty() ? null : onRows.get().of(block);
+    }
+
+    private void addBlock(Optional<CompiledExpr> filter) throws IOException {
+        var passed = filter.isEmpty() ? null : filter.get().of(block);
         if (passed == null || passed.least() == 1) {
             output.add(block, null);
         } else if (passed.most() == 1) {

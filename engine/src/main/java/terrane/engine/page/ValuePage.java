@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.scan.AggregateRequest.Function;
 import terrane.engine.mask.Masks;
-import terrane.engine.mask.RangeTests;
+import terrane.engine.mask.RangeBits;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -237,8 +237,12 @@ public final class ValuePage implements ScanCache.Entry {
             }
             long lowest = Math.max(least, lower);
             long highest = Math.min(most, upper);
+            boolean isNarrow = bytes.length > 0 && upper - lower <= Byte.MAX_VALUE;
             for (; at < end; at += Long.SIZE) {
-                into[word++] = between(at, lowest, highest);
+                into[word++] =
+                        isNarrow && at + Long.SIZE <= bytes.length
+                                ? RangeBits.betweenNarrow(bytes, at, lowest - base, highest - base)
+                                : between(at, lowest, highest);
             }
         }
         if (first < from - firstRow) {
@@ -250,17 +254,17 @@ public final class ValuePage implements ScanCache.Entry {
     private long between(int at, long least, long most) {
         int count = Math.min(Long.SIZE, endRow - firstRow - at);
         if (bytes.length > 0) {
-            return RangeTests.between(bytes, at, count, least - base, most - base);
+            return RangeBits.between(bytes, at, count, least - base, most - base);
         }
         if (shorts.length > 0) {
-            return RangeTests.between(shorts, at, count, least - base, most - base);
+            return RangeBits.between(shorts, at, count, least - base, most - base);
         }
         if (ints.length > 0) {
-            return RangeTests.between(ints, at, count, least - base, most - base);
+            return RangeBits.between(ints, at, count, least - base, most - base);
         }
         return longs.length > 0
-                ? RangeTests.between(longs, at, count, least, most)
-                : RangeTests.between(doubles, at, count, least, most);
+                ? RangeBits.between(longs, at, count, least, most)
+                : RangeBits.between(doubles, at, count, least, most);
     }
 
     /// Sets a bit for each of some rows that is not null.
@@ -369,7 +373,7 @@ public final class ValuePage implements ScanCache.Entry {
 
     /// An integer in the order of the doubles: NaN is the greatest, and both zeros are equal.
     public static long sortKey(double value) {
-        return RangeTests.sortKey(value);
+        return RangeBits.sortKey(value);
     }
 
     private long[] bounds() {

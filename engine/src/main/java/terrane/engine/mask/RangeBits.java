@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 
 /// Tests up to 64 neighbouring values, without branches. Each method returns a bit for each value
 /// from `least` to `most`. Both are values of the array's type, and `least` is not the greater one.
-public final class RangeTests {
+public final class RangeBits {
     private static final VarHandle WORD =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long SIGNS = 0x8080_8080_8080_8080L;
@@ -15,7 +15,7 @@ public final class RangeTests {
     /// A product with it has the lowest bits of eight bytes in its highest byte.
     private static final long GATHER = 0x0102_0408_1020_4080L;
 
-    private RangeTests() {}
+    private RangeBits() {}
 
     public static long between(byte[] values, int from, int count, long least, long most) {
         if (count == Long.SIZE) {
@@ -38,6 +38,23 @@ public final class RangeTests {
             long lowerBitsFit = (widths | SIGNS) - (distance & ~SIGNS);
             long fits = (widths & ~distance) | (~(widths ^ distance) & lowerBitsFit);
             word |= (((fits & SIGNS) >>> 7) * GATHER) >>> 56 << shift;
+        }
+        return word;
+    }
+
+    /// As the method for any bytes, in half the time, for 64 that differ by less than 128 from each
+    /// other and from both ends of the range.
+    ///
+    /// Two sums move each byte so that its highest bit says whether it has reached the range, and
+    /// whether it has left it. No byte carries into the next.
+    public static long betweenNarrow(byte[] values, int from, long least, long most) {
+        long toLeast = -least * ONES;
+        long toBeyond = -(most + 1) * ONES;
+        long word = 0;
+        for (int shift = 0; shift < Long.SIZE; shift += Long.BYTES) {
+            long eight = (long) WORD.get(values, from + shift) ^ SIGNS;
+            long fits = ((eight + toLeast) ^ (eight + toBeyond)) & SIGNS;
+            word |= (fits * (GATHER >>> 7)) >>> 56 << shift;
         }
         return word;
     }

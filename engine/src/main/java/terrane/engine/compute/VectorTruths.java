@@ -2,8 +2,8 @@ package terrane.engine.compute;
 
 /// Writes 1 or 0 for each row, and returns their sum. Each loop is a method of its own, so that it
 /// stays compiled when the JVM discards the code of its callers.
-final class VectorTests {
-    private VectorTests() {}
+final class VectorTruths {
+    private VectorTruths() {}
 
     /// The differences fit.
     static int lessSmall(long[] a, long[] b, long[] into, int count) {
