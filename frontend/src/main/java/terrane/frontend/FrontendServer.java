@@ -92,6 +92,7 @@ public final class FrontendServer implements AutoCloseable {
     private final Runnable closeConnections;
     private final CatalogCache cache;
     private final WriteGapReporter gaps;
+    private final Inserter inserter;
     private final DuckDatabase database;
     private final ProcessManager processes;
     private final AuditLog audit;
@@ -140,7 +141,7 @@ public final class FrontendServer implements AutoCloseable {
         gaps = new WriteGapReporter(metasrv, meters);
         var budget = requestMemory(config.writes().heldBytesMax(), registry);
         new JvmMemoryMetrics().bindTo(registry);
-        var inserter = new Inserter(cache, rpcClient, clock, config.writes(), budget, meters, gaps);
+        inserter = new Inserter(cache, rpcClient, clock, config.writes(), budget, meters, gaps);
         database = DuckDatabase.open(config.database(), clock);
         audit = new AuditLog(clock);
         processes = new ProcessManager(() -> address(), config.slowQuery(), registry, clock);
@@ -387,9 +388,11 @@ public final class FrontendServer implements AutoCloseable {
         QueryWarmUp.perform(database, clock);
     }
 
-    /// Whether no query runs, and no request of HTTP has for so long.
-    public boolean isQuietFor(Duration time) {
-        return requestGate.isQuietFor(time) && processes.processes().isEmpty();
+    /// Whether there has been no query, write or request of HTTP since a moment.
+    public boolean isQuietSince(long nanos) {
+        return requestGate.isQuietSince(nanos)
+                && processes.isQuietSince(nanos)
+                && inserter.isQuietSince(nanos);
     }
 
     /// Waits until a metasrv has said which tables there are.

@@ -170,6 +170,29 @@ class PostgresServerTest {
     }
 
     @Test
+    void writesAndQueriesEndTheQuietOfAFrontend() throws IOException {
+        var clock = new SystemClock();
+        try (var client = Client.of(server)) {
+            client.login();
+            assertThat(
+                            client.send('Q', "CREATE TABLE t (ts TIMESTAMP TIME INDEX, v INT)\\0")
+                                    .replies())
+                    .isEqualTo("CZI");
+            long created = clock.nanos();
+            assertThat(server.isQuietSince(created)).isTrue();
+
+            assertThat(client.send('Q', "INSERT INTO t VALUES (1, 2)\\0").replies())
+                    .isEqualTo("CZI");
+            assertThat(server.isQuietSince(created)).isFalse();
+
+            long written = clock.nanos();
+            assertThat(server.isQuietSince(written)).isTrue();
+            assertThat(client.send('Q', "SELECT 1\\0").replies()).isEqualTo("TDCZI");
+            assertThat(server.isQuietSince(written)).isFalse();
+        }
+    }
+
+    @Test
     void everyStatementOfATextHasItsOwnResult() throws IOException {
         try (var client = Client.of(server)) {
             assertThat(client.login()).isEqualTo("RKZI");

@@ -49,7 +49,7 @@ final class BackgroundWarmUp implements AutoCloseable {
     private void run(JvmWarmUp datanode, Path scratch, Cluster cluster, Clock clock) {
         JvmWarmUp.Pause untilQuiet =
                 () -> {
-                    while (!cluster.frontend().isQuietFor(QUIET_TIME)) {
+                    while (!cluster.frontend().isQuietSince(clock.nanos() - QUIET_TIME.toNanos())) {
                         clock.sleepUntilTick(QUIET_TIME);
                     }
                 };

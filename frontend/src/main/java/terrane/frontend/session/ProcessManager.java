@@ -53,6 +53,7 @@ public final class ProcessManager implements AutoCloseable {
     private final BlockingQueue<Boolean> starts = new ArrayBlockingQueue<>(1);
 
     private final Thread watchdog;
+    private volatile long endedNanos;
 
     /// @param self where clients reach this frontend
     /// @param slowThreshold a query that takes as long is remembered
@@ -65,6 +66,7 @@ public final class ProcessManager implements AutoCloseable {
                         .publishPercentileHistogram()
                         .register(registry);
         this.clock = clock;
+        this.endedNanos = clock.nanos();
         this.watchdog = Threads.virtual("query-watchdog", this::watch);
     }
 
@@ -176,6 +178,7 @@ public final class ProcessManager implements AutoCloseable {
 
         @Override
         public void close() {
+            endedNanos = clock.nanos();
             running.remove(id);
             synchronized (this) {
                 isClosed = true;
@@ -200,6 +203,11 @@ public final class ProcessManager implements AutoCloseable {
             }
             slow.addLast(new VirtualRow.SlowQuery(cost, slowThreshold, text, clock.now()));
         }
+    }
+
+    /// Whether no query has run since a moment.
+    public boolean isQuietSince(long nanos) {
+        return running.isEmpty() && endedNanos - nanos < 0;
     }
 
     /// The running queries, the oldest first.

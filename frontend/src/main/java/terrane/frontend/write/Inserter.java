@@ -45,6 +45,8 @@ public final class Inserter {
     private final ConcurrentHashMap<RegionId, RegionBatchSender.RegionTraffic> traffic =
             new ConcurrentHashMap<>();
 
+    private volatile long sentNanos;
+
     /// @param budget of the whole frontend; the bodies of requests count too
     public Inserter(
             CatalogCache cache,
@@ -57,6 +59,7 @@ public final class Inserter {
         this.dependencies =
                 new RegionBatchSender.Dependencies(
                         cache, rpcClient, clock, meters, this::trafficOf, this::prunerOf);
+        this.sentNanos = clock.nanos();
         this.limits = limits;
         this.budget = budget;
         this.gaps = gaps::report;
@@ -260,6 +263,11 @@ public final class Inserter {
         }
     }
 
+    /// Whether no write has begun since a moment.
+    public boolean isQuietSince(long nanos) {
+        return sentNanos - nanos < 0;
+    }
+
     RpcClient rpcClient() {
         return dependencies.rpcClient();
     }
@@ -302,6 +310,7 @@ public final class Inserter {
 
     private List<RegionReport> sendKeyed(List<List<KeyedBatch>> given, long deadline)
             throws InterruptedException {
+        sentNanos = dependencies.clock().nanos();
         var regions = new ArrayList<List<KeyedBatch>>(given.size());
         given.forEach(batches -> regions.add(placed(batches)));
         var bundles = WriteBundle.of(regions, dependencies);

@@ -158,13 +158,17 @@ final class WriteCoalescer<T> {
     private void commit(List<Member<T>> group, long endNanos) {
         try {
             awaitTurn(group, endNanos);
+            Collection<Mergeable<T>> shapes;
             try {
-                var shapes = byShape(group);
+                shapes = byShape(group);
                 addInFlight(shapes.size());
-                shapes.forEach(writes -> Threads.virtual("group-commit", () -> send(writes)));
+                shapes.stream()
+                        .skip(1)
+                        .forEach(writes -> Threads.virtual("group-commit", () -> send(writes)));
             } finally {
                 addInFlight(-1);
             }
+            shapes.stream().findFirst().ifPresent(this::send);
         } catch (InterruptedException | RuntimeException | Error e) {
             fail(group, e);
         }

@@ -50,11 +50,11 @@ public final class RequestGate {
         }
     }
 
-    /// Whether no request has run for so long.
-    public boolean isQuietFor(Duration time) {
+    /// Whether no request has run since a moment.
+    public boolean isQuietSince(long nanos) {
         lock.lock();
         try {
-            return inside == 0 && clock.passed(leftNanos + time.toNanos());
+            return inside == 0 && leftNanos - nanos < 0;
         } finally {
             lock.unlock();
         }
