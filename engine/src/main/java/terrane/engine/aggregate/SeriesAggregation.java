@@ -102,9 +102,8 @@ final class SeriesAggregation implements Closeable {
             endRow = source.endRow(series[next++]);
         }
         while (row < endRow) {
-            var page = source.times(row);
-            int end = Math.min(endRow, page.endRow());
-            add(page, row, end, group);
+            int end = Math.min(endRow, source.pageEnd(row));
+            addRows(row, end, group);
             row = end;
         }
         return next;
@@ -121,7 +120,7 @@ final class SeriesAggregation implements Closeable {
                             ? end
                             : page.firstAtOrAfter(from, end, times.to() + 1);
             if (from < to) {
-                add(page, from, to, group);
+                addRows(from, to, group);
             }
             if (to < end) {
                 return;
@@ -135,14 +134,15 @@ final class SeriesAggregation implements Closeable {
         return rejectedRows;
     }
 
-    private void add(TimePage page, int from, int to, int group) throws IOException {
+    /// Of one page.
+    private void addRows(int from, int to, int group) throws IOException {
         long[] mask = conditions.isEmpty() ? null : conditions.find(pages, from, to);
         int count = mask == null ? to - from : Masks.count(mask, 0, to - from);
         rejectedRows += to - from - count;
         if (count == 0) {
             return;
         }
-        divide(page, from, to, group);
+        divide(from, to, group);
         var runs = spans;
         if (mask != null && count < to - from) {
             passed.select(spans, mask, from);
@@ -151,20 +151,21 @@ final class SeriesAggregation implements Closeable {
         addCounts(states.rows(), runs);
         for (int i = 0; i < places.length; i++) {
             if (places[i] == SeriesRequest.TIME) {
-                addTimes(states.column(i), runs, page);
+                addTimes(states.column(i), runs);
             } else {
-                addValues(states.column(i), places[i], runs, page);
+                addValues(states.column(i), places[i], runs);
             }
         }
     }
 
     /// Cuts rows of one series where a span of time ends.
-    private void divide(TimePage page, int from, int to, int group) {
+    private void divide(int from, int to, int group) throws IOException {
         if (ignoresTimes) {
             spans.clear();
             spans.add(from, to, states.state(group, 0));
             return;
         }
+        var page = source.times(from);
         var rows = new Rows(page.time(from), page.interval(from, to), to - from);
         if (rows.hasTimesOf(divided)) {
             spans.move(from - dividedFrom, states.statesBetween(dividedGroup, group));
@@ -195,11 +196,12 @@ final class SeriesAggregation implements Closeable {
     }
 
     /// Of each run, the first and the last time are enough.
-    private static void addTimes(ColumnStates column, StateRuns runs, TimePage page) {
+    private void addTimes(ColumnStates column, StateRuns runs) throws IOException {
         if (column.function() == Function.COUNT) {
             addCounts(column, runs);
             return;
         }
+        var page = source.times(runs.begin(0));
         for (int run = 0; run < runs.count(); run++) {
             int begin = runs.begin(run);
             int end = runs.end(run);
@@ -207,13 +209,18 @@ final class SeriesAggregation implements Closeable {
         }
     }
 
-    private void addValues(ColumnStates column, int place, StateRuns runs, TimePage timePage)
-            throws IOException {
+    private void addValues(ColumnStates column, int place, StateRuns runs) throws IOException {
         var page = pages.page(place, runs.begin(0));
         for (int run = 0; page != null && run < runs.count(); run++) {
             int state = runs.state(run);
             if (column.function().isPoint()) {
-                addPoint(column, state, page, timePage, runs.begin(run), runs.end(run));
+                addPoint(
+                        column,
+                        state,
+                        page,
+                        source.times(runs.begin(run)),
+                        runs.begin(run),
+                        runs.end(run));
             } else if (page.hasNulls()) {
                 addSome(column, state, page, runs.begin(run), runs.end(run));
             } else {

@@ -26,7 +26,6 @@ final class PageRun implements SeriesRun {
     private final List<Column> columns;
     private final SourcePages pages;
     private final @Nullable ColumnValues[] copies;
-    private TimePage times = TimePage.of(0, 0, new long[0]);
     private int number;
     private int firstRow;
     private int count;
@@ -43,10 +42,9 @@ final class PageRun implements SeriesRun {
     /// @param end of the rows of the series that are wanted
     /// @return the row behind this run
     int moveTo(int seriesNumber, int row, int end) throws IOException {
-        times = source.times(row);
         number = seriesNumber;
         firstRow = row;
-        count = Math.min(RowBlock.ROWS_MAX, Math.min(end, times.endRow()) - row);
+        count = Math.min(RowBlock.ROWS_MAX, Math.min(end, source.pageEnd(row)) - row);
         Arrays.fill(copies, null);
         return row + count;
     }
@@ -61,8 +59,8 @@ final class PageRun implements SeriesRun {
         return firstRow;
     }
 
-    TimePage times() {
-        return times;
+    TimePage times() throws IOException {
+        return source.times(firstRow);
     }
 
     /// All columns have their pages at the same rows.
@@ -106,7 +104,7 @@ final class PageRun implements SeriesRun {
         var column = columns.get(place);
         if (place == SeriesRequest.TIME) {
             long[] values = new long[count];
-            times.read(firstRow, firstRow + count, values);
+            times().read(firstRow, firstRow + count, values);
             return new ColumnValues.Longs(column.id(), column.type(), Optional.empty(), values);
         }
         var page = page(place);

@@ -173,7 +173,7 @@ public final class PieceWorker {
             }
             while (row < end && output.wants(times)) {
                 if (inPages.isPresent()) {
-                    int to = Math.min(end, source.times(row).endRow());
+                    int to = Math.min(end, source.pageEnd(row));
                     addPassed(run, number, row, to);
                     row = to;
                 } else {

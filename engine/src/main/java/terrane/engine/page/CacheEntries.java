@@ -12,14 +12,17 @@ final class CacheEntries {
     /// The part of the cache that passing entries may take from the others.
     private static final int PASSING_PART = 16;
 
-    /// A power of two. Keys that share a slot push each other out, and count as new then.
-    private static final int FORGOTTEN_SLOTS = 1 << 15;
+    /// Keys that share a slot push each other out, and count as new then.
+    private static final int FORGOTTEN_SLOTS_MIN = 1 << 15;
+
+    /// Of the cache, for each slot: a quarter of the smallest whole page.
+    private static final int SLOT_BYTES = 4 << 10;
 
     private final long bytesMax;
     private final Queue kept = new Queue();
     private final Queue passing = new Queue();
-    private final int[] forgottenHashes = new int[FORGOTTEN_SLOTS];
-    private final long[] forgottenUses = new long[FORGOTTEN_SLOTS];
+    private final int[] forgottenHashes;
+    private final long[] forgottenUses;
 
     /// Serves as the time; the first use is 1.
     private long uses;
@@ -55,6 +58,11 @@ final class CacheEntries {
 
     CacheEntries(long bytesMax) {
         this.bytesMax = bytesMax;
+        int slots =
+                Integer.highestOneBit(
+                        Math.clamp(bytesMax / SLOT_BYTES, FORGOTTEN_SLOTS_MIN, 1 << 21));
+        this.forgottenHashes = new int[slots];
+        this.forgottenUses = new long[slots];
     }
 
     long sizeBytes() {
@@ -99,7 +107,7 @@ final class CacheEntries {
         forgottenUses[slot(hash)] = oldest.getValue().lastUse;
     }
 
-    private static int slot(int hash) {
-        return (hash * 0x9E37_79B9) >>> Integer.numberOfLeadingZeros(FORGOTTEN_SLOTS - 1);
+    private int slot(int hash) {
+        return (hash * 0x9E37_79B9) >>> Integer.numberOfLeadingZeros(forgottenUses.length - 1);
     }
 }

@@ -46,11 +46,13 @@ public final class TimePage implements ScanCache.Entry {
             int next = row + 1;
             long step = next < rows ? times[next] - times[row] : 1;
             if (step > 0) {
-                while (next < rows
-                        && times[next] - times[next - 1] == step
-                        && isOrdinary(times[next])) {
-                    next++;
-                }
+                long ordinarySteps = (ORDINARY_MAX - 1 - times[row]) / step;
+                next =
+                        endOfRun(
+                                times,
+                                row,
+                                next + (int) Math.min(rows - next, ordinarySteps),
+                                step);
             }
             starts[runs] = firstRow + row;
             firsts[runs] = times[row];
@@ -72,6 +74,16 @@ public final class TimePage implements ScanCache.Entry {
                         new int[0],
                         new long[0],
                         new long[0]);
+    }
+
+    private static int endOfRun(long[] times, int from, int to, long step) {
+        long expected = times[from];
+        for (int row = from; row < to; row++, expected += step) {
+            if (times[row] != expected) {
+                return row;
+            }
+        }
+        return to;
     }
 
     private static boolean isOrdinary(long time) {

@@ -75,11 +75,12 @@ public final class ValuePage implements ScanCache.Entry {
             int firstRow, int endRow, long @Nullable [] validity, long[] values) {
         int rows = endRow - firstRow;
         long[] bounds = new long[2 * Math.ceilDiv(rows, BOUND_ROWS)];
+        int[] distances = new int[BOUND_ROWS];
         long least = Long.MAX_VALUE;
         long most = Long.MIN_VALUE;
         for (int i = 0; i < bounds.length; i += 2) {
             int from = i / 2 * BOUND_ROWS;
-            findBounds(values, from, Math.min(rows, from + BOUND_ROWS), bounds, i);
+            findBounds(values, from, Math.min(rows, from + BOUND_ROWS), distances, bounds, i);
             least = Math.min(least, bounds[i]);
             most = Math.max(most, bounds[i + 1]);
         }
@@ -123,6 +124,39 @@ public final class ValuePage implements ScanCache.Entry {
                         new double[0]);
         page.bounds = bounds;
         return page;
+    }
+
+    /// Processors without AVX-512 compare several integers at once only up to 32 bits.
+    ///
+    /// @param distances has room for the rows
+    private static void findBounds(
+            long[] values, int from, int to, int[] distances, long[] into, int at) {
+        long origin = values[from];
+        boolean mayWrap = Math.abs(origin >> 1) > Long.MAX_VALUE >> 2;
+        if (mayWrap || !findDistances(values, from, to - from, distances)) {
+            findBounds(values, from, to, into, at);
+            return;
+        }
+        int least = 0;
+        int most = 0;
+        for (int i = 0; i < to - from; i++) {
+            least = Math.min(least, distances[i]);
+            most = Math.max(most, distances[i]);
+        }
+        into[at] = origin + least;
+        into[at + 1] = origin + most;
+    }
+
+    /// @return whether all distances from the first value fit
+    private static boolean findDistances(long[] values, int from, int count, int[] into) {
+        long origin = values[from];
+        long bits = 0;
+        for (int i = 0; i < count; i++) {
+            long distance = values[from + i] - origin;
+            into[i] = (int) distance;
+            bits |= distance - Integer.MIN_VALUE;
+        }
+        return bits >>> Integer.SIZE == 0;
     }
 
     private static void findBounds(long[] values, int from, int to, long[] into, int at) {

@@ -41,6 +41,10 @@ public final class DataFileRows implements SortedSource {
     /// all threads share the lock of the cache.
     private @Nullable TimePage times;
 
+    /// Some last rows of the page whose end was asked for last.
+    private int pageFrom;
+
+    private int pageEnd;
     private final boolean isSparse;
 
     /// By column, the page from which a stretch was decoded last.
@@ -155,6 +159,18 @@ public final class DataFileRows implements SortedSource {
             times = known;
         }
         return known;
+    }
+
+    @Override
+    public int pageEnd(int row) throws IOException {
+        if (isSparse) {
+            return times(row).endRow();
+        }
+        if (row < pageFrom || row >= pageEnd) {
+            pageFrom = row;
+            pageEnd = index.footer().pageEnd(timeId, row);
+        }
+        return pageEnd;
     }
 
     private TimePage findTimes(int row) throws IOException {

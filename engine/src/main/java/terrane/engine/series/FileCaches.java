@@ -18,7 +18,7 @@ import java.util.Optional;
 /// What queries have learned of data files and memtables.
 public final class FileCaches {
     /// Ten million rows of ten small integers take 100 MB.
-    private static final long BYTES_MAX = HeapLimit.of(1L << 30, 8);
+    private static final long BYTES_MAX = HeapLimit.of(8L << 30, 8);
 
     /// More series of one file would take much of the cache of indexes.
     private static final int PREPARED_SERIES_MAX = 1 << 18;

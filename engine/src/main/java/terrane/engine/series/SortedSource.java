@@ -26,6 +26,11 @@ public interface SortedSource extends Closeable {
     /// The page with the time of a row. Cheap if it is the same as at the last call.
     TimePage times(int row) throws IOException;
 
+    /// As [TimePage#endRow] of [#times], but it may spare decoding them.
+    default int pageEnd(int row) throws IOException {
+        return times(row).endRow();
+    }
+
     /// The page with a row of a field.
     ///
     /// @param columnId of a column that the source has
