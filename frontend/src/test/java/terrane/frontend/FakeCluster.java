@@ -87,6 +87,8 @@ public final class FakeCluster implements RpcClient {
     private final Deque<Function<RegionRequest.Scan, ReplyStream<RegionRequest.ScanChunk>>>
             streams = new ArrayDeque<>();
     private final Deque<ReplyStream<RegionRequest.TextChunk>> texts = new ArrayDeque<>();
+    private final Deque<TerraneException> readFailures = new ArrayDeque<>();
+    private final List<String> reads = new ArrayList<>();
     private final List<TableId> dropped = new ArrayList<>();
     private final Map<RegionId, UnreadableRecordReport> waiting = new LinkedHashMap<>();
 
@@ -237,6 +239,18 @@ public final class FakeCluster implements RpcClient {
     /// What a datanode replies to the next request for text.
     public synchronized void nextText(ReplyStream<RegionRequest.TextChunk> stream) {
         texts.add(stream);
+    }
+
+    /// The next read that arrives at a datanode fails so.
+    public synchronized void failNextRead(TerraneException failure) {
+        readFailures.add(failure);
+    }
+
+    /// The kinds of the reads that have arrived since the last call.
+    public synchronized List<String> takeReads() {
+        var all = List.copyOf(reads);
+        reads.clear();
+        return all;
     }
 
     public synchronized List<RegionRequest.Write> attempts() {
@@ -534,6 +548,10 @@ public final class FakeCluster implements RpcClient {
     @SuppressWarnings("unchecked") // scans and queries have the same parts
     public synchronized <R extends Reply> ReplyStream<R> stream(
             Address to, Request<R> request, Duration atMost) {
+        reads.add(request.getClass().getSimpleName());
+        if (!readFailures.isEmpty()) {
+            throw readFailures.remove();
+        }
         if (request instanceof RegionRequest.SelectText && !texts.isEmpty()) {
             return (ReplyStream<R>) texts.remove();
         }

@@ -8,8 +8,10 @@ import terrane.frontend.catalog.RegionPart;
 import terrane.frontend.catalog.RpcClient;
 import terrane.query.execute.ChunkStream;
 import terrane.query.execute.TableSource;
+import terrane.query.plan.TableScan;
 
 import java.time.Duration;
+import java.util.List;
 
 /// Reads tables from the leaders of their regions, several at a time. It leaves out regions that
 /// have no rows for the query.
@@ -45,5 +47,15 @@ public final class DistributedTableSource implements TableSource {
                         .map(part -> new RemoteRegionScan(world, part, deadline, leaderWait))
                         .toList();
         return new MergeScan(scans);
+    }
+
+    /// Blocks until each region of some scans has had a leader, and fails as a scan would.
+    void awaitLeaders(List<TableScan> scans) throws InterruptedException {
+        long giveUpNanos = world.clock().nanosAfter(leaderWait);
+        for (var scan : scans) {
+            for (var part : RegionPart.of(scan.table(), scan.spec())) {
+                var _ = RemoteRegionScan.awaitLeader(world, part.region(), giveUpNanos);
+            }
+        }
     }
 }

@@ -1,5 +1,6 @@
 package terrane.frontend.read;
 
+import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
 import terrane.core.LeaderHint;
 import terrane.core.Node;
@@ -173,22 +174,11 @@ public final class QueryPlanner {
     /// again.
     static boolean canContinue(Method failed, TerraneException e) {
         return switch (failed) {
-            case AGGREGATES, ROWS ->
-                    switch (e) {
-                        case TerraneException.NotLeader _,
-                                TerraneException.Unavailable _,
-                                TerraneException.Uncertain _ ->
-                                true;
-                        case TerraneException.Rejected _ ->
-                                switch (e.code()) {
-                                    case UNSUPPORTED, TOO_LARGE, REGION_NOT_FOUND -> true;
-                                    default -> false;
-                                };
-                        case TerraneException.Corrupt _ -> false;
-                    };
+            // Pieces ask fewer regions at a time.
+            case AGGREGATES, ROWS -> isBeyondScan(e) || e.code() == ErrorCode.OVERLOADED;
             // The next method words a mistake as the statement is written.
             case PUSHDOWN ->
-                    canContinue(Method.AGGREGATES, e)
+                    isBeyondScan(e)
                             || switch (e.code()) {
                                 case INVALID_QUERY, INVALID_SQL, COLUMN_NOT_FOUND, QUERY_FAILED ->
                                         true;
@@ -205,6 +195,19 @@ public final class QueryPlanner {
                             };
             case FRONTEND -> false;
         };
+    }
+
+    private static boolean isBeyondScan(TerraneException e) {
+        return switch (e.code()) {
+            case UNSUPPORTED, TOO_LARGE, OUT_OF_MEMORY, INTERNAL -> true;
+            default -> false;
+        };
+    }
+
+    /// Whether a method was left out only because a region has no leader.
+    static boolean lacksLeader(Map<Method, String> excluded) {
+        return NO_LEADER.equals(excluded.get(Method.PUSHDOWN))
+                || NO_LEADER.equals(excluded.get(Method.DATANODE));
     }
 
     private Optional<QueryPlan> direct(

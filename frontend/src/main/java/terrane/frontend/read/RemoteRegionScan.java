@@ -80,7 +80,7 @@ final class RemoteRegionScan implements AutoCloseable {
             try {
                 var open = stream;
                 if (open == null) {
-                    var leader = awaitLeader();
+                    var leader = awaitLeader(world, region, giveUpNanos);
                     asked = leader.epoch();
                     open = open(leader);
                     stream = open;
@@ -129,7 +129,8 @@ final class RemoteRegionScan implements AutoCloseable {
         return world.calls().stream(node.address(), request, remaining(PART_MAX));
     }
 
-    private RegionLeader awaitLeader() throws InterruptedException {
+    static RegionLeader awaitLeader(World world, RegionId region, long giveUpNanos)
+            throws InterruptedException {
         while (true) {
             var known = world.cache().leader(region);
             if (known.isEmpty()) {
@@ -156,7 +157,9 @@ final class RemoteRegionScan implements AutoCloseable {
                         why.orElse("region %s has no leader".formatted(region)));
             }
             var below = new Epoch(Math.max(0, known.get().epoch().value() - 1));
-            world.cache().awaitLeaderAbove(region, below, patience(Duration.ofSeconds(1)));
+            world.cache()
+                    .awaitLeaderAbove(
+                            region, below, patience(world, giveUpNanos, Duration.ofSeconds(1)));
         }
     }
 
@@ -175,10 +178,10 @@ final class RemoteRegionScan implements AutoCloseable {
                     e);
         }
         var pause = atLeast.compareTo(PAUSE) > 0 ? atLeast : PAUSE;
-        world.cache().awaitLeaderAbove(region, asked, patience(pause));
+        world.cache().awaitLeaderAbove(region, asked, patience(world, giveUpNanos, pause));
     }
 
-    private Duration patience(Duration atMost) {
+    private static Duration patience(World world, long giveUpNanos, Duration atMost) {
         var left = world.clock().until(giveUpNanos);
         return left.compareTo(atMost) < 0 ? left : atMost;
     }

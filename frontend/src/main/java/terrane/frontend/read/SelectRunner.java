@@ -152,55 +152,94 @@ final class SelectRunner {
         var answered =
                 repeat(
                         session,
-                        atMost -> {
-                            excluded.clear(); // what failed may work with the next leader
-                            var plan = planner.plan(select, session, excluded);
-                            while (!execute(plan, session, atMost, sink, excluded)) {
-                                plan = planner.plan(select, session, excluded);
-                            }
-                            return plan;
-                        },
+                        atMost -> attempt(select, session, atMost, sink, excluded),
                         sink::hasSent);
         sink.end();
         return answered;
     }
 
-    /// @param excluded gets the method if another one must be tried
-    /// @return whether the result is complete
-    private boolean execute(
-            QueryPlan plan,
+    /// Tries the methods, the fastest first. If a region is elsewhere or has no leader, the method
+    /// stays: a slower one would meet the same, and could then take a hundred times as long.
+    private QueryPlan attempt(
+            Select select,
             Session session,
             Duration atMost,
             RowSink sink,
             Map<Method, String> excluded)
             throws InterruptedException {
+        excluded.clear(); // what failed may work with the next leader
+        boolean hasRerouted = false;
+        while (true) {
+            var plan = planner.plan(select, session, excluded);
+            if (plan instanceof QueryPlan.OnFrontend(var query)
+                    && QueryPlanner.lacksLeader(excluded)) {
+                awaitLeaders(query, atMost);
+            }
+            try {
+                execute(plan, session, atMost, sink);
+                return plan;
+            } catch (TerraneException e) {
+                boolean isNews =
+                        e instanceof NotLeader moved
+                                && moved.hint().filter(sources.cache()::learn).isPresent();
+                boolean isElsewhere =
+                        e instanceof NotLeader || e.code() == ErrorCode.REGION_NOT_FOUND;
+                if (sink.hasSent()) {
+                    throw e;
+                } else if (QueryPlanner.canContinue(plan.method(), e)) {
+                    excluded.put(plan.method(), e.text());
+                } else if (isElsewhere && (isNews || !hasRerouted)) {
+                    hasRerouted = true; // another query may have learned the route
+                } else {
+                    throw repeatable(e);
+                }
+            }
+        }
+    }
+
+    /// The catalog will name the regions that have replaced one.
+    private static TerraneException repeatable(TerraneException e) {
+        return e instanceof Rejected && e.code() == ErrorCode.REGION_NOT_FOUND
+                ? new Unavailable(e.code(), e.text(), Duration.ZERO, e)
+                : e;
+    }
+
+    /// Returns at once if each scan has a limit: it fetches few rows, and may not need all regions.
+    ///
+    /// @throws Unavailable otherwise, when the query should be planned again
+    private void awaitLeaders(SelectPlan query, Duration atMost) throws InterruptedException {
+        if (query.scans().stream().allMatch(scan -> scan.spec().limit() < ScanRequest.NO_LIMIT)) {
+            return;
+        }
         try {
-            switch (plan) {
-                case QueryPlan.Aggregates query ->
-                        aggregates.run(query, atMost).pass(executor.allocator(), sink);
-                case QueryPlan.Rows query -> rows.run(query, atMost, sink);
-                case QueryPlan.Pushdown query ->
-                        executor.cuts()
-                                .execute(
-                                        query.select(),
-                                        RegionPieces.source(
-                                                query.leaders(), sources.rpcClient(), atMost),
-                                        atMost,
-                                        sink);
-                case QueryPlan.OnDatanode query -> remote.run(query, atMost, sink);
-                case QueryPlan.Distributed query -> remote.run(query, atMost, sink);
-                case QueryPlan.OnFrontend(var query) -> onFrontend(query, session, atMost, sink);
-            }
-            return true;
-        } catch (TerraneException e) {
-            if (e instanceof NotLeader moved) {
-                moved.hint().ifPresent(sources.cache()::learn);
-            }
-            if (sink.hasSent() || !QueryPlanner.canContinue(plan.method(), e)) {
-                throw e;
-            }
-            excluded.put(plan.method(), e.text());
-            return false;
+            regions(atMost).awaitLeaders(query.scans());
+        } catch (Rejected e) {
+            throw repeatable(e);
+        }
+        throw new Unavailable(
+                ErrorCode.NOT_READY,
+                "a region has had no leader; repeat the query",
+                Duration.ZERO,
+                null);
+    }
+
+    private void execute(QueryPlan plan, Session session, Duration atMost, RowSink sink)
+            throws InterruptedException {
+        switch (plan) {
+            case QueryPlan.Aggregates query ->
+                    aggregates.run(query, atMost).pass(executor.allocator(), sink);
+            case QueryPlan.Rows query -> rows.run(query, atMost, sink);
+            case QueryPlan.Pushdown query ->
+                    executor.cuts()
+                            .execute(
+                                    query.select(),
+                                    RegionPieces.source(
+                                            query.leaders(), sources.rpcClient(), atMost),
+                                    atMost,
+                                    sink);
+            case QueryPlan.OnDatanode query -> remote.run(query, atMost, sink);
+            case QueryPlan.Distributed query -> remote.run(query, atMost, sink);
+            case QueryPlan.OnFrontend(var query) -> onFrontend(query, session, atMost, sink);
         }
     }
 
