@@ -65,7 +65,7 @@ final class FileSearch {
         int atMost = findPages();
         var labels = index.labels == null || atMost == 0 ? null : search(index.labels, atMost);
         for (int number = pages.nextSetBit(0); number >= 0; number = pages.nextSetBit(number + 1)) {
-            if (labels == null || mayHave(number, labels.codes())) {
+            if (labels == null || (!labels.isComplete() && mayHave(number, labels.codes()))) {
                 read(number, labels);
             }
         }

@@ -108,6 +108,11 @@ class GrowingTerms implements Terms, Terms.Term {
     }
 
     @Override
+    public int[] postings() {
+        return postings.toArray(code);
+    }
+
+    @Override
     public void addTo(BitSet set) {
         postings.addTo(code, set);
     }

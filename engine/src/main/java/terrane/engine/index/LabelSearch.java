@@ -33,6 +33,9 @@ final class LabelSearch {
     /// Of a listing: the texts or tables that a series has been found for.
     private final BitSet seen = new BitSet();
 
+    /// Of a listing of one label's values, in place of [#seen].
+    private final @Nullable MissingValues missing;
+
     private final boolean isListing;
     private final boolean listsMetrics;
 
@@ -60,6 +63,11 @@ final class LabelSearch {
                 left = Math.min(left, apply(step.condition()).cardinality());
             }
         }
+        this.missing =
+                filter.distinct()
+                        .filter(label -> !listsMetrics && !label.equals(SeriesChoice.ALL_NAMES))
+                        .map(label -> new MissingValues(terms, label, textCount, codes))
+                        .orElse(null);
     }
 
     private long cost(KeyCondition condition) {
@@ -94,15 +102,25 @@ final class LabelSearch {
     /// @param table the code of its tag `__table`
     /// @param code that of its tag `__labels`
     boolean admits(int table, int code) {
+        if (missing != null) {
+            return missing.hasValueOf(code);
+        }
         return (codes == null || codes.get(code))
                 && !(isListing && seen.get(listsMetrics ? table : code));
     }
 
     /// Notes a series that [#admits] has let in, and that meets the conditions on tags.
     void take(int table, int code) {
-        if (isListing) {
+        if (missing != null) {
+            missing.removeValueOf(code);
+        } else if (isListing) {
             seen.set(listsMetrics ? table : code);
         }
+    }
+
+    /// Whether [#admits] will let no more series in.
+    boolean isComplete() {
+        return missing != null && missing.isEmpty();
     }
 
     /// Whether [#passes] must be asked for the series that [#admits] has let in.
@@ -119,7 +137,7 @@ final class LabelSearch {
         return true;
     }
 
-    /// Of the texts that [#take] has got, enough to show all that a listing asks for.
+    /// Of the texts that [#take] has got, enough to show the names of all their labels.
     ///
     /// @return null if all are needed
     @Nullable BitSet examples() {
@@ -127,11 +145,6 @@ final class LabelSearch {
             return null;
         }
         var examples = new BitSet();
-        var label = filter.distinct().orElseThrow();
-        if (!label.equals(SeriesChoice.ALL_NAMES)) {
-            terms.scan(LabelText.prefix(label), term -> addExample(term, examples));
-            return examples;
-        }
         examples.set(seen.nextSetBit(0)); // a series without labels has the name of its metric
         var names = new Dictionary();
         terms.scan(

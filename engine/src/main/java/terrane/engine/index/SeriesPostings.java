@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.IntStream;
 
 /// Finds series that are in memory: those of a memtable, or of a file without an index. Each search
 /// first adds the series that have come since the last one, and only for the tags that it needs. So
@@ -125,20 +124,29 @@ public final class SeriesPostings {
         int[] numbers = candidates(narrowest(conditions), count);
         int found = 0;
         for (int series : numbers) {
-            boolean isWanted = series < count;
-            for (int i = 0; isWanted && i < conditions.size(); i++) {
-                isWanted = conditions.get(i).holdsFor(series);
-            }
             numbers[found] = series;
-            found += isWanted ? 1 : 0;
+            found += series < count && holdFor(conditions, series) ? 1 : 0;
         }
         return Arrays.copyOf(numbers, found);
+    }
+
+    private static boolean holdFor(List<Codes> conditions, int series) {
+        for (int i = 0; i < conditions.size(); i++) {
+            if (!conditions.get(i).holdsFor(series)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// The series that meet one condition, ascending. Some may be later than the first `count`.
     private int[] candidates(@Nullable Codes condition, int count) {
         if (condition == null || condition.seriesCount() > count / 4) {
-            return IntStream.range(0, count).toArray();
+            int[] all = new int[count];
+            for (int series = 0; series < count; series++) {
+                all[series] = series;
+            }
+            return all;
         }
         var lists = postings(condition.tag(), count).postings;
         int[] numbers = new int[(int) condition.seriesCount()];
@@ -169,21 +177,39 @@ public final class SeriesPostings {
             var lists = postings(texts, count).postings;
             conditions.add(new Codes(texts, named, false, named.stream().map(lists::count).sum()));
         }
-        int[] numbers = find(conditions, count);
-        int found = 0;
-        for (int series : numbers) {
-            int code = texts.codes()[series] - 1;
-            if (search.admits(tables.codes()[series], code)
-                    && (!search.needsTexts() || search.passes(texts.values()[code]))) {
-                search.take(tables.codes()[series], code);
-                numbers[found++] = series;
-            }
-        }
+        int[] numbers = candidates(narrowest(conditions), count);
+        int found = keepAdmitted(numbers, search, conditions, tables, texts, count);
         var examples = search.examples();
         return examples == null
                 ? Arrays.copyOf(numbers, found)
                 : Arrays.stream(numbers, 0, found)
                         .filter(series -> examples.get(texts.codes()[series] - 1))
                         .toArray();
+    }
+
+    /// Moves the series that are needed to the start of the numbers.
+    ///
+    /// @return how many they are
+    private static int keepAdmitted(
+            int[] numbers,
+            LabelSearch search,
+            List<Codes> conditions,
+            Tag tables,
+            Tag texts,
+            int count) {
+        int[] tableCodes = tables.codes();
+        int[] textCodes = texts.codes();
+        int found = 0;
+        for (int i = 0; i < numbers.length && numbers[i] < count && !search.isComplete(); i++) {
+            int series = numbers[i];
+            int code = textCodes[series] - 1;
+            if (search.admits(tableCodes[series], code)
+                    && holdFor(conditions, series)
+                    && (!search.needsTexts() || search.passes(texts.values()[code]))) {
+                search.take(tableCodes[series], code);
+                numbers[found++] = series;
+            }
+        }
+        return found;
     }
 }

@@ -281,10 +281,15 @@ final class TermPages {
         }
 
         @Override
-        public int anyIn(BitSet set) {
+        public int[] postings() {
             int[] postings = new int[count];
             new DeltaRuns(bytes, postingsAt).read(postings, count);
-            for (int posting : postings) {
+            return postings;
+        }
+
+        @Override
+        public int anyIn(BitSet set) {
+            for (int posting : postings()) {
                 if (set.get(posting)) {
                     return posting;
                 }

@@ -26,6 +26,8 @@ interface Terms {
         /// How many postings it has.
         int count();
 
+        int[] postings();
+
         void addTo(BitSet postings);
 
         /// @return one of the postings that is in the set; -1 if there is none
