@@ -209,7 +209,8 @@ public final class PieceWorker {
         }
     }
 
-    private boolean wants(SeriesTable.View view, int number) throws IOException {
+    /// Whether a row of a series could change the result.
+    public boolean wants(SeriesTable.View view, int number) throws IOException {
         block.moveTo(view, number);
         return (onTags.isEmpty() || onTags.get().of(block).longs()[0] == 1) && output.wants(block);
     }

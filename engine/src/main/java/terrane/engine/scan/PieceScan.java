@@ -238,9 +238,9 @@ final class PieceScan {
         var own = new WantedSeries(SeriesSelector.of(series, files));
         try (var reader = SliceReader.open(series, slice, own, files)) {
             reader.selectShare(share, shares);
-            for (var run = reader.next();
+            for (var run = reader.next(worker::wants);
                     run.isPresent() && worker.wants(slice.times());
-                    run = reader.next()) {
+                    run = reader.next(worker::wants)) {
                 worker.add(run.get());
             }
         }

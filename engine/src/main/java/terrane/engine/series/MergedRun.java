@@ -21,18 +21,18 @@ final class MergedRun implements SeriesRun {
     private final List<Column> columns;
     private final MergeMode mode;
     private final @Nullable ColumnValues[] merged;
-    private long[] times = new long[64];
+    private final long[] times;
 
     /// For each row the place behind its last version.
-    private int[] ends = new int[64];
+    private final int[] ends;
 
     private int rowCount;
 
     /// Of each version the source and the row there; the versions of a row from the oldest to the
     /// newest.
-    private int[] sourceOf = new int[64];
+    private final int[] sourceOf;
 
-    private int[] rowOf = new int[64];
+    private final int[] rowOf;
     private int versionCount;
 
     /// @param sources the rows of the series, from the oldest to the newest source
@@ -41,30 +41,79 @@ final class MergedRun implements SeriesRun {
         this.columns = columns;
         this.mode = mode;
         this.merged = new ColumnValues[columns.size()];
-        merge();
+        var cursors = new Cursor[sources.size()];
+        int total = 0;
+        for (int i = 0; i < cursors.length; i++) {
+            cursors[i] = new Cursor(i, sources.get(i));
+            total += cursors[i].times.length;
+        }
+        this.times = new long[total];
+        this.ends = new int[total];
+        this.sourceOf = new int[total];
+        this.rowOf = new int[total];
+        merge(cursors);
     }
 
-    private void merge() throws IOException {
-        int[] next = sources.stream().mapToInt(SourceRows::from).toArray();
-        long[] nextTimes = new long[next.length];
-        int left = 0;
-        for (int i = 0; i < next.length; i++) {
-            nextTimes[i] = sources.get(i).firstTime();
-            left += sources.get(i).to() - next[i];
+    /// The rows of a source that are not merged yet.
+    private static final class Cursor {
+        final int source;
+        final SourceRows rows;
+        final long[] times;
+        final boolean isPlain;
+        int next;
+
+        Cursor(int source, SourceRows rows) throws IOException {
+            this.source = source;
+            this.rows = rows;
+            this.times = rows.times();
+            this.isPlain = rows.isPlain();
         }
-        while (left > 0) {
+
+        boolean hasNext() {
+            return next < times.length;
+        }
+
+        long time() {
+            return times[next];
+        }
+    }
+
+    /// Mostly only one or two of many sources have rows around a time, so it merges in stretches in
+    /// which no further source begins.
+    private void merge(Cursor[] cursors) throws IOException {
+        var active = new Cursor[cursors.length];
+        for (long from = Long.MIN_VALUE, to = from; to < Long.MAX_VALUE; from = to + 1) {
+            to = Long.MAX_VALUE;
+            int count = 0;
+            for (var cursor : cursors) {
+                if (cursor.hasNext() && cursor.times[0] <= from) {
+                    active[count++] = cursor;
+                } else if (cursor.hasNext()) {
+                    to = Math.min(to, cursor.times[0] - 1);
+                }
+            }
+            mergeStretch(active, count, to);
+        }
+    }
+
+    /// @param to the last time that is merged
+    private void mergeStretch(Cursor[] cursors, int count, long to) throws IOException {
+        while (true) {
             long time = Long.MAX_VALUE;
-            for (long each : nextTimes) {
-                time = Math.min(time, each);
+            boolean hasRows = false;
+            for (int i = 0; i < count; i++) {
+                if (cursors[i].hasNext()) {
+                    time = Math.min(time, cursors[i].time());
+                    hasRows = true;
+                }
+            }
+            if (!hasRows || time > to) {
+                return;
             }
             int first = versionCount;
-            for (int i = 0; i < next.length; i++) {
-                var rows = sources.get(i);
-                while (next[i] < rows.to() && nextTimes[i] == time) {
-                    first = addVersion(i, next[i]++, first, time);
-                    left--;
-                    nextTimes[i] =
-                            next[i] < rows.to() ? rows.source().time(next[i]) : Long.MAX_VALUE;
+            for (int i = 0; i < count; i++) {
+                while (cursors[i].hasNext() && cursors[i].time() == time) {
+                    first = addVersion(cursors[i], first, time);
                 }
             }
             if (versionCount > first) {
@@ -77,19 +126,16 @@ final class MergedRun implements SeriesRun {
     ///
     /// @param first the oldest version of this row
     /// @return the first version of the next row, which is another one in append mode only
-    private int addVersion(int source, int row, int first, long time) throws IOException {
-        int state = sources.get(source).source().state(row);
+    private int addVersion(Cursor cursor, int first, long time) throws IOException {
+        int row = cursor.rows.from() + cursor.next++;
+        int state = cursor.isPlain ? FileColumn.ORDINARY : cursor.rows.source().state(row);
         if (state != FileColumn.ORDINARY || mode == MergeMode.LAST_ROW) {
             versionCount = first; // older versions are hidden
         }
         if (state == FileColumn.DELETED) {
             return first;
         }
-        if (versionCount == rowOf.length) {
-            rowOf = Arrays.copyOf(rowOf, 2 * versionCount);
-            sourceOf = Arrays.copyOf(sourceOf, 2 * versionCount);
-        }
-        sourceOf[versionCount] = source;
+        sourceOf[versionCount] = cursor.source;
         rowOf[versionCount++] = row;
         if (mode == MergeMode.APPEND) {
             addRow(time);
@@ -99,10 +145,6 @@ final class MergedRun implements SeriesRun {
     }
 
     private void addRow(long time) {
-        if (rowCount == times.length) {
-            times = Arrays.copyOf(times, 2 * rowCount);
-            ends = Arrays.copyOf(ends, 2 * rowCount);
-        }
         times[rowCount] = time;
         ends[rowCount++] = versionCount;
     }
@@ -146,28 +188,67 @@ final class MergedRun implements SeriesRun {
         return known;
     }
 
-    /// Takes the newest value of each row that is not null.
+    /// Takes the newest value of each row that is not null. It first collects the values of all
+    /// versions, source by source, because a source yields many at once much faster.
     private ColumnValues merge(int column) throws IOException {
         var collected = new ValueCollector(columns.get(column));
-        int[] place = new int[1];
+        int[] placeOf = new int[versionCount];
+        int[] rows = new int[versionCount];
+        int[] starts = placeBySource(placeOf, rows);
+        for (int i = 0; i < sources.size(); i++) {
+            collect(
+                    sources.get(i).source(),
+                    column,
+                    Arrays.copyOfRange(rows, starts[i], starts[i + 1]),
+                    collected);
+        }
+        var all = collected.values();
+        int[] chosen = new int[rowCount];
         int first = 0;
         for (int row = 0; row < rowCount; row++) {
-            int version = ends[row];
-            boolean isFound = false;
-            while (!isFound && --version >= first) {
-                var source = sources.get(sourceOf[version]).source();
-                var values = source.values(column, rowOf[version]);
-                place[0] = source.place(rowOf[version]);
-                isFound = !values.isNull(place[0]);
-                if (isFound) {
-                    collected.add(values, place, 1);
-                }
+            int version = ends[row] - 1;
+            while (version > first && all.isNull(placeOf[version])) {
+                version--;
             }
-            if (!isFound) {
-                collected.addNulls(1);
-            }
+            chosen[row] = placeOf[version];
             first = ends[row];
         }
-        return collected.values();
+        return collected.ordered(chosen).values();
+    }
+
+    /// Orders the versions by their sources.
+    ///
+    /// @param placeOf gets the place of each version
+    /// @param rows gets the row in the source for each place
+    /// @return the first place of each source, and the end
+    private int[] placeBySource(int[] placeOf, int[] rows) {
+        int[] starts = new int[sources.size() + 1];
+        for (int version = 0; version < versionCount; version++) {
+            starts[sourceOf[version] + 1]++;
+        }
+        for (int i = 1; i < starts.length; i++) {
+            starts[i] += starts[i - 1];
+        }
+        int[] next = starts.clone();
+        for (int version = 0; version < versionCount; version++) {
+            placeOf[version] = next[sourceOf[version]]++;
+            rows[placeOf[version]] = rowOf[version];
+        }
+        return starts;
+    }
+
+    /// @param rows ascending; they are overwritten
+    private static void collect(SeriesSource source, int column, int[] rows, ValueCollector into)
+            throws IOException {
+        for (int at = 0; at < rows.length; ) {
+            int first = rows[at];
+            int end = source.blockEnd(first);
+            int shift = source.place(first) - first;
+            int count = 0;
+            for (; at < rows.length && rows[at] < end; at++) {
+                rows[count++] = rows[at] + shift;
+            }
+            into.add(source.values(column, first), rows, count);
+        }
     }
 }

@@ -1,5 +1,7 @@
 package terrane.engine.series;
 
+import terrane.engine.memtable.SeriesTable;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -86,11 +88,21 @@ public final class SliceReader implements Closeable {
     /// @return empty at the end
     /// @throws terrane.core.TerraneException.Corrupt if a file is damaged
     public Optional<SeriesRun> next() throws IOException {
+        return next((_, _) -> true);
+    }
+
+    /// Says from the tags of a series whether its rows are worth merging.
+    public interface SeriesTest {
+        boolean passes(SeriesTable.View series, int number) throws IOException;
+    }
+
+    /// As [#next()], but it leaves out the series that fail a test.
+    public Optional<SeriesRun> next(SeriesTest test) throws IOException {
         while (waiting.isEmpty()) {
             if (nextSeries >= endSeries) {
                 return Optional.empty();
             }
-            var merged = beginSeries(nextSeries);
+            var merged = beginSeries(nextSeries, test);
             nextSeries = open.nextSeries(nextSeries + 1);
             if (merged.isPresent()) {
                 return merged;
@@ -107,9 +119,10 @@ public final class SliceReader implements Closeable {
         return block.run();
     }
 
-    private Optional<SeriesRun> beginSeries(int series) throws IOException {
+    private Optional<SeriesRun> beginSeries(int series, SeriesTest test) throws IOException {
         var rows = open.rows(series);
-        if (rows.isEmpty()) {
+        if (rows.isEmpty()
+                || !test.passes(rows.getFirst().source().series(), rows.getFirst().number())) {
             return Optional.empty();
         }
         var consecutive = open.consecutive(rows);

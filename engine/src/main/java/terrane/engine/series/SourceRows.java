@@ -21,6 +21,18 @@ record SourceRows(SeriesSource source, int number, int from, int to) {
         return source.time(to - 1);
     }
 
+    /// A copy.
+    long[] times() throws IOException {
+        long[] times = new long[to - from];
+        for (int row = from; row < to; ) {
+            int end = Math.min(to, source.blockEnd(row));
+            var block = (ColumnValues.Longs) source.values(SeriesRequest.TIME, row);
+            System.arraycopy(block.values(), source.place(row), times, row - from, end - row);
+            row = end;
+        }
+        return times;
+    }
+
     boolean isPlain() {
         return source.isPlain(number);
     }
