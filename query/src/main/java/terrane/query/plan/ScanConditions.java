@@ -124,7 +124,10 @@ public final class ScanConditions {
             case GT -> after(time.earliest(), type);
             case LT_EQ -> upTo(time.latest(), type);
             case LT -> upTo(time.latest().minusNanos(1), type);
-            case EQ -> upTo(time.latest(), type) && after(time.earliest().minusNanos(1), type);
+            case EQ -> {
+                boolean hasEnd = upTo(time.latest(), type);
+                yield after(time.earliest().minusNanos(1), type) && hasEnd;
+            }
             case NOT_EQ -> false;
         };
     }

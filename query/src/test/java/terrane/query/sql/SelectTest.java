@@ -222,8 +222,7 @@ public class SelectTest {
     @ValueSource(
             strings = {
                 "ts < now()",
-                "ts = now() - interval 1 hour",
-                "ts > now() + interval 1 hour",
+                "ts <> now() - interval 1 hour",
                 "ts > timestamp '2026-01-01' - (now() - timestamp '2026-01-01')"
             })
     void otherConditionsOnNowAreNotPushedDown(String where) throws Exception {

@@ -20,8 +20,17 @@ record ConstantInterval(long months, long days, long seconds) {
         if (function.startsWith("to_") && node.path("arguments").size() == 1) {
             return number(firstArgument(node)).flatMap(count -> of(count, function.substring(3)));
         }
-        var text = TEXT.matcher(SqlNodes.text(node.path("child")).orElse(""));
-        return isCast(node, "INTERVAL") && text.matches()
+        return isCast(node, "INTERVAL") ? ofText(node.path("child")) : Optional.empty();
+    }
+
+    /// As [#of(JsonNode)], where a bare text is an interval too.
+    static Optional<ConstantInterval> ofArgument(JsonNode node) {
+        return of(node).or(() -> ofText(node));
+    }
+
+    private static Optional<ConstantInterval> ofText(JsonNode node) {
+        var text = TEXT.matcher(SqlNodes.text(node).orElse(""));
+        return text.matches()
                 ? of(Long.parseLong(text.group(1)), text.group(2).toLowerCase(Locale.ROOT))
                 : Optional.empty();
     }

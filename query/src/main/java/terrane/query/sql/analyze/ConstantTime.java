@@ -7,6 +7,7 @@ import terrane.query.sql.tree.SqlNodes;
 import tools.jackson.databind.JsonNode;
 
 import java.time.DateTimeException;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -72,8 +73,7 @@ record ConstantTime(Instant time, boolean isExact) {
             case "to_timestamp_millis:1" -> counted(first, ChronoUnit.MILLIS);
             case "to_timestamp_micros:1" -> counted(first, ChronoUnit.MICROS);
             case "to_timestamp_nanos:1" -> counted(first, ChronoUnit.NANOS);
-            case "+:2" ->
-                    sum(node, 1, Optional.of(ZoneOffset.UTC), now).filter(ConstantTime::isExact);
+            case "+:2" -> sum(node, 1, Optional.of(ZoneOffset.UTC), now);
             case "-:2" -> sum(node, -1, Optional.of(ZoneOffset.UTC), now);
             case "__add_time:3" -> sum(node, 1, zone(argument(node, 2)), now);
             case "__subtract_time:3" -> sum(node, -1, zone(argument(node, 2)), now);
@@ -84,8 +84,7 @@ record ConstantTime(Instant time, boolean isExact) {
             case "__from_local:2" ->
                     micros(first, now).flatMap(t -> zone(second).map(t::fromLocal));
             case "date_trunc:2" ->
-                    micros(second, now)
-                            .flatMap(t -> SqlNodes.text(first).map(PARTS::get).map(t::truncated));
+                    micros(second, now).flatMap(t -> SqlNodes.text(first).flatMap(t::truncated));
             default -> Optional.empty();
         };
     }
@@ -110,12 +109,25 @@ record ConstantTime(Instant time, boolean isExact) {
 
     private static Optional<ConstantTime> sum(
             JsonNode call, int sign, Optional<ZoneId> zone, Instant now) {
-        var interval = ConstantInterval.of(argument(call, 1));
+        var interval =
+                ConstantInterval.of(argument(call, 1))
+                        .or(() -> days(argument(call, 0), argument(call, 1)));
         if (interval.isEmpty() || zone.isEmpty()) {
             return Optional.empty();
         }
         return micros(argument(call, 0), now)
                 .map(time -> time.plus(interval.get().times(sign), zone.get()));
+    }
+
+    /// A number that is added to a day.
+    private static Optional<ConstantInterval> days(JsonNode day, JsonNode number) {
+        return ConstantEvaluator.count(number)
+                .filter(_ ->
+                        day.path("type_expr")
+                                .path("type_name")
+                                .asString("")
+                                .equalsIgnoreCase("DATE"))
+                .map(count -> new ConstantInterval(0, count, 0));
     }
 
     private Optional<ConstantTime> cast(JsonNode type) {
@@ -144,6 +156,16 @@ record ConstantTime(Instant time, boolean isExact) {
 
     private ConstantTime truncated(ChronoUnit unit) {
         return new ConstantTime(time.truncatedTo(unit), isExact);
+    }
+
+    private Optional<ConstantTime> truncated(String part) {
+        var day = truncated(ChronoUnit.DAYS).dateTime();
+        return switch (part) {
+            case "week" -> Optional.of(at(day.with(DayOfWeek.MONDAY), false));
+            case "month" -> Optional.of(at(day.withDayOfMonth(1), false));
+            case "year" -> Optional.of(at(day.withDayOfYear(1), false));
+            default -> Optional.ofNullable(PARTS.get(part)).map(this::truncated);
+        };
     }
 
     private ConstantTime plus(ConstantInterval interval, ZoneId zone) {

@@ -121,13 +121,32 @@ public final class PredicatePushdown {
     }
 
     private void comparison(JsonNode node, Operator operator) {
-        var left = place(node.path("left"));
-        if (left.isPresent()) {
-            compare(left.get(), operator, node.path("right"));
-        } else {
-            place(node.path("right"))
-                    .ifPresent(place -> compare(place, flipped(operator), node.path("left")));
+        compare(node.path("left"), operator, node.path("right"));
+        compare(node.path("right"), flipped(operator), node.path("left"));
+    }
+
+    private void compare(JsonNode value, Operator operator, JsonNode constant) {
+        var column = place(value);
+        if (column.isPresent()) {
+            compare(column.get(), operator, constant);
+            return;
         }
+        var year = ShiftedTime.ofYear(value);
+        var shifted = year.or(() -> ShiftedTime.of(value)).orElse(null);
+        var place =
+                shifted == null
+                        ? null
+                        : place(shifted.column()).filter(Place::timeIndex).orElse(null);
+        if (shifted != null && place != null) {
+            (year.isPresent() ? ShiftedTime.year(constant) : time(constant, place))
+                    .ifPresent(time ->
+                            add(place, operator, shifted.timesOf(time, SqlNodes.text(constant))));
+        }
+    }
+
+    private Optional<Constant.Time> time(JsonNode node, Place timeIndex) {
+        return ConstantEvaluator.evaluate(node, timeIndex.column(), now)
+                .map(Constant.Time.class::cast);
     }
 
     private static Operator flipped(Operator operator) {
@@ -141,11 +160,8 @@ public final class PredicatePushdown {
     }
 
     private void between(JsonNode node) {
-        place(node.path("input"))
-                .ifPresent(place -> {
-                    compare(place, Operator.GT_EQ, node.path("lower"));
-                    compare(place, Operator.LT_EQ, node.path("upper"));
-                });
+        compare(node.path("input"), Operator.GT_EQ, node.path("lower"));
+        compare(node.path("input"), Operator.LT_EQ, node.path("upper"));
     }
 
     private void compare(Place place, Operator operator, JsonNode node) {

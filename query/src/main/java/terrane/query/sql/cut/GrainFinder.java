@@ -9,6 +9,7 @@ import terrane.query.sql.tree.Expr.Kind;
 
 import java.time.DateTimeException;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -205,7 +206,20 @@ final class GrainFinder {
                             .filter(view -> view.zone().isEmpty() && !view.hasNanos())
                             .flatMap(_ -> zone(all.getLast()))
                             .map(zone -> new View(Optional.of(zone), false));
+            case "+:2" ->
+                    view(all.getFirst())
+                            .filter(view -> view.zone().isEmpty() && !view.hasNanos())
+                            .flatMap(_ -> offset(all.getLast()))
+                            .map(offset -> new View(Optional.of(offset), false));
             default -> Optional.empty();
         };
+    }
+
+    /// The rules add the offset of a zone that has only one.
+    private Optional<ZoneId> offset(Expr interval) {
+        return interval.function().equals("to_seconds") && interval.arguments().size() == 1
+                ? number(interval.argument(0))
+                        .map(seconds -> ZoneOffset.ofTotalSeconds(Math.toIntExact(seconds)))
+                : Optional.empty();
     }
 }

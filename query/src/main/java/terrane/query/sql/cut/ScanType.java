@@ -81,6 +81,12 @@ record ScanType(SqlType sql, Family family, int scale, IntegerRange range) {
         if (isNumber() && other.isNumber() && (isReal() || other.isReal())) {
             return family == Family.DOUBLE || !other.isReal() ? this : other;
         }
+        if (family == Family.DATE && other.family == Family.TIME) {
+            return other.comparedWith(this);
+        }
+        if (family == Family.TIME && other.family == Family.DATE) {
+            return comparedWith(of(SqlType.MICROS));
+        }
         unless(
                 family == other.family,
                 "the scan does not compare %s with %s".formatted(sql.name(), other.sql.name()));

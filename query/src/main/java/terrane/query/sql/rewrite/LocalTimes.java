@@ -66,7 +66,7 @@ final class LocalTimes {
         return (_, site) -> {
             var times = new Times(site);
             return Optional.of(times.local(Expr.call("now")).cast(type))
-                    .filter(_ -> !times.isUtc());
+                    .filter(_ -> !times.isUtc() || type.equals("DATE")); // scans know now()
         };
     }
 

@@ -17,8 +17,11 @@ import terrane.query.sql.Cluster;
 import terrane.query.sql.SelectPlanner;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.List;
 
 /// Regions still get the conditions that rules have rewritten.
 class RewrittenPushdownTest {
@@ -54,6 +57,43 @@ class RewrittenPushdownTest {
         var plan = plan("select n from ns where ts > now() - interval '1 hour'", ZoneOffset.UTC);
 
         assertThat(plan.scans().getFirst().spec().times().from()).isPositive();
+    }
+
+    @Test
+    void aDayOrABucketOfTheTimeLimitsAScan() throws Exception {
+        long day = Instant.parse("2026-01-02T00:00:00Z").toEpochMilli();
+        long slack = Duration.ofDays(4).toMillis();
+        for (var zone : List.of(ZoneOffset.UTC, ZoneOffset.ofHours(-5), ZoneId.of("Asia/Tokyo"))) {
+            for (var condition :
+                    List.of(
+                            "ts::date = '2026-01-02'",
+                            "date_trunc('day', ts) = date '2026-01-02'",
+                            "date_bin('5m', ts) between '2026-01-02' and '2026-01-02 12:00'",
+                            "'2026-01-02' = ts + interval '1 hour'")) {
+                var times =
+                        plan("select n from m where " + condition, zone)
+                                .scans()
+                                .getFirst()
+                                .spec()
+                                .times();
+                assertThat(times.from()).as(condition).isBetween(day - slack, day + slack);
+                assertThat(times.to()).as(condition).isBetween(day - slack, day + slack);
+            }
+            for (var condition :
+                    List.of(
+                            "ts >= current_date",
+                            "date(ts) = current_date - 1",
+                            "ts >= date_trunc('month', now())",
+                            "year(ts) >= 2026")) {
+                var times =
+                        plan("select n from m where " + condition, zone)
+                                .scans()
+                                .getFirst()
+                                .spec()
+                                .times();
+                assertThat(times.from()).as("%s in %s", condition, zone).isPositive();
+            }
+        }
     }
 
     @Test
