@@ -1,8 +1,6 @@
 package terrane.query.execute;
 
-import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.scan.RowExpr;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
 import terrane.query.plan.CutSelect;
@@ -11,7 +9,6 @@ import terrane.query.result.RowSink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// Runs a [CutSelect]: has its pieces computed, and runs the rest in DuckDB.
 public final class CutExecutor {
@@ -38,7 +35,7 @@ public final class CutExecutor {
                     load(session, ready, source, relations);
                     ready.clear();
                 }
-                ready.add(withConstants(session, piece, relations));
+                ready.add(PieceConstants.fill(piece, session, relations));
             }
             load(session, ready, source, relations);
             String rest = relations.apply(select.sql());
@@ -49,34 +46,6 @@ public final class CutExecutor {
                         return true;
                     });
         }
-    }
-
-    private static CutSelect.Piece withConstants(
-            DuckSession session, CutSelect.Piece piece, PieceRelations relations)
-            throws InterruptedException {
-        var values = new ArrayList<RowExpr>();
-        for (var given : piece.givens()) {
-            String sql = relations.apply(given.sql());
-            var text =
-                    session.run(() -> {
-                        try (var statement = session.statement();
-                                var rows = statement.executeQuery(sql)) {
-                            return rows.next()
-                                    ? Optional.ofNullable(rows.getString(1))
-                                    : Optional.<String>empty();
-                        }
-                    });
-            try {
-                values.add(
-                        CutSelect.constant(
-                                text.orElseThrow(ArithmeticException::new), given.scale()));
-            } catch (ArithmeticException e) {
-                throw new TerraneException.Rejected(
-                        ErrorCode.UNSUPPORTED, "a constant is null, or has more than 64 bits", e);
-            }
-        }
-        var request = piece.request().with(values, piece.table().schema().timeIndex().id());
-        return piece.with(request, List.of());
     }
 
     private static void load(

@@ -50,9 +50,10 @@ public record CutSelect(String sql, List<Piece> pieces) {
 
     /// Computes a constant when the statement runs: one of `now()`, or of a subquery.
     ///
-    /// @param sql has one row with a number as text
+    /// @param sql has one row with a number as text, or the texts for `tagId`
     /// @param scale how many digits behind the point an integer counts; empty for a double
-    public record ConstantQuery(String sql, OptionalInt scale) {}
+    /// @param tagId if present, it stands for a filter: this tag has one of the texts
+    public record ConstantQuery(String sql, OptionalInt scale, OptionalInt tagId) {}
 
     /// @param scale as that of a [ConstantQuery]
     /// @throws ArithmeticException if it does not fit into 64 bits

@@ -55,7 +55,7 @@ final class GroupingCut {
                 select.items().stream().noneMatch(item -> item.has(Kind.STAR)),
                 "it selects columns by a star");
         var relation = source.relation();
-        var filter = new ScanFilter(relation, source.conditions(), scope, builder);
+        var filter = new ScanFilter(relation, source.conditions(), scope, builder, false);
         filter.others().forEach(keys::require);
         source.joinKeys(scope).forEach(keys::require);
         if (isAggregating(select, scope.functions())) {

@@ -44,6 +44,12 @@ final class RowExprBuilder {
         return constants.late();
     }
 
+    /// @param condition resolved, and one that every row must meet
+    /// @return empty unless it is a [TagInSubquery]
+    Optional<RowExpr> tagInSubquery(Expr condition) {
+        return TagInSubquery.of(condition, relation, scope).map(constants::test);
+    }
+
     /// @param refused gets the reason if the scan cannot compute it
     <T> Optional<T> attempt(Supplier<T> build, Consumer<String> refused) {
         int known = constants.late().size();

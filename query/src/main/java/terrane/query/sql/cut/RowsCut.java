@@ -43,7 +43,7 @@ final class RowsCut {
     /// @param noGroups why the scan makes none, if the SELECT does
     Cut cut(Optional<String> noGroups) {
         var relation = source.relation();
-        var filter = new ScanFilter(relation, source.conditions(), scope, builder);
+        var filter = new ScanFilter(relation, source.conditions(), scope, builder, true);
         var reasons = new ArrayList<>(noGroups.or(filter::reason).stream().toList());
         boolean mayHaveTop = filter.reason().isEmpty() && (noGroups.isEmpty() || isDistinctOn());
         var top = mayHaveTop ? builder.attempt(this::top, reasons::add) : Optional.<Shape>empty();

@@ -26,7 +26,8 @@ final class ScanConstants {
     private final List<Late> late = new ArrayList<>();
 
     /// @param query stands alone, and is not cut yet
-    record Late(QueryNode query, OptionalInt scale) {}
+    /// @param scale as in a [CutSelect.ConstantQuery], as is `tagId`
+    record Late(QueryNode query, OptionalInt scale, OptionalInt tagId) {}
 
     ScanConstants(CutScope scope) {
         this.scope = scope;
@@ -89,7 +90,24 @@ final class ScanConstants {
             return CutSelect.constant(text.orElseThrow(), type.countedScale());
         }
         var select = QueryNode.select(List.of(number.cast("VARCHAR")), RelationNode.none());
-        var query = new Late(scope.commonTables().around(select), type.countedScale());
+        var query =
+                new Late(
+                        scope.commonTables().around(select),
+                        type.countedScale(),
+                        OptionalInt.empty());
+        return given(query);
+    }
+
+    /// The condition, which is known when the statement runs.
+    RowExpr test(TagInSubquery condition) {
+        return given(
+                new Late(
+                        condition.texts(),
+                        OptionalInt.empty(),
+                        OptionalInt.of(condition.tag().id())));
+    }
+
+    private RowExpr given(Late query) {
         if (!late.contains(query)) {
             late.add(query);
         }

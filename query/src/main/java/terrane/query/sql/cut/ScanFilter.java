@@ -22,22 +22,28 @@ final class ScanFilter {
     private final List<String> reasons = new ArrayList<>();
 
     /// @param own the conditions of the SELECT
+    /// @param isForRows if not, a [TagInSubquery] stays with DuckDB, which tests it once for a
+    ///   group
     ScanFilter(
             FlatRelation relation,
             List<FlatRelation.Condition> own,
             CutScope scope,
-            RowExprBuilder builder) {
+            RowExprBuilder builder,
+            boolean isForRows) {
         this.relation = relation;
         for (var condition : Stream.concat(relation.conditions().stream(), own.stream()).toList()) {
+            var resolved = condition.resolved();
             var filter =
-                    builder.attempt(
-                            () -> builder.build(condition.resolved(), ScanType.BOOLEAN),
-                            reasons::add);
+                    (isForRows ? builder.tagInSubquery(resolved) : Optional.<RowExpr>empty())
+                            .or(() ->
+                                    builder.attempt(
+                                            () -> builder.build(resolved, ScanType.BOOLEAN),
+                                            reasons::add));
             if (filter.isPresent()) {
                 filters.add(filter.get());
                 changes.add(() -> condition.written().become(scope.binder().parse("true")));
             } else {
-                others.add(condition.resolved());
+                others.add(resolved);
             }
         }
     }

@@ -221,7 +221,7 @@ public final class SelectCutter {
             var query = late.query().copy();
             cutQuery(query, newScope());
             remaining.add(query.node());
-            givens.add(new CutSelect.ConstantQuery(print(query), late.scale()));
+            givens.add(new CutSelect.ConstantQuery(print(query), late.scale(), late.tagId()));
         }
         unless(pieces.size() < PIECES_MAX, "it mentions more than %d tables".formatted(PIECES_MAX));
         cut.changes().forEach(Runnable::run);
