@@ -23,7 +23,6 @@ final class LabelSearch {
 
     private final Terms terms;
     private final int textCount;
-    private final SeriesFilter filter;
     private final List<KeyCondition> deferred = new ArrayList<>();
     private final LabelText text = new LabelText();
 
@@ -46,7 +45,6 @@ final class LabelSearch {
     LabelSearch(Terms terms, int textCount, SeriesFilter filter, int seriesCount) {
         this.terms = terms;
         this.textCount = textCount;
-        this.filter = filter;
         this.isListing = filter.distinct().isPresent();
         this.listsMetrics = filter.distinct().filter(SeriesChoice.METRIC::equals).isPresent();
         var steps = new ArrayList<Step>();
