@@ -58,7 +58,7 @@ class ShiftedTimePropertyTest {
             }
             for (int round = 0; round < rounds; round++) {
                 String zone = "SET time_zone = '%s'; ".formatted(dice.pick(Dice.ZONES));
-                String table = dice.pick("t0", "t9");
+                String table = dice.pick("t0", "t9", "(SELECT v, ts FROM t9)");
                 String condition = condition();
                 var expected =
                         session.runOnce(
@@ -96,15 +96,40 @@ class ShiftedTimePropertyTest {
     }
 
     private String condition() {
-        String value =
-                dice.pick(VALUES)
-                        .replace("$", dice.below(4) == 0 ? dice.pick(VALUES) : "$")
-                        .replace("$", "ts");
-        String operator = dice.pick("=", "<", "<=", ">", ">=");
-        return switch (dice.below(6)) {
+        return switch (dice.below(8)) {
+            case 0 -> "(%s OR %s)".formatted(comparison(), comparison());
+            case 1 ->
+                    "NOT (%s %s %s)".formatted(comparison(), dice.pick("AND", "OR"), comparison());
+            case 2 -> "(%s %s v = 1)".formatted(comparison(), dice.pick("AND", "OR"));
+            default -> comparison();
+        };
+    }
+
+    private String comparison() {
+        String inner = dice.below(4) == 0 ? dice.pick(VALUES) : "$";
+        String value = dice.pick(VALUES).replace("$", inner).replace("$", "ts");
+        String operator = dice.pick("=", "<", "<=", ">", ">=", "<>");
+        long seconds = Instant.parse(dice.pick(DAYS) + "T00:00:00Z").getEpochSecond();
+        return switch (dice.below(10)) {
             case 0 -> "year(%s) %s %d".formatted(value, operator, 2023 + dice.below(3));
             case 1 -> "%s BETWEEN %s AND %s".formatted(value, constant(), constant());
             case 2 -> "%s %s %s".formatted(constant(), operator, value);
+            case 3 -> "%s IN (%s, %s)".formatted(value, constant(), constant());
+            case 4 ->
+                    "%s%s) %s %d"
+                            .formatted(
+                                    dice.pick("extract(epoch FROM ", "to_unixtime("),
+                                    value,
+                                    operator,
+                                    seconds);
+            case 5 -> "epoch_ms(%s) %s %d".formatted(value, operator, seconds * 1_000);
+            case 6 ->
+                    "TIMESTAMP '%s 02:00:00' - %s %s INTERVAL '%s'"
+                            .formatted(
+                                    dice.pick(DAYS),
+                                    value,
+                                    operator,
+                                    dice.pick("2 hours", "1 day"));
             default -> "%s %s %s".formatted(value, operator, constant());
         };
     }

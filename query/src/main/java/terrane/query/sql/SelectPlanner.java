@@ -224,7 +224,13 @@ public final class SelectPlanner {
         try {
             return inSession(session -> {
                 var binder = new Binder(session, functions(session), answers);
-                var cutter = new SelectCutter(session, binder, trees, select.unprinted.scans());
+                var cutter =
+                        new SelectCutter(
+                                session,
+                                binder,
+                                trees,
+                                select.unprinted.scans(),
+                                database.clock().now());
                 return new ParsedQuery<>(
                         Optional.of(cutter.cut(select.tree.orElseThrow().deepCopy())), "");
             });

@@ -6,6 +6,8 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.plan.ScanConditions;
 import terrane.query.plan.ScanConditions.Constant;
+import terrane.query.sql.narrow.ConstantEvaluator;
+import terrane.query.sql.narrow.TimeBounds;
 import terrane.query.sql.tree.FromClause;
 import terrane.query.sql.tree.SelectNames;
 import terrane.query.sql.tree.SqlNodes;
@@ -14,7 +16,6 @@ import tools.jackson.databind.JsonNode;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -49,27 +50,40 @@ public final class PredicatePushdown {
                         .map(item -> TableReference.lower(item.path("alias").asString("")))
                         .toList();
         var pushdown = new PredicatePushdown(from, aliases, now);
-        pushdown.conjuncts(select.path("where_clause"));
-        from.innerConditions().forEach(pushdown::conjuncts);
+        pushdown.narrow(select.path("where_clause"));
+        from.innerConditions().forEach(pushdown::narrow);
         limit(select, from);
     }
 
+    private void narrow(JsonNode condition) {
+        conjuncts(condition);
+        condition.findParents("column_names").stream()
+                .flatMap(reference -> place(reference).stream())
+                .filter(Place::timeIndex)
+                .distinct()
+                .forEach(time -> {
+                    var bounds =
+                            new TimeBounds(
+                                    time.column(),
+                                    node -> place(node).equals(Optional.of(time)),
+                                    now);
+                    time.mention().narrow(bounds.of(condition));
+                });
+    }
+
+    /// Finds the conditions on other columns than the time index.
     private void conjuncts(JsonNode condition) {
         switch (condition.path("type").asString("")) {
             case "CONJUNCTION_AND" -> condition.path("children").forEach(this::conjuncts);
-            case "COMPARE_EQUAL" -> comparison(condition, Operator.EQ);
-            case "COMPARE_NOTEQUAL" -> comparison(condition, Operator.NOT_EQ);
-            case "COMPARE_LESSTHAN" -> comparison(condition, Operator.LT);
-            case "COMPARE_LESSTHANOREQUALTO" -> comparison(condition, Operator.LT_EQ);
-            case "COMPARE_GREATERTHAN" -> comparison(condition, Operator.GT);
-            case "COMPARE_GREATERTHANOREQUALTO" -> comparison(condition, Operator.GT_EQ);
             case "COMPARE_BETWEEN" -> between(condition);
             case "COMPARE_IN" -> in(condition);
             case "OPERATOR_IS_NULL" -> isNull(condition, false);
             case "OPERATOR_IS_NOT_NULL" -> isNull(condition, true);
             case "FUNCTION" -> terms(List.of(condition));
             case "CONJUNCTION_OR" -> terms(condition.path("children").valueStream().toList());
-            default -> {}
+            case String type ->
+                    Optional.ofNullable(TimeBounds.OPERATORS.get(type))
+                            .ifPresent(operator -> comparison(condition, operator));
         }
     }
 
@@ -121,51 +135,27 @@ public final class PredicatePushdown {
     }
 
     private void comparison(JsonNode node, Operator operator) {
-        compare(node.path("left"), operator, node.path("right"));
-        compare(node.path("right"), flipped(operator), node.path("left"));
-    }
-
-    private void compare(JsonNode value, Operator operator, JsonNode constant) {
-        var column = place(value);
-        if (column.isPresent()) {
-            compare(column.get(), operator, constant);
-            return;
+        var left = place(node.path("left"));
+        if (left.isPresent()) {
+            compare(left.get(), operator, node.path("right"));
+        } else {
+            place(node.path("right"))
+                    .ifPresent(place ->
+                            compare(place, TimeBounds.flipped(operator), node.path("left")));
         }
-        var year = ShiftedTime.ofYear(value);
-        var shifted = year.or(() -> ShiftedTime.of(value)).orElse(null);
-        var place =
-                shifted == null
-                        ? null
-                        : place(shifted.column()).filter(Place::timeIndex).orElse(null);
-        if (shifted != null && place != null) {
-            (year.isPresent() ? ShiftedTime.year(constant) : time(constant, place))
-                    .ifPresent(time ->
-                            add(place, operator, shifted.timesOf(time, SqlNodes.text(constant))));
-        }
-    }
-
-    private Optional<Constant.Time> time(JsonNode node, Place timeIndex) {
-        return ConstantEvaluator.evaluate(node, timeIndex.column(), now)
-                .map(Constant.Time.class::cast);
-    }
-
-    private static Operator flipped(Operator operator) {
-        return switch (operator) {
-            case EQ, NOT_EQ -> operator;
-            case LT -> Operator.GT;
-            case LT_EQ -> Operator.GT_EQ;
-            case GT -> Operator.LT;
-            case GT_EQ -> Operator.LT_EQ;
-        };
     }
 
     private void between(JsonNode node) {
-        compare(node.path("input"), Operator.GT_EQ, node.path("lower"));
-        compare(node.path("input"), Operator.LT_EQ, node.path("upper"));
+        place(node.path("input"))
+                .ifPresent(place -> {
+                    compare(place, Operator.GT_EQ, node.path("lower"));
+                    compare(place, Operator.LT_EQ, node.path("upper"));
+                });
     }
 
     private void compare(Place place, Operator operator, JsonNode node) {
-        if (place.column().type() == ColumnType.UINT64 && operator != Operator.EQ) {
+        if (place.timeIndex()
+                || (place.column().type() == ColumnType.UINT64 && operator != Operator.EQ)) {
             return;
         }
         ConstantEvaluator.evaluate(node, place.column(), now)
@@ -179,7 +169,6 @@ public final class PredicatePushdown {
     }
 
     private static void add(Place place, ScanConditions conditions) {
-        place.mention().narrow(conditions.times());
         place.mention().predicates.addAll(conditions.predicates());
     }
 
@@ -190,6 +179,7 @@ public final class PredicatePushdown {
     private void in(JsonNode node) {
         var children = node.path("children").valueStream().toList();
         place(children.getFirst())
+                .filter(place -> !place.timeIndex())
                 .ifPresent(place -> in(place, children.subList(1, children.size())));
     }
 
@@ -202,16 +192,9 @@ public final class PredicatePushdown {
         if (constants.size() < nodes.size() || nodes.isEmpty()) {
             return;
         }
-        if (place.timeIndex()) {
-            var times = constants.stream().map(Constant.Time.class::cast).toList();
-            var earliest = Collections.min(times.stream().map(Constant.Time::earliest).toList());
-            var latest = Collections.max(times.stream().map(Constant.Time::latest).toList());
-            add(place, Operator.EQ, new Constant.Time(earliest, latest));
-        } else {
-            var conditions = new ScanConditions();
-            conditions.in(place.column(), constants);
-            add(place, conditions);
-        }
+        var conditions = new ScanConditions();
+        conditions.in(place.column(), constants);
+        add(place, conditions);
     }
 
     private void isNull(JsonNode node, boolean negated) {

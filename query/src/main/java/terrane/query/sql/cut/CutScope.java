@@ -10,12 +10,14 @@ import terrane.query.sql.tree.QueryNode;
 
 import tools.jackson.databind.JsonNode;
 
+import java.time.Instant;
 import java.util.Optional;
 
 /// What is known at one SELECT of a statement that is being cut.
 ///
 /// @param subqueries says what DuckDB makes of a query that stands alone
-record CutScope(Binder binder, CommonTables commonTables, Subqueries subqueries) {
+/// @param now not later than the statement will run
+record CutScope(Binder binder, CommonTables commonTables, Subqueries subqueries, Instant now) {
     interface Subqueries {
         /// @return the type of its first column; empty if it needs a query around it
         Optional<SqlType> type(QueryNode query);
@@ -26,7 +28,7 @@ record CutScope(Binder binder, CommonTables commonTables, Subqueries subqueries)
     }
 
     CutScope with(JsonNode commonTable) {
-        return new CutScope(binder, commonTables.with(commonTable), subqueries);
+        return new CutScope(binder, commonTables.with(commonTable), subqueries, now);
     }
 
     /// The type of a subquery's first column, if it uses no column of a query around it.

@@ -1,6 +1,6 @@
 package terrane.query.sql.cut;
 
-import terrane.query.sql.analyze.ConstantEvaluator;
+import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;

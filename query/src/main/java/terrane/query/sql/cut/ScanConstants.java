@@ -5,7 +5,7 @@ import static terrane.query.plan.OtherQueryException.unless;
 import terrane.core.scan.RowExpr;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.OtherQueryException;
-import terrane.query.sql.analyze.ConstantEvaluator;
+import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;

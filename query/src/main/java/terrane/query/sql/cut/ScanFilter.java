@@ -4,7 +4,9 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
+import terrane.query.sql.narrow.TimeBounds;
 import terrane.query.sql.tree.Expr;
 
 import java.util.ArrayList;
@@ -19,6 +21,10 @@ final class ScanFilter {
     private final List<RowExpr> filters = new ArrayList<>();
     private final List<Runnable> changes = new ArrayList<>();
     private final List<Expr> others = new ArrayList<>();
+
+    /// The planner's range lacks the conditions on the columns of views and subqueries.
+    private final List<TimeRange> ranges = new ArrayList<>();
+
     private final List<String> reasons = new ArrayList<>();
 
     /// @param own the conditions of the SELECT
@@ -31,8 +37,18 @@ final class ScanFilter {
             RowExprBuilder builder,
             boolean isForRows) {
         this.relation = relation;
+        var time = relation.scan().table().schema().timeIndex();
+        var bounds =
+                new TimeBounds(
+                        time,
+                        node ->
+                                node.isObject()
+                                        && relation.stored(Expr.of(node)).equals(Optional.of(time)),
+                        scope.now());
+        ranges.add(relation.scan().spec().times());
         for (var condition : Stream.concat(relation.conditions().stream(), own.stream()).toList()) {
             var resolved = condition.resolved();
+            ranges.add(bounds.of(resolved.node()));
             var filter =
                     (isForRows ? builder.tagInSubquery(resolved) : Optional.<RowExpr>empty())
                             .or(() ->
@@ -78,6 +94,9 @@ final class ScanFilter {
                                                 == Column.Semantic.TAG)
                         .toList();
         return new PieceRequest(
-                new ScanRequest(columnIds, spec.times(), conditions, spec.limit()), filters, shape);
+                new ScanRequest(
+                        columnIds, TimeBounds.common(ranges.stream()), conditions, spec.limit()),
+                filters,
+                shape);
     }
 }

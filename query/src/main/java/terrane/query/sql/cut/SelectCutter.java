@@ -21,6 +21,7 @@ import terrane.query.sql.tree.SqlNodes;
 
 import tools.jackson.databind.JsonNode;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,6 +38,7 @@ public final class SelectCutter {
     private final DuckSession session;
     private final Binder binder;
     private final KnownTrees trees;
+    private final Instant now;
     private final Map<String, TableScan> scans;
     private final List<CutSelect.Piece> pieces = new ArrayList<>();
     private final RemainingNames remaining = new RemainingNames();
@@ -46,7 +48,12 @@ public final class SelectCutter {
 
     /// @param scans all that the SELECT reads
     public SelectCutter(
-            DuckSession session, Binder binder, KnownTrees trees, List<TableScan> scans) {
+            DuckSession session,
+            Binder binder,
+            KnownTrees trees,
+            List<TableScan> scans,
+            Instant now) {
+        this.now = now;
         this.session = session;
         this.binder = binder;
         this.trees = trees;
@@ -73,7 +80,7 @@ public final class SelectCutter {
     }
 
     private CutScope newScope() {
-        return new CutScope(binder, CommonTables.NONE, this::typeAlone);
+        return new CutScope(binder, CommonTables.NONE, this::typeAlone, now);
     }
 
     private static boolean isSelective(PieceRequest request) {

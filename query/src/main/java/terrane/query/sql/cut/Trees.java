@@ -2,8 +2,8 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
-import terrane.query.sql.analyze.ConstantEvaluator;
 import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.FunctionKinds;

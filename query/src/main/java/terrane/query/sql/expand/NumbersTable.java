@@ -1,9 +1,9 @@
 package terrane.query.sql.expand;
 
 import terrane.query.plan.TableLookup;
-import terrane.query.sql.analyze.ConstantEvaluator;
 import terrane.query.sql.analyze.PredicatePushdown;
 import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;

@@ -4,7 +4,7 @@ import org.jspecify.annotations.NullMarked;
 
 import terrane.core.TerraneException;
 import terrane.core.time.IsoTimeParser;
-import terrane.query.sql.analyze.ConstantEvaluator;
+import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.SelectNames;
 import terrane.query.sql.tree.SqlNodes;
 

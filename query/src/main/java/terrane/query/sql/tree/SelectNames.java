@@ -3,8 +3,8 @@ package terrane.query.sql.tree;
 import terrane.core.table.Column;
 import terrane.core.table.Table;
 import terrane.query.plan.OtherQueryException;
-import terrane.query.sql.analyze.ConstantEvaluator;
 import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.narrow.ConstantEvaluator;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;

@@ -1,4 +1,4 @@
-package terrane.query.sql.analyze;
+package terrane.query.sql.narrow;
 
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -21,7 +21,7 @@ public final class ConstantEvaluator {
     /// @param column that the node is compared with
     /// @param now not later than the query will run
     /// @return empty for null, and for what is no constant
-    static Optional<Constant> evaluate(JsonNode node, Column column, Instant now) {
+    public static Optional<Constant> evaluate(JsonNode node, Column column, Instant now) {
         if (column.semantic() == Column.Semantic.TIMESTAMP) {
             return ConstantTime.of(node, now).map(time -> bounds(time, column.type()));
         }

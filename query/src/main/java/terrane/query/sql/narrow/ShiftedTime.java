@@ -1,4 +1,4 @@
-package terrane.query.sql.analyze;
+package terrane.query.sql.narrow;
 
 import terrane.query.plan.ScanConditions.Constant;
 import terrane.query.sql.tree.SelectNames;
@@ -7,8 +7,6 @@ import terrane.query.sql.tree.SqlNodes;
 import tools.jackson.databind.JsonNode;
 
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -64,29 +62,6 @@ record ShiftedTime(JsonNode column, long least, long most) {
             case "__subtract_time:3" -> sum(node, -1, 2 * OFFSET_MAX);
             default -> Optional.empty();
         };
-    }
-
-    /// The operand of a call that gives its year.
-    static Optional<ShiftedTime> ofYear(JsonNode node) {
-        return switch (SelectNames.function(node) + ":" + node.path("arguments").size()) {
-            case "year:1" -> of(argument(node, 0), -1, 1);
-            case "date_part:2", "datepart:2" ->
-                    part(argument(node, 0))
-                            .filter("year"::equals)
-                            .flatMap(_ -> of(argument(node, 1), -1, 1));
-            default -> Optional.empty();
-        };
-    }
-
-    /// From the first moment of a year to the first of the next.
-    static Optional<Constant.Time> year(JsonNode number) {
-        return ConstantEvaluator.count(number)
-                .filter(year -> year < 10_000)
-                .map(year -> new Constant.Time(newYear(year), newYear(year + 1)));
-    }
-
-    private static Instant newYear(long year) {
-        return LocalDate.of((int) year, 1, 1).atStartOfDay().toInstant(ZoneOffset.UTC);
     }
 
     private static Optional<ShiftedTime> of(JsonNode operand, long least, long most) {

@@ -1,4 +1,4 @@
-package terrane.query.sql.analyze;
+package terrane.query.sql.narrow;
 
 import terrane.core.time.IsoTimeParser;
 import terrane.query.sql.tree.SelectNames;
