@@ -26,8 +26,24 @@ record ShiftedTime(JsonNode column, long least, long most) {
     /// The longest of each part.
     private static final Map<String, Long> PARTS =
             Map.of(
-                    "second", 1L, "minute", 60L, "hour", HOUR, "day", DAY, "week", 7 * DAY, "month",
-                    31 * DAY, "quarter", 92 * DAY, "year", 366 * DAY);
+                    "millisecond",
+                    1L,
+                    "second",
+                    1L,
+                    "minute",
+                    60L,
+                    "hour",
+                    HOUR,
+                    "day",
+                    DAY,
+                    "week",
+                    7 * DAY,
+                    "month",
+                    31 * DAY,
+                    "quarter",
+                    92 * DAY,
+                    "year",
+                    366 * DAY);
 
     /// Larger shifts could lead beyond the times that Java has.
     private static final long SHIFT_MAX = 10_000 * 366 * DAY;

@@ -67,6 +67,10 @@ class RewrittenPushdownTest {
             for (var condition :
                     List.of(
                             "ts::date = '2026-01-02'",
+                            "ts::date in ('2026-01-01', '2026-01-02')",
+                            "ts = '2026-01-02' or not (ts < '2026-01-01' or ts > '2026-01-02')",
+                            "extract(epoch from ts) between 1767312000 and 1767313000",
+                            "epoch_ms(ts) = 1767312000000",
                             "date_trunc('day', ts) = date '2026-01-02'",
                             "date_bin('5m', ts) between '2026-01-02' and '2026-01-02 12:00'",
                             "'2026-01-02' = ts + interval '1 hour'")) {
@@ -82,6 +86,7 @@ class RewrittenPushdownTest {
             for (var condition :
                     List.of(
                             "ts >= current_date",
+                            "now() - ts < interval '1 hour'",
                             "date(ts) = current_date - 1",
                             "ts >= date_trunc('month', now())",
                             "year(ts) >= 2026")) {
