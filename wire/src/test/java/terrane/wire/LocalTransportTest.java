@@ -33,8 +33,13 @@ class LocalTransportTest {
     private final CountDownLatch done = new CountDownLatch(1);
 
     private Transport.Listener listen(Transport at) {
+        return listen(at, ANY);
+    }
+
+    /// Keeps its channels open, because a dial fails if its channel is closed at once.
+    private Transport.Listener listen(Transport at, Address bind) {
         return at.listen(
-                ANY,
+                bind,
                 channel -> {
                     accepted.add(channel);
                     try {
@@ -96,7 +101,7 @@ class LocalTransportTest {
             Threads.virtual("dial", dial);
             dialling.await();
             taken.close();
-            var _ = local.listen(taken.address(), _ -> {});
+            var _ = listen(local, taken.address());
             listening.countDown();
 
             assertThat(dial.get()).isInstanceOf(LocalChannel.class);
