@@ -67,3 +67,12 @@ error: More than one row
 
 SELECT v FROM t WHERE host IN (SELECT host, v FROM t);
 error: 2 columns
+
+-- A common table expression has the same rows for all of its readers.
+CREATE TABLE many (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, v INT);
+
+INSERT INTO many SELECT 'h' || range, 1, 1 FROM range(200);
+
+WITH some_hosts AS (SELECT 'h' || range AS h FROM range(200) ORDER BY random() LIMIT 5)
+SELECT count(*) FROM (SELECT host FROM many WHERE v > 0 AND host IN (SELECT h FROM some_hosts) LIMIT 99) JOIN some_hosts ON host = h;
+| 5 |

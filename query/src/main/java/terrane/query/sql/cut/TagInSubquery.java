@@ -39,13 +39,15 @@ record TagInSubquery(Column tag, QueryNode texts) {
                 : Optional.empty();
     }
 
-    /// With a collation, other texts would be equal too.
+    /// With a collation, other texts would be equal too. A common table expression would be
+    /// computed once more, and could have other rows than for its other readers.
     private static Optional<TagInSubquery> of(
             Optional<Column> column, QueryNode query, CutScope scope) {
         return column.filter(tag ->
                         tag.semantic() == Column.Semantic.TAG && tag.type() == ColumnType.STRING)
                 .filter(_ -> scope.typeAlone(query).filter(SqlType.TEXT::equals).isPresent())
-                .map(tag -> new TagInSubquery(tag, scope.commonTables().around(query)))
+                .filter(_ -> scope.commonTables().around(query).equals(query))
+                .map(tag -> new TagInSubquery(tag, query))
                 .filter(found ->
                         !found.texts.node().toString().toLowerCase(Locale.ROOT).contains("collat"));
     }
