@@ -34,8 +34,9 @@ record PushdownQueries(Dice dice, Map<String, List<String>> rules) {
         return new PushdownQueries(dice, rules);
     }
 
-    String next() {
-        String query = dice.pick(Objects.requireNonNull(rules.get("query")));
+    /// @param rule of whole statements
+    String next(String rule) {
+        String query = dice.pick(Objects.requireNonNull(rules.get(rule)));
         if (!query.startsWith("SELECT <order>")) {
             return expand(query, 0);
         }

@@ -139,12 +139,15 @@ public final class ExplainExecutor {
                 rows.add(
                         List.of(
                                 "constant",
-                                "$%d: %s".formatted(i + 1, piece.givens().get(i).sql())));
+                                "$%d: %s".formatted(i + 1, piece.givens().get(i).query().sql())));
             }
             rows.add(List.of("piece", new PieceText(piece).toString()));
             rows.add(List.of("end of the piece", piece.reason()));
             var spec = piece.request().rows();
             addScan(piece.table(), spec.times(), spec.predicates(), rows);
+        }
+        for (var shared : select.shared()) {
+            rows.add(List.of("shared result", shared.relation() + ": " + shared.query().sql()));
         }
         rows.add(List.of("on the frontend", select.sql()));
     }

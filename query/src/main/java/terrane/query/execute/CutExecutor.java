@@ -1,5 +1,6 @@
 package terrane.query.execute;
 
+import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
@@ -8,7 +9,9 @@ import terrane.query.result.RowSink;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /// Runs a [CutSelect]: has its pieces computed, and runs the rest in DuckDB.
 public final class CutExecutor {
@@ -25,19 +28,7 @@ public final class CutExecutor {
             throws InterruptedException {
         try (var session = database.serialSession(database.clock().nanosAfter(atMost))) {
             var relations = new PieceRelations();
-            var ready = new ArrayList<CutSelect.Piece>();
-            for (var piece : select.pieces()) {
-                // Its constants may read the pieces before it.
-                if (piece.givens().stream()
-                        .anyMatch(given ->
-                                ready.stream()
-                                        .anyMatch(each -> given.sql().contains(each.relation())))) {
-                    load(session, ready, source, relations);
-                    ready.clear();
-                }
-                ready.add(PieceConstants.fill(piece, session, relations));
-            }
-            load(session, ready, source, relations);
+            prepare(select, session, source, relations);
             String rest = relations.apply(select.sql());
             // DuckDB computes the whole result before the sink gets a row.
             var _ =
@@ -46,6 +37,54 @@ public final class CutExecutor {
                         return true;
                     });
         }
+    }
+
+    /// Makes all relations. Each round asks for the pieces whose constants can be computed by then.
+    private static void prepare(
+            CutSelect select, DuckSession session, PieceSource source, PieceRelations relations)
+            throws InterruptedException {
+        var pieces = new ArrayList<>(select.pieces());
+        var shared = new ArrayList<>(select.shared());
+        var done = new HashSet<String>();
+        while (!pieces.isEmpty() || !shared.isEmpty()) {
+            var next = shared.stream().filter(each -> isReady(each.query(), done)).findFirst();
+            if (next.isPresent()) {
+                store(next.get(), session, relations);
+                shared.remove(next.get());
+                done.add(next.get().relation());
+                continue;
+            }
+            var ready = new ArrayList<CutSelect.Piece>();
+            for (var piece : pieces) {
+                if (piece.givens().stream().allMatch(given -> isReady(given.query(), done))) {
+                    ready.add(PieceConstants.fill(piece, session, relations));
+                }
+            }
+            if (ready.isEmpty()) {
+                throw TerraneException.rejected(
+                        ErrorCode.UNSUPPORTED, "its pieces need each other");
+            }
+            load(session, ready, source, relations);
+            ready.forEach(piece -> done.add(piece.relation()));
+            pieces.removeIf(piece -> done.contains(piece.relation()));
+        }
+    }
+
+    private static boolean isReady(CutSelect.Query query, Set<String> done) {
+        return done.containsAll(query.needs());
+    }
+
+    private static void store(
+            CutSelect.Shared shared, DuckSession session, PieceRelations relations)
+            throws InterruptedException {
+        String query = relations.apply(shared.query().sql());
+        var _ = session.useAllThreads();
+        var _ =
+                session.run(() -> {
+                    session.execute(
+                            "CREATE TEMP TABLE %s AS %s".formatted(shared.relation(), query));
+                    return true;
+                });
     }
 
     private static void load(

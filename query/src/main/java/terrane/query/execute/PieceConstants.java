@@ -3,22 +3,31 @@ package terrane.query.execute;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.scan.PieceRequest;
-import terrane.core.scan.Predicate;
 import terrane.core.scan.RowExpr;
+import terrane.core.scan.RowExpr.Operation;
 import terrane.core.scan.ScanRequest;
-import terrane.core.table.Literal;
+import terrane.core.scan.TimeRange;
+import terrane.core.table.Column;
 import terrane.duckdb.DuckSession;
 import terrane.query.plan.CutSelect;
+import terrane.query.plan.CutSelect.Meaning;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
 
-/// Computes what a piece needs of the clock and of subqueries, just before it is asked for.
+/// Computes what a piece needs of the clock and of other relations, just before it is asked for.
 final class PieceConstants {
-    /// Of the texts of one subquery, with 16 more for each. A request has them twice.
-    private static final int TEXT_CHARS_MAX = 1 << 19;
+    static final RowExpr TRUE = new RowExpr.WholeValue(1);
+    static final RowExpr FALSE = new RowExpr.WholeValue(0);
+
+    private static final TimeRange NO_TIMES = new TimeRange(1, 0);
+    private static final long MICROS_PER_SECOND = 1_000_000;
 
     private PieceConstants() {}
 
@@ -28,57 +37,89 @@ final class PieceConstants {
             throws InterruptedException {
         var values = new ArrayList<RowExpr>();
         var predicates = new ArrayList<>(piece.request().rows().predicates());
+        var schema = piece.table().schema();
         for (var given : piece.givens()) {
-            String sql = relations.apply(given.sql());
-            var texts = session.run(() -> texts(session, sql));
-            if (given.tagId().isEmpty()) {
-                values.add(number(texts, given));
-                continue;
-            }
-            int id = given.tagId().getAsInt();
-            values.add(new RowExpr.TextTest(id, RowExpr.TextRelation.EQUAL, texts));
-            if (!texts.isEmpty()) { // for the index of series
-                predicates.add(
-                        new Predicate.In(
-                                id, texts.stream().<Literal>map(Literal.Text::new).toList()));
-            }
+            String sql = relations.apply(given.query().sql());
+            values.add(
+                    switch (given.meaning()) {
+                        case Meaning.Number(var scale) ->
+                                number(session.run(() -> firstRow(session, sql)), scale);
+                        case Meaning.Times bounds ->
+                                times(
+                                        session.run(() -> firstRow(session, sql)),
+                                        bounds,
+                                        schema.timeIndex());
+                        case Meaning.Values meaning -> {
+                            var column = schema.column(meaning.columnId()).orElseThrow();
+                            var listed = session.run(() -> ListedValues.read(session, sql));
+                            listed.predicate(column, meaning).ifPresent(predicates::add);
+                            yield listed.filter(column, meaning);
+                        }
+                    });
         }
-        var request = piece.request().with(values, piece.table().schema().timeIndex().id());
+        var request = piece.request().with(values, schema.timeIndex().id());
         var rows = request.rows();
+        var filters = request.filters().stream().filter(each -> !each.equals(TRUE)).toList();
+        var times = filters.contains(FALSE) ? NO_TIMES : rows.times();
         var narrow =
-                new ScanRequest(
-                        rows.columnIds(), rows.times(), List.copyOf(predicates), rows.limit());
-        return piece.with(new PieceRequest(narrow, request.filters(), request.shape()), List.of());
+                new ScanRequest(rows.columnIds(), times, List.copyOf(predicates), rows.limit());
+        return piece.with(new PieceRequest(narrow, filters, request.shape()), List.of());
     }
 
     /// Within a step.
-    ///
-    /// @return the distinct values that are not null
-    private static List<String> texts(DuckSession session, String sql) throws SQLException {
+    private static List<Optional<String>> firstRow(DuckSession session, String sql)
+            throws SQLException {
         try (var statement = session.statement();
                 var rows = statement.executeQuery(sql)) {
-            var texts = new LinkedHashSet<String>();
-            long chars = 0;
-            while (chars <= TEXT_CHARS_MAX && rows.next()) {
-                String text = rows.getString(1);
-                chars += text != null && texts.add(text) ? text.length() + 16 : 0;
+            boolean hasRow = rows.next();
+            var texts = new ArrayList<Optional<String>>();
+            for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+                texts.add(Optional.ofNullable(hasRow ? rows.getString(i) : null));
             }
-            if (chars > TEXT_CHARS_MAX || rows.getMetaData().getColumnCount() != 1) {
-                throw TerraneException.rejected(
-                        ErrorCode.UNSUPPORTED, "a subquery has too many values");
-            }
-            return List.copyOf(texts);
+            return texts;
         }
     }
 
-    private static RowExpr number(List<String> texts, CutSelect.ConstantQuery given) {
+    private static RowExpr number(List<Optional<String>> row, OptionalInt scale) {
         try {
-            return CutSelect.constant(
-                    texts.stream().findFirst().orElseThrow(ArithmeticException::new),
-                    given.scale());
+            return row.getFirst()
+                    .map(text -> CutSelect.constant(text, scale))
+                    .orElseGet(() -> new RowExpr.NullValue(scale.isEmpty()));
         } catch (ArithmeticException e) {
             throw new TerraneException.Rejected(
-                    ErrorCode.UNSUPPORTED, "a constant is null, or has more than 64 bits", e);
+                    ErrorCode.UNSUPPORTED, "a constant has more than 64 bits", e);
         }
+    }
+
+    /// An infinite time has no number, and so is no bound.
+    private static RowExpr times(List<Optional<String>> row, Meaning.Times bounds, Column time) {
+        if (row.getFirst().orElseThrow().equals("0")) {
+            return FALSE;
+        }
+        long margin = bounds.mayBeRounded() ? MICROS_PER_SECOND : 1;
+        var stored = new RowExpr.Stored(time.id());
+        var lower =
+                row.get(1)
+                        .filter(_ -> bounds.hasLower())
+                        .map(micros -> inUnit(micros, -margin, time, RoundingMode.FLOOR))
+                        .map(least -> Operation.NOT.of(Operation.LESS.of(stored, least)));
+        var upper =
+                row.get(2)
+                        .filter(_ -> bounds.hasUpper())
+                        .map(micros -> inUnit(micros, margin, time, RoundingMode.CEILING))
+                        .map(most -> Operation.NOT.of(Operation.LESS.of(most, stored)));
+        return Stream.concat(lower.stream(), upper.stream()).reduce(Operation.AND::of).orElse(TRUE);
+    }
+
+    private static RowExpr inUnit(String micros, long margin, Column time, RoundingMode rounding) {
+        var units =
+                new BigDecimal(micros)
+                        .add(BigDecimal.valueOf(margin))
+                        .multiply(BigDecimal.valueOf(time.type().unitsPerSecond()))
+                        .divide(BigDecimal.valueOf(MICROS_PER_SECOND), 0, rounding);
+        return new RowExpr.WholeValue(
+                units.max(BigDecimal.valueOf(Long.MIN_VALUE))
+                        .min(BigDecimal.valueOf(Long.MAX_VALUE))
+                        .longValueExact());
     }
 }

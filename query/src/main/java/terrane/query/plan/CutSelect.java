@@ -9,15 +9,25 @@ import terrane.duckdb.function.PartialFunctions;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /// A SELECT in which each mention of a table has become a piece that regions compute.
 ///
 /// @param sql what is left for DuckDB, over the relations of the pieces
-/// @param pieces each comes behind those that its constants read
-public record CutSelect(String sql, List<Piece> pieces) {
+/// @param shared results that are computed once, for several readers
+public record CutSelect(String sql, List<Piece> pieces, List<Shared> shared) {
     public CutSelect {
         pieces = List.copyOf(pieces);
+        shared = List.copyOf(shared);
     }
+
+    /// One that DuckDB runs before the rest.
+    ///
+    /// @param needs the relations of the pieces and shared results that it reads
+    public record Query(String sql, Set<String> needs) {}
+
+    /// A temporary table with the rows of a query.
+    public record Shared(String relation, Query query) {}
 
     /// @param relation has the named columns and those of the request, in the table's order, and
     ///   then the columns of the partial aggregates
@@ -48,14 +58,32 @@ public record CutSelect(String sql, List<Piece> pieces) {
         return "__partial_" + index;
     }
 
-    /// Computes a constant when the statement runs: one of `now()`, or of a subquery.
-    ///
-    /// @param sql has one row with a number as text, or the texts for `tagId`
-    /// @param scale how many digits behind the point an integer counts; empty for a double
-    /// @param tagId if present, it stands for a filter: this tag has one of the texts
-    public record ConstantQuery(String sql, OptionalInt scale, OptionalInt tagId) {}
+    /// Computes a [RowExpr.Given] when the statement runs: from `now()`, a subquery or the partner
+    /// of a join.
+    public record ConstantQuery(Query query, Meaning meaning) {}
 
-    /// @param scale as that of a [ConstantQuery]
+    /// What the result of a [ConstantQuery] stands for.
+    public sealed interface Meaning {
+        /// One row has it as a text.
+        ///
+        /// @param scale how many digits behind the point an integer counts; empty for a double
+        record Number(OptionalInt scale) implements Meaning {}
+
+        /// The filter that a column has one of the values.
+        ///
+        /// @param isNeeded if not, the rest tests a condition that implies it, and it may be left
+        ///   out. Only then can the column be of integers
+        /// @param hasNull whether a null among them lets nulls pass
+        record Values(int columnId, boolean isNeeded, boolean hasNull) implements Meaning {}
+
+        /// A filter on the time that the rest implies. One row has a number of times, and the least
+        /// and the greatest in microseconds.
+        ///
+        /// @param mayBeRounded whether DuckDB compares them with times of another unit
+        record Times(boolean hasLower, boolean hasUpper, boolean mayBeRounded) implements Meaning {}
+    }
+
+    /// @param scale as that of a [Meaning.Number]
     /// @throws ArithmeticException if it does not fit into 64 bits
     public static RowExpr constant(String number, OptionalInt scale) {
         return scale.isEmpty()

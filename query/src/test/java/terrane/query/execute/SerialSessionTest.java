@@ -82,7 +82,8 @@ class SerialSessionTest {
                             public void close() {}
                         };
 
-        new CutExecutor(database).execute(new CutSelect(LARGE, List.of()), none, TIMEOUT, result);
+        new CutExecutor(database)
+                .execute(new CutSelect(LARGE, List.of(), List.of()), none, TIMEOUT, result);
 
         assertThat(result.rowCount()).isEqualTo(1);
     }

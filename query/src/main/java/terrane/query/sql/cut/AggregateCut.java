@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -44,26 +43,20 @@ final class AggregateCut {
     /// Stands in SQL for an operand that DuckDB computes from the row of a group.
     private static final String VALUE = "__value";
 
+    private final SelectSource source;
     private final FlatRelation relation;
     private final CutScope scope;
     private final RowExprBuilder builder;
     private final GroupKeys keys;
-    private final UnaryOperator<Expr> resolve;
     private final SequencedMap<Partial, Integer> firstColumns = new LinkedHashMap<>();
     private final List<ColumnType> types = new ArrayList<>();
 
-    /// @param resolve makes a resolved expression of one in the SELECT
-    AggregateCut(
-            FlatRelation relation,
-            CutScope scope,
-            RowExprBuilder builder,
-            GroupKeys keys,
-            UnaryOperator<Expr> resolve) {
-        this.relation = relation;
+    AggregateCut(SelectSource source, CutScope scope, RowExprBuilder builder, GroupKeys keys) {
+        this.source = source;
+        this.relation = source.relation();
         this.scope = scope;
         this.builder = builder;
         this.keys = keys;
-        this.resolve = resolve;
     }
 
     List<Partial> partials() {
@@ -77,7 +70,7 @@ final class AggregateCut {
 
     /// @return what takes the place of a call; empty if it stays
     Optional<Expr> cut(Expr written) {
-        var call = resolve.apply(written);
+        var call = source.resolve(written);
         call.operands().forEach(scope::checkPure);
         unless(!call.node().has("export_state"), "it exports a state");
         boolean isDistinct = call.node().path("distinct").asBoolean(false);
@@ -85,6 +78,9 @@ final class AggregateCut {
             call.operands().forEach(keys::require);
             return Optional.empty();
         }
+        unless(
+                !source.isFilled() || Trees.parts(written).noneMatch(source::isMerged),
+                "it aggregates a column of both sides of an outer join");
         return Optional.of(new Division(written, call).combined());
     }
 
@@ -96,7 +92,17 @@ final class AggregateCut {
     }
 
     private boolean canCompute(Expr value) {
-        return builder.attempt(() -> builder.build(value), _ -> {}).isPresent();
+        return seesAllRows(value)
+                && builder.attempt(() -> builder.build(value), _ -> {}).isPresent();
+    }
+
+    /// The scan does not see the rows that a join fills with nulls, so a value must be null there.
+    private boolean seesAllRows(Expr value) {
+        return !source.isFilled() || relation.stored(value).isPresent();
+    }
+
+    private void checkSeesAllRows(Expr value) {
+        unless(seesAllRows(value), "it aggregates an expression behind an outer join");
     }
 
     /// Of one call.
@@ -116,8 +122,11 @@ final class AggregateCut {
                             .filter(JsonNode::isObject)
                             .map(Expr::of);
             this.filter =
-                    condition.flatMap(each ->
-                            builder.attempt(() -> builder.build(each, ScanType.BOOLEAN), _ -> {}));
+                    condition
+                            .filter(_ -> !source.isFilled())
+                            .flatMap(each ->
+                                    builder.attempt(
+                                            () -> builder.build(each, ScanType.BOOLEAN), _ -> {}));
             condition.filter(_ -> filter.isEmpty()).ifPresent(keys::require);
         }
 
@@ -148,8 +157,7 @@ final class AggregateCut {
             }
             return switch (name + ":" + all.size()) {
                 case "count_star:0", "count:0" ->
-                        "CAST(coalesce(sum(%s), 0) AS BIGINT)"
-                                .formatted(count(new RowExpr.WholeValue(1)));
+                        "CAST(coalesce(sum(%s), 0) AS BIGINT)".formatted(rowCount());
                 case "count:1" -> count(all.getFirst());
                 case "sum:1", "count_if:1", "countif:1" -> result().restored(sum(all.getFirst()));
                 case "avg:1", "mean:1" -> average(all.getFirst());
@@ -241,6 +249,12 @@ final class AggregateCut {
             return partial(Reduction.COUNT, whole, ScanType.BIGINT);
         }
 
+        /// How many rows of the clause one row stands for.
+        private String rowCount() {
+            String part = count(new RowExpr.WholeValue(1));
+            return source.isFilled() ? "coalesce(%s, 1)".formatted(part) : part;
+        }
+
         private String count(Expr value) {
             var text = relation.stored(value).filter(column -> column.type().isText());
             if (text.isPresent() || canCompute(value)) {
@@ -260,20 +274,22 @@ final class AggregateCut {
             }
             keep(written.argument(0));
             return "CAST(coalesce(sum(%s) FILTER (%s IS NOT NULL), 0) AS BIGINT)"
-                    .formatted(count(new RowExpr.WholeValue(1)), VALUE);
+                    .formatted(rowCount(), VALUE);
         }
 
         private void keep(Expr value) {
-            keys.require(resolve.apply(value));
+            keys.require(source.resolve(value));
             kept = Optional.of(value);
         }
 
         private String sum(Expr value) {
             var type = builder.type(value);
             unless(type.isNumber() || type.equals(ScanType.BOOLEAN), "the scan adds only numbers");
-            return isWeighted(value)
-                    ? weightedSum()
-                    : "sum(%s)".formatted(partial(Reduction.SUM, builder.build(value), type));
+            if (isWeighted(value)) {
+                return weightedSum();
+            }
+            checkSeesAllRows(value);
+            return "sum(%s)".formatted(partial(Reduction.SUM, builder.build(value), type));
         }
 
         private String average(Expr value) {
@@ -304,6 +320,7 @@ final class AggregateCut {
             unless(
                     present.stream().allMatch(each -> builder.type(each).isNumber()),
                     "the scan computes variances only of numbers");
+            present.forEach(AggregateCut.this::checkSeesAllRows);
             var first = builder.build(x, ScanType.DOUBLE);
             for (var other : present.stream().filter(each -> !each.equals(x)).toList()) {
                 var isAbsent = Operation.IS_NULL.of(builder.build(other));
@@ -341,7 +358,7 @@ final class AggregateCut {
                     .formatted(
                             VALUE,
                             isReal ? "DOUBLE" : "HUGEINT",
-                            "nullif(%s, 0)".formatted(count(new RowExpr.WholeValue(1))));
+                            "nullif(%s, 0)".formatted(rowCount()));
         }
 
         private boolean isWeighted(Expr value) {
@@ -353,7 +370,7 @@ final class AggregateCut {
         ///
         /// @param value as it is written
         private String quantile(Expr value, Expr fraction) {
-            var type = builder.type(resolve.apply(value));
+            var type = builder.type(source.resolve(value));
             var number = scope.binder().value(fraction.cast("DOUBLE")).map(PartialFunctions::parse);
             unless(
                     (type.sql().isInteger() || type.equals(ScanType.DOUBLE))
@@ -362,14 +379,17 @@ final class AggregateCut {
             keep(value);
             return ("__quantile(list([%1$s, %2$s]) FILTER"
                             + " (%1$s IS NOT NULL AND %2$s > 0), '%3$s'::DOUBLE)")
-                    .formatted(VALUE, count(new RowExpr.WholeValue(1)), number.orElseThrow());
+                    .formatted(VALUE, rowCount(), number.orElseThrow());
         }
 
         /// The first argument in the row where another value is least or greatest.
         ///
         /// @param mayBeNull whether rows count in which the argument is null
         private String at(boolean isLeast, Expr by, boolean mayBeNull) {
-            unless(!mayBeNull || isTime(by), call.function() + " needs all rows");
+            unless(
+                    !mayBeNull || (isTime(by) && !source.isFilled()),
+                    call.function() + " needs all rows");
+            checkSeesAllRows(by);
             var order = builder.type(by);
             var key = builder.build(by);
             var value = call.argument(0);

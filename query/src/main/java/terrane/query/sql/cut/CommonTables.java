@@ -7,13 +7,20 @@ import tools.jackson.databind.JsonNode;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The common table expressions that a part of a statement sees, as they were before any cut.
+/// The common table expressions that a part of a statement sees.
 ///
-/// @param entries of `cte_map`, the innermost last
-record CommonTables(List<JsonNode> entries) {
+/// @param entries the innermost last
+record CommonTables(List<Entry> entries) {
     static final CommonTables NONE = new CommonTables(List.of());
+
+    /// One of `cte_map`.
+    ///
+    /// @param uncut a copy from before any cut
+    /// @param outer those that its query sees
+    record Entry(JsonNode inTree, JsonNode uncut, CommonTables outer) {}
 
     /// Those that a query defines itself.
     static List<JsonNode> of(QueryNode query) {
@@ -25,13 +32,16 @@ record CommonTables(List<JsonNode> entries) {
     }
 
     CommonTables with(JsonNode entry) {
-        return new CommonTables(
-                Stream.concat(entries.stream(), Stream.of(entry.deepCopy())).toList());
+        var more = new Entry(entry, entry.deepCopy(), this);
+        return new CommonTables(Stream.concat(entries.stream(), Stream.of(more)).toList());
     }
 
-    /// The entry that a table's name means.
+    /// The entry that a table's name means, as it was before any cut.
     Optional<JsonNode> find(RelationNode table) {
-        return entries.reversed().stream().filter(entry -> means(table, entry)).findFirst();
+        return entries.reversed().stream()
+                .map(Entry::uncut)
+                .filter(entry -> means(table, entry))
+                .findFirst();
     }
 
     /// Whether something in a part of a tree may read an entry.
@@ -39,15 +49,29 @@ record CommonTables(List<JsonNode> entries) {
         return RelationNode.tablesWithin(part).stream().anyMatch(table -> means(table, entry));
     }
 
+    /// Those that something in a part of a tree may read.
+    List<Entry> readBy(JsonNode part) {
+        return entries.stream().filter(entry -> isRead(entry.inTree(), part)).toList();
+    }
+
     private static boolean means(RelationNode table, JsonNode entry) {
         return table.path().size() == 1
                 && table.path().getFirst().equalsIgnoreCase(entry.path("key").asString(""));
     }
 
-    /// Makes a query of its own of one that sees these.
+    /// Makes a query of its own of one that sees these, as they were before any cut.
     QueryNode around(QueryNode query) {
+        return around(query, Entry::uncut);
+    }
+
+    /// The same, with these as they are now.
+    QueryNode aroundCut(QueryNode query) {
+        return around(query, Entry::inTree);
+    }
+
+    private QueryNode around(QueryNode query, Function<Entry, JsonNode> state) {
         var whole = query;
-        for (var entry : entries.reversed()) {
+        for (var entry : entries.reversed().stream().map(state).toList()) {
             if (isRead(entry, whole.node())) {
                 whole = QueryNode.allOf(RelationNode.subquery(whole, "__query"));
                 whole.node().withObject("cte_map").putArray("map").add(entry.deepCopy());

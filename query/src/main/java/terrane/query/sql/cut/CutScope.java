@@ -36,6 +36,17 @@ record CutScope(Binder binder, CommonTables commonTables, Subqueries subqueries,
         return subqueries.type(commonTables.around(subquery.copy()));
     }
 
+    /// Whether a query stands alone, and its values mean the same in a table of their own. There a
+    /// null would get a type, and a text might lose its collation.
+    boolean canShare(QueryNode query) {
+        var whole = commonTables.around(query).node();
+        return QueryNode.within(whole).stream()
+                        .flatMap(each -> each.items().stream())
+                        .noneMatch(ScanConstants::isNull)
+                && whole.findValue("collation") == null
+                && typeAlone(query).isPresent();
+    }
+
     /// Whether a part, but for its operands, has one value that depends on nothing but the names in
     /// these.
     boolean isPure(Expr part) {

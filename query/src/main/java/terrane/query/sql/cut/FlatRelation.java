@@ -70,6 +70,24 @@ record FlatRelation(
         }
     }
 
+    /// One in the FROM clause of a SELECT.
+    ///
+    /// @return empty also if a name in the SELECT only seems to mean one of its columns
+    static Optional<FlatRelation> within(
+            QueryNode select, RelationNode leaf, Map<String, TableScan> scans, Binder binder) {
+        return of(leaf, scans, binder)
+                .filter(flat ->
+                        select.from().withParts().noneMatch(RelationNode::hasKeys)
+                                || select.node().findParents("column_names").stream()
+                                        .map(name -> Expr.of(name).path())
+                                        .filter(name ->
+                                                JoinTree.mayBeKeyOfOthers(
+                                                        name, leaf, select.from()))
+                                        .noneMatch(name ->
+                                                flat.columns.containsKey(
+                                                        TableReference.lower(name.getFirst()))));
+    }
+
     static Optional<TableScan> scanOf(RelationNode table, Map<String, TableScan> scans) {
         return Optional.ofNullable(
                 table.path().size() == 3 ? scans.get(table.path().getLast()) : null);
@@ -87,7 +105,32 @@ record FlatRelation(
         unless(columns.put(TableReference.lower(name), value) == null, "two columns have one name");
     }
 
-    private static boolean isPlain(QueryNode query, FunctionKinds functions) {
+    /// Whether a relation has the same rows whenever it is read from the same pieces.
+    static boolean isRepeatable(RelationNode relation, FunctionKinds functions) {
+        if (relation.node().has("sample")) {
+            return false;
+        }
+        return switch (relation.kind()) {
+            case BASE_TABLE -> relation.path().size() == 3;
+            case EMPTY -> true;
+            case EXPRESSION_LIST ->
+                    relation.rows().stream()
+                            .flatMap(List::stream)
+                            .allMatch(each -> Trees.isFixed(each, functions));
+            case SUBQUERY -> {
+                var query = relation.query();
+                yield isPlain(query, functions)
+                        && Stream.concat(query.items().stream(), query.conditions().stream())
+                                .flatMap(Trees::parts)
+                                .noneMatch(Trees::isClock)
+                        && isRepeatable(query.from(), functions);
+            }
+            case JOIN, PIVOT, TABLE_FUNCTION -> false;
+        };
+    }
+
+    /// Whether a query only filters and projects.
+    static boolean isPlain(QueryNode query, FunctionKinds functions) {
         return query.kind() == QueryNode.Kind.SELECT_NODE
                 && query.commonTables().isEmpty()
                 && !query.hasGroups()
@@ -133,6 +176,23 @@ record FlatRelation(
     /// @return a copy
     Expr resolve(Expr expression, QueryNode select) {
         return resolve(expression, select, new int[] {PARTS_MAX}, 0);
+    }
+
+    /// As [#resolve], but aliases stay foreign names.
+    ///
+    /// @return empty if that would fail
+    Optional<Expr> resolveColumns(Expr expression) {
+        try {
+            return Optional.of(
+                    resolve(expression, QueryNode.select(List.of(), RelationNode.none())));
+        } catch (OtherQueryException e) {
+            return Optional.empty();
+        }
+    }
+
+    /// The column of the table that an expression over this relation is.
+    Optional<Column> storedAt(Expr written) {
+        return resolveColumns(written).flatMap(this::stored);
     }
 
     /// @param room how many more parts there may be

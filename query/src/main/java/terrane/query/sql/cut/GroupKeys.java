@@ -88,6 +88,13 @@ final class GroupKeys {
         grain = Optional.of(grain.map(other::and).orElse(other));
     }
 
+    /// Whether no series is divided among groups.
+    boolean areTags() {
+        var schema = relation.scan().table().schema();
+        return columnIds.stream()
+                .allMatch(id -> schema.column(id).orElseThrow().semantic() == Column.Semantic.TAG);
+    }
+
     /// The columns that the expressions read.
     List<Integer> columnIds() {
         return List.copyOf(columnIds);

@@ -2,6 +2,7 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.core.table.Column;
 import terrane.query.plan.CutSelect;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -10,6 +11,7 @@ import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.SelectNames;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -31,8 +33,7 @@ final class GroupingCut {
         this.scope = scope;
         this.builder = new RowExprBuilder(source.relation(), scope);
         this.keys = new GroupKeys(source.relation(), scope, builder);
-        this.aggregates =
-                new AggregateCut(source.relation(), scope, builder, keys, source::resolve);
+        this.aggregates = new AggregateCut(source, scope, builder, keys);
     }
 
     /// Whether a SELECT makes one row of several.
@@ -49,19 +50,47 @@ final class GroupingCut {
                         .anyMatch(each -> Trees.hasAggregate(each, functions));
     }
 
+    /// The sources of a SELECT, those first whose rows groups would spare most: the ones that are
+    /// aggregated, and then the large ones.
+    static List<SelectSource> bestFirst(List<SelectSource> sources, FunctionKinds functions) {
+        if (sources.size() < 2) {
+            return List.copyOf(sources);
+        }
+        var largeFirst = SizeGuess.smallFirst(sources.getFirst().select()).reversed();
+        return sources.stream()
+                .sorted(
+                        Comparator.<SelectSource, Boolean>comparing(
+                                        each -> !isAggregated(each, functions))
+                                .thenComparing(SelectSource::relation, largeFirst))
+                .toList();
+    }
+
+    private static boolean isAggregated(SelectSource source, FunctionKinds functions) {
+        return Trees.results(source.select()).stream()
+                .flatMap(Trees::parts)
+                .filter(part -> Trees.isAggregate(part, functions))
+                .flatMap(call -> source.relation().resolveColumns(call).stream())
+                .flatMap(call -> source.relation().storedIn(call).stream())
+                .anyMatch(column -> column.semantic() == Column.Semantic.FIELD);
+    }
+
     /// @throws OtherQueryException if the scan cannot make such groups
     Cut cut() {
         unless(
                 select.items().stream().noneMatch(item -> item.has(Kind.STAR)),
                 "it selects columns by a star");
         var relation = source.relation();
-        var filter = new ScanFilter(relation, source.conditions(), scope, builder, false);
+        var filter = new ScanFilter(relation, source.conditions(), scope, builder);
         filter.others().forEach(keys::require);
         source.joinKeys(scope).forEach(keys::require);
         if (isAggregating(select, scope.functions())) {
             cutGroups();
         } else {
             cutDistinct();
+        }
+        // With a group for each value of the tags, listing these values first would gain little.
+        if (!keys.areTags()) {
+            filter.narrowTags();
         }
         changes.addAll(filter.changes());
         for (int i = 0; i < aggregates.types().size(); i++) {

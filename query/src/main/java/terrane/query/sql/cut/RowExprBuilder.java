@@ -4,10 +4,12 @@ import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
+import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
+import terrane.query.sql.tree.QueryNode;
 
 import tools.jackson.databind.JsonNode;
 
@@ -44,10 +46,9 @@ final class RowExprBuilder {
         return constants.late();
     }
 
-    /// @param condition resolved, and one that every row must meet
-    /// @return empty unless it is a [TagInSubquery]
-    Optional<RowExpr> tagInSubquery(Expr condition) {
-        return TagInSubquery.of(condition, relation, scope).map(constants::test);
+    /// The condition that a column has one of the values of a query.
+    RowExpr among(QueryNode query, Meaning.Values meaning) {
+        return constants.given(new ScanConstants.Late(query, meaning));
     }
 
     /// @param refused gets the reason if the scan cannot compute it

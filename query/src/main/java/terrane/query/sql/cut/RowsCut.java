@@ -21,12 +21,13 @@ import tools.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Cuts below a SELECT that needs rows as they are: the scan filters them, and leaves out those
 /// that a LIMIT would.
 final class RowsCut {
     /// Each thread of each region keeps so many rows.
-    private static final int LIMIT_MAX = 1 << 14;
+    private static final int LIMIT_MAX = 1 << 17;
 
     private final SelectSource source;
     private final QueryNode select;
@@ -43,10 +44,15 @@ final class RowsCut {
     /// @param noGroups why the scan makes none, if the SELECT does
     Cut cut(Optional<String> noGroups) {
         var relation = source.relation();
-        var filter = new ScanFilter(relation, source.conditions(), scope, builder, true);
+        var filter = new ScanFilter(relation, source.conditions(), scope, builder);
+        filter.takeTagValues();
+        filter.narrowTags();
         var reasons = new ArrayList<>(noGroups.or(filter::reason).stream().toList());
-        boolean mayHaveTop = filter.reason().isEmpty() && (noGroups.isEmpty() || isDistinctOn());
-        var top = mayHaveTop ? builder.attempt(this::top, reasons::add) : Optional.<Shape>empty();
+        boolean mayHaveTop = noGroups.isEmpty() || isDistinctOn();
+        var top =
+                mayHaveTop
+                        ? builder.attempt(() -> top(filter.others()), reasons::add)
+                        : Optional.<Shape>empty();
         return new Cut(
                 relation.scan(),
                 relation.mention(),
@@ -81,9 +87,14 @@ final class RowsCut {
         return columnIds.isEmpty() ? List.of(scan.table().schema().timeIndex().id()) : columnIds;
     }
 
-    private Shape top() {
-        unless(!source.isJoined(), "a join needs its rows");
+    /// @param conditions those that stay with DuckDB, resolved
+    private Shape top(List<Expr> conditions) {
+        unless(!source.isFilled(), "an outer join needs its rows");
         var window = RowNumbers.onlyWindow(select);
+        if (window.isPresent() || isDistinctOn()) {
+            unless(!source.isJoined(), "a join needs its rows");
+            unless(conditions.isEmpty(), "DuckDB tests a condition");
+        }
         Trees.results(select).stream()
                 .filter(each -> !each.isPlainStar())
                 .flatMap(Trees::parts)
@@ -117,7 +128,27 @@ final class RowsCut {
                                                         : Optional.of(0L))
                                                 .map(offset -> offset + rows)));
         unless(count.isPresent(), "it needs all of its rows");
-        return ofGroups(List.of(), keys, count.orElseThrow());
+        return ofGroups(deciding(conditions), keys, count.orElseThrow());
+    }
+
+    /// The resolved expressions that decide how often a row is in the result. Rows that agree in
+    /// them share that fate, so the first of each such group are enough.
+    private List<Expr> deciding(List<Expr> conditions) {
+        boolean isEachKept =
+                conditions.isEmpty()
+                        && JoinTree.above(source.leaf(), select.from()).stream()
+                                .allMatch(join -> join.joinType().matches("LEFT|RIGHT"));
+        var all =
+                isEachKept
+                        ? List.<Expr>of()
+                        : Stream.concat(conditions.stream(), source.joinKeys(scope).stream())
+                                .toList();
+        unless(
+                all.stream()
+                        .flatMap(each -> source.relation().storedIn(each).stream())
+                        .allMatch(column -> column.semantic() == Column.Semantic.TAG),
+                "DuckDB tests a condition on its fields or times");
+        return all;
     }
 
     private boolean isDistinctOn() {
@@ -175,7 +206,33 @@ final class RowsCut {
         unless(
                 item.isPresent() || Trees.parts(written).noneMatch(this::hasTwoMeanings),
                 "it sorts by a name that means two things");
+        unless(
+                item.isPresent()
+                        || !source.isJoined()
+                        || Trees.parts(written).noneMatch(this::mayBeJoined),
+                "it sorts by a name that may be of another relation");
         return source.resolve(item.orElse(written));
+    }
+
+    /// Whether a name may mean a selected column of another relation.
+    private boolean mayBeJoined(Expr name) {
+        return name.is(Kind.COLUMN_REF)
+                && name.path().size() == 1
+                && select.items().stream()
+                        .anyMatch(item -> mayBeJoined(item, name.path().getFirst()));
+    }
+
+    private boolean mayBeJoined(Expr item, String name) {
+        var relation = source.relation();
+        if (item.has(Kind.STAR)) {
+            return !item.isPlainStar()
+                    || !item.starExclusions().isEmpty()
+                    || !(item.starRelation().isEmpty()
+                            || item.starRelation().equalsIgnoreCase(relation.name()));
+        }
+        return item.is(Kind.COLUMN_REF)
+                && item.path().getLast().equalsIgnoreCase(name)
+                && relation.column(item).isEmpty();
     }
 
     /// As in PostgreSQL, a null is greater than every value.

@@ -4,6 +4,7 @@ import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.core.scan.RowExpr;
 import terrane.query.plan.CutSelect;
+import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
@@ -15,7 +16,6 @@ import terrane.query.value.TypeCoercion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /// Turns the constants of one piece into values. Those of the clock or of a subquery become
 /// [RowExpr.Given], and are computed when the statement runs.
@@ -25,9 +25,8 @@ final class ScanConstants {
     private final CutScope scope;
     private final List<Late> late = new ArrayList<>();
 
-    /// @param query stands alone, and is not cut yet
-    /// @param scale as in a [CutSelect.ConstantQuery], as is `tagId`
-    record Late(QueryNode query, OptionalInt scale, OptionalInt tagId) {}
+    /// @param query stands alone but for common table expressions, and is not cut yet
+    record Late(QueryNode query, Meaning meaning) {}
 
     ScanConstants(CutScope scope) {
         this.scope = scope;
@@ -90,24 +89,14 @@ final class ScanConstants {
             return CutSelect.constant(text.orElseThrow(), type.countedScale());
         }
         var select = QueryNode.select(List.of(number.cast("VARCHAR")), RelationNode.none());
-        var query =
-                new Late(
-                        scope.commonTables().around(select),
-                        type.countedScale(),
-                        OptionalInt.empty());
-        return given(query);
+        unless(
+                scope.commonTables().readBy(select.node()).isEmpty() || scope.canShare(select),
+                "a subquery reads a common table expression with a collation or a bare null");
+        return given(new Late(select, new Meaning.Number(type.countedScale())));
     }
 
-    /// The condition, which is known when the statement runs.
-    RowExpr test(TagInSubquery condition) {
-        return given(
-                new Late(
-                        condition.texts(),
-                        OptionalInt.empty(),
-                        OptionalInt.of(condition.tag().id())));
-    }
-
-    private RowExpr given(Late query) {
+    /// Stands for what a query says when the statement runs.
+    RowExpr given(Late query) {
         if (!late.contains(query)) {
             late.add(query);
         }

@@ -6,8 +6,11 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.sql.narrow.TimeBounds;
 import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.QueryNode;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -18,25 +21,30 @@ import java.util.stream.Stream;
 /// others.
 final class ScanFilter {
     private final FlatRelation relation;
+    private final CutScope scope;
+    private final RowExprBuilder builder;
     private final List<RowExpr> filters = new ArrayList<>();
     private final List<Runnable> changes = new ArrayList<>();
-    private final List<Expr> others = new ArrayList<>();
+    private final List<Other> others = new ArrayList<>();
+
+    /// Those that the scan computes from tags and times alone. Resolved.
+    private final List<Expr> ofSeries = new ArrayList<>();
 
     /// The planner's range lacks the conditions on the columns of views and subqueries.
     private final List<TimeRange> ranges = new ArrayList<>();
 
-    private final List<String> reasons = new ArrayList<>();
+    /// A condition that stays with DuckDB, and why.
+    private record Other(FlatRelation.Condition condition, String reason) {}
 
     /// @param own the conditions of the SELECT
-    /// @param isForRows if not, a [TagInSubquery] stays with DuckDB, which tests it once for a
-    ///   group
     ScanFilter(
             FlatRelation relation,
             List<FlatRelation.Condition> own,
             CutScope scope,
-            RowExprBuilder builder,
-            boolean isForRows) {
+            RowExprBuilder builder) {
         this.relation = relation;
+        this.scope = scope;
+        this.builder = builder;
         var time = relation.scan().table().schema().timeIndex();
         var bounds =
                 new TimeBounds(
@@ -49,19 +57,67 @@ final class ScanFilter {
         for (var condition : Stream.concat(relation.conditions().stream(), own.stream()).toList()) {
             var resolved = condition.resolved();
             ranges.add(bounds.of(resolved.node()));
-            var filter =
-                    (isForRows ? builder.tagInSubquery(resolved) : Optional.<RowExpr>empty())
-                            .or(() ->
-                                    builder.attempt(
-                                            () -> builder.build(resolved, ScanType.BOOLEAN),
-                                            reasons::add));
+            builder.attempt(
+                            () -> builder.build(resolved, ScanType.BOOLEAN),
+                            reason -> others.add(new Other(condition, reason)))
+                    .ifPresent(filter -> {
+                        take(condition, filter);
+                        if (isOfSeries(resolved)) {
+                            ofSeries.add(resolved);
+                        }
+                    });
+        }
+    }
+
+    private boolean isOfSeries(Expr resolved) {
+        return !resolved.has(Expr.Kind.SUBQUERY)
+                && relation.storedIn(resolved).stream()
+                        .noneMatch(column -> column.semantic() == Column.Semantic.FIELD);
+    }
+
+    private void take(FlatRelation.Condition condition, RowExpr filter) {
+        filters.add(filter);
+        changes.add(() -> condition.written().become(scope.binder().parse("true")));
+    }
+
+    /// Takes the conditions on one tag from DuckDB's rest, and has their values listed first.
+    void takeTagValues() {
+        for (var other : List.copyOf(others)) {
+            var filter = tagValues(other.condition().resolved());
             if (filter.isPresent()) {
-                filters.add(filter.get());
-                changes.add(() -> condition.written().become(scope.binder().parse("true")));
-            } else {
-                others.add(resolved);
+                take(other.condition(), filter.get());
+                others.removeIf(
+                        each -> each.condition().written().isAt(other.condition().written()));
             }
         }
+    }
+
+    private Optional<RowExpr> tagValues(Expr resolved) {
+        return TagInSubquery.of(resolved, relation, scope)
+                .map(found -> among(found.texts(), found.tag(), true, false))
+                .or(() ->
+                        TagCondition.of(resolved, relation, scope)
+                                .filter(TagCondition::isExact)
+                                .map(found -> passing(found, found.tags().getFirst(), true)));
+    }
+
+    /// Keeps the scan from series that DuckDB's conditions on tags would drop. These stay.
+    void narrowTags() {
+        for (var other : others) {
+            TagCondition.of(other.condition().resolved(), relation, scope)
+                    .ifPresent(found ->
+                            found.tags().stream()
+                                    .filter(tag -> tag.type() == ColumnType.STRING)
+                                    .forEach(tag -> filters.add(passing(found, tag, false))));
+        }
+    }
+
+    private RowExpr passing(TagCondition condition, Column tag, boolean isNeeded) {
+        return among(condition.passing(tag, ofSeries), tag, isNeeded, true);
+    }
+
+    private RowExpr among(QueryNode values, Column tag, boolean isNeeded, boolean hasNull) {
+        return builder.among(values, new Meaning.Values(tag.id(), isNeeded, hasNull));
     }
 
     /// They remove what the scan computes.
@@ -71,12 +127,12 @@ final class ScanFilter {
 
     /// Resolved.
     List<Expr> others() {
-        return others;
+        return others.stream().map(each -> each.condition().resolved()).toList();
     }
 
     /// Why the first of the others stays with DuckDB.
     Optional<String> reason() {
-        return reasons.stream().findFirst();
+        return others.stream().findFirst().map(Other::reason);
     }
 
     /// Of the planner's conditions on fields only those stay that can use an index, because the

@@ -3,8 +3,7 @@ package terrane.query.sql.cut;
 import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.core.TerraneException;
-import terrane.core.scan.PieceRequest;
-import terrane.core.scan.TimeRange;
+import terrane.core.table.Column;
 import terrane.duckdb.DuckSession;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.CutSelect;
@@ -29,19 +28,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Cuts one planned SELECT at each mention of a table, from the outside in.
 public final class SelectCutter {
-    /// Each needs a relation in DuckDB and a scan in each region.
-    private static final int PIECES_MAX = 32;
-
     private final DuckSession session;
     private final Binder binder;
     private final KnownTrees trees;
     private final Instant now;
     private final Map<String, TableScan> scans;
-    private final List<CutSelect.Piece> pieces = new ArrayList<>();
-    private final RemainingNames remaining = new RemainingNames();
+    private final CutParts parts = new CutParts();
 
     /// What DuckDB has said of subqueries that stand alone.
     private final Map<JsonNode, Optional<SqlType>> subqueries = new HashMap<>();
@@ -69,25 +65,8 @@ public final class SelectCutter {
         unless(tree.findValue("cte_name") == null, "it is recursive");
         var root = QueryNode.root(tree);
         inline(root.node(), CommonTables.NONE, tree);
-        cutQuery(root, newScope());
-        unless(!pieces.isEmpty(), "it reads no table");
-        unless(
-                pieces.stream().map(CutSelect.Piece::request).anyMatch(SelectCutter::isSelective),
-                pieces.getFirst().reason());
-        remaining.add(tree);
-        return new CutSelect(
-                trees.print(session, tree), pieces.stream().map(remaining::narrow).toList());
-    }
-
-    private CutScope newScope() {
-        return new CutScope(binder, CommonTables.NONE, this::typeAlone, now);
-    }
-
-    private static boolean isSelective(PieceRequest request) {
-        return !(request.shape() instanceof PieceRequest.Shape.Filtered)
-                || !request.filters().isEmpty()
-                || !request.rows().predicates().isEmpty()
-                || !request.rows().times().equals(TimeRange.ALL);
+        cutQuery(root, new CutScope(binder, CommonTables.NONE, this::typeAlone, now));
+        return parts.assemble(root, binder.functions(), this::print);
     }
 
     /// Puts common table expressions where they are read, if the SELECT there can narrow their
@@ -167,13 +146,22 @@ public final class SelectCutter {
                                     && !item.has(Expr.Kind.STAR))
                     .forEach(item -> item.nameAs(binder.heading(item)));
             RowNumbers.noteBound(query);
+            Trees.conjuncts(query).stream()
+                    .flatMap(Trees::parts)
+                    .filter(Trees::isInSubquery)
+                    .forEach(each -> listOnce(each.subquery()));
+            new SemiJoins(query, scans, binder).rewrite();
+            var filters = new JoinFilters(query, scans, scopes.getLast());
+            parts.addFilters(filters.ofJoins());
             cutSelect(query, scopes.getLast());
+            parts.addFilters(filters.ofSubqueries());
         }
         var readers = new ArrayList<>(withoutCommonTables(query.node()));
         readers.forEach(child -> cutWithin(child, scopes.getLast()));
         for (int i = entries.size() - 1; i >= 0; i--) {
             var entry = entries.get(i);
-            if (readers.stream().anyMatch(reader -> CommonTables.isRead(entry, reader))) {
+            if (Stream.concat(readers.stream(), parts.constantQueries())
+                    .anyMatch(reader -> CommonTables.isRead(entry, reader))) {
                 cutQuery(CommonTables.query(entry), scopes.get(i));
                 readers.add(entry);
             } else {
@@ -188,10 +176,25 @@ public final class SelectCutter {
         } else if (isTable(part)) {
             var mention = RelationNode.of(part);
             FlatRelation.scanOf(mention, scans)
-                    .ifPresent(scan -> apply(RowsCut.whole(scan, mention)));
+                    .ifPresent(scan -> apply(RowsCut.whole(scan, mention), scope));
         } else {
             part.forEach(child -> cutWithin(child, scope));
         }
+    }
+
+    /// `IN` needs each value once, and the scan finds those of tags without reading their rows.
+    private void listOnce(QueryNode subquery) {
+        Optional.of(subquery)
+                .filter(_ -> FlatRelation.isPlain(subquery, binder.functions()))
+                .flatMap(_ -> FlatRelation.of(subquery.from(), scans, binder))
+                .filter(table ->
+                        subquery.items().stream()
+                                .allMatch(item ->
+                                        table.storedAt(item)
+                                                .filter(each ->
+                                                        each.semantic() == Column.Semantic.TAG)
+                                                .isPresent()))
+                .ifPresent(_ -> Trees.distinct(subquery));
     }
 
     /// At most one relation of a join gets groups: the others then count once for each of its rows.
@@ -199,17 +202,20 @@ public final class SelectCutter {
         var sources = new ArrayList<>(SelectSource.of(select, scans, binder));
         var reasons = new ArrayList<String>();
         if (GroupingCut.isGrouping(select, binder.functions())) {
-            for (var source : sources) {
+            for (var source : GroupingCut.bestFirst(sources, binder.functions())) {
                 var cut = attempt(() -> new GroupingCut(source, scope).cut(), reasons);
                 if (cut.isPresent()) {
-                    apply(cut.get());
-                    return;
+                    apply(cut.get(), scope);
+                    sources.removeIf(each -> each.leaf().isAt(source.leaf()));
+                    reasons.addFirst("another relation of the join has the groups");
+                    break;
                 }
             }
         }
         var noGroups = reasons.stream().findFirst();
         for (var source : sources) {
-            attempt(() -> new RowsCut(source, scope).cut(noGroups), reasons).ifPresent(this::apply);
+            attempt(() -> new RowsCut(source, scope).cut(noGroups), reasons)
+                    .ifPresent(cut -> apply(cut, scope));
         }
     }
 
@@ -222,33 +228,14 @@ public final class SelectCutter {
         }
     }
 
-    private void apply(Cut cut) {
-        var givens = new ArrayList<CutSelect.ConstantQuery>();
+    private void apply(Cut cut, CutScope scope) {
+        var constants = new ArrayList<ScanConstants.Late>();
         for (var late : cut.late()) {
             var query = late.query().copy();
-            cutQuery(query, newScope());
-            remaining.add(query.node());
-            givens.add(new CutSelect.ConstantQuery(print(query), late.scale(), late.tagId()));
+            cutQuery(query, scope);
+            constants.add(new ScanConstants.Late(query, late.meaning()));
         }
-        unless(pieces.size() < PIECES_MAX, "it mentions more than %d tables".formatted(PIECES_MAX));
-        cut.changes().forEach(Runnable::run);
-        String relation = "__piece_" + pieces.size();
-        cut.mention()
-                .node()
-                .putObject("qualified_name")
-                .putArray("path")
-                .add("temp")
-                .add("main")
-                .add(relation);
-        pieces.add(
-                new CutSelect.Piece(
-                        relation,
-                        cut.scan().table(),
-                        cut.scan().spec().columnIds(),
-                        cut.request(),
-                        cut.partTypes(),
-                        givens,
-                        cut.reason()));
+        parts.add(cut, constants, scope.commonTables());
     }
 
     private String print(QueryNode query) {

@@ -15,57 +15,53 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// A [FlatRelation] in the FROM clause of a SELECT, perhaps joined with other relations. Each row
-/// of the clause has one of its rows: it is on no side that a join fills with nulls.
+/// of the clause has one of its rows, unless one outer join fills it with nulls.
 ///
+/// @param leaf the relation in the clause
 /// @param joins all of the clause
 /// @param others the relations with which it is joined
 record SelectSource(
         QueryNode select,
         FlatRelation relation,
+        RelationNode leaf,
         List<RelationNode> joins,
         List<RelationNode> others) {
     /// From the left.
     static List<SelectSource> of(QueryNode select, Map<String, TableScan> scans, Binder binder) {
-        var all = within(select.from()).toList();
+        var all = select.from().withParts().toList();
         var joins = all.stream().filter(each -> each.kind() == RelationNode.Kind.JOIN).toList();
         var sources = new ArrayList<SelectSource>();
-        for (var leaf : kept(select.from()).toList()) {
+        for (var leaf : all) {
+            if (!JoinTree.isKept(leaf, select.from())
+                    && JoinTree.filling(leaf, select.from()).isEmpty()) {
+                continue;
+            }
             var others =
                     all.stream()
                             .filter(each ->
                                     each.kind() != RelationNode.Kind.JOIN && !each.isAt(leaf))
                             .toList();
-            FlatRelation.of(leaf, scans, binder)
-                    .ifPresent(flat -> sources.add(new SelectSource(select, flat, joins, others)));
+            FlatRelation.within(select, leaf, scans, binder)
+                    .ifPresent(flat ->
+                            sources.add(new SelectSource(select, flat, leaf, joins, others)));
         }
         return select.node().has("sample") ? List.of() : sources;
     }
 
-    private static Stream<RelationNode> within(RelationNode from) {
-        return from.kind() == RelationNode.Kind.JOIN
-                ? Stream.of(Stream.of(from), within(from.left()), within(from.right()))
-                        .flatMap(each -> each)
-                : Stream.of(from);
-    }
-
-    private static Stream<RelationNode> kept(RelationNode from) {
-        if (from.kind() != RelationNode.Kind.JOIN) {
-            return Stream.of(from);
-        }
-        boolean isPlain =
-                from.node().path("ref_type").asString("REGULAR").matches("REGULAR|CROSS")
-                        && Stream.of("alias", "sample", "column_name_alias")
-                                .noneMatch(from.node()::has);
-        return switch (isPlain ? from.joinType() : "") {
-            case "INNER" -> Stream.concat(kept(from.left()), kept(from.right()));
-            case "LEFT", "SEMI", "ANTI" -> kept(from.left());
-            case "RIGHT" -> kept(from.right());
-            default -> Stream.empty();
-        };
-    }
-
     boolean isJoined() {
         return !joins.isEmpty();
+    }
+
+    /// Whether the clause may have rows without one of this relation.
+    boolean isFilled() {
+        return !JoinTree.isKept(leaf, select.from());
+    }
+
+    /// Whether a name may stand for the columns of both sides of a join.
+    boolean isMerged(Expr name) {
+        return name.is(Kind.COLUMN_REF)
+                && name.path().size() == 1
+                && joins.stream().anyMatch(join -> JoinTree.hasKey(join, name.path().getFirst()));
     }
 
     /// In a join, a name that is an alias could also be a column of another relation.
@@ -89,14 +85,25 @@ record SelectSource(
                         .isPresent();
     }
 
-    /// Those of WHERE.
+    /// Those that a row must meet to have an effect: of WHERE and the inner joins above it, or of
+    /// the join that fills it with nulls.
     List<FlatRelation.Condition> conditions() {
-        return Trees.conjuncts(select).stream()
+        var inner =
+                JoinTree.above(leaf, select.from()).stream()
+                        .filter(join -> join.joinType().equals("INNER") && !join.isAsOf());
+        var ofJoins =
+                Stream.concat(inner, JoinTree.filling(leaf, select.from()).stream())
+                        .flatMap(join -> join.conditions().stream())
+                        .flatMap(Trees::conjuncts)
+                        .filter(each ->
+                                Trees.parts(each)
+                                        .noneMatch(part -> isAlias(part) || isMerged(part)));
+        return Stream.concat(Trees.conjuncts(select).stream().filter(_ -> !isFilled()), ofJoins)
                 .map(each -> new FlatRelation.Condition(each, resolve(each)))
                 .toList();
     }
 
-    /// The resolved expressions on which the joins depend.
+    /// The resolved expressions on which the joins depend, and conditions behind them.
     List<Expr> joinKeys(CutScope scope) {
         for (var other : others) {
             boolean isApart =
@@ -110,6 +117,9 @@ record SelectSource(
             unless(isApart, "a joined relation may use a column of another");
         }
         var keys = new ArrayList<Expr>();
+        if (isFilled()) {
+            Trees.conjuncts(select).forEach(condition -> keys.add(resolve(condition)));
+        }
         for (var join : joins) {
             join.conditions().forEach(condition -> keys.add(resolve(condition)));
             join.usingColumns()

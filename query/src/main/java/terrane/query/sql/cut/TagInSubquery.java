@@ -9,7 +9,6 @@ import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /// A condition that a tag has one of the texts of a subquery: `IN (SELECT …)` or `= (SELECT …)`.
@@ -19,10 +18,7 @@ record TagInSubquery(Column tag, QueryNode texts) {
     /// @param condition resolved
     /// @return empty if it has another form
     static Optional<TagInSubquery> of(Expr condition, FlatRelation relation, CutScope scope) {
-        var node = condition.node();
-        if (condition.is(Kind.SUBQUERY)
-                && node.path("subquery_type").asString("").equals("ANY")
-                && node.path("comparison_type").asString("").equals("COMPARE_EQUAL")) {
+        if (Trees.isInSubquery(condition)) {
             return of(relation.stored(condition.child()), condition.subquery().copy(), scope);
         }
         if (!condition.isForm("COMPARE_EQUAL")) {
@@ -39,16 +35,12 @@ record TagInSubquery(Column tag, QueryNode texts) {
                 : Optional.empty();
     }
 
-    /// With a collation, other texts would be equal too. A common table expression would be
-    /// computed once more, and could have other rows than for its other readers.
     private static Optional<TagInSubquery> of(
             Optional<Column> column, QueryNode query, CutScope scope) {
         return column.filter(tag ->
                         tag.semantic() == Column.Semantic.TAG && tag.type() == ColumnType.STRING)
                 .filter(_ -> scope.typeAlone(query).filter(SqlType.TEXT::equals).isPresent())
-                .filter(_ -> scope.commonTables().around(query).equals(query))
-                .map(tag -> new TagInSubquery(tag, query))
-                .filter(found ->
-                        !found.texts.node().toString().toLowerCase(Locale.ROOT).contains("collat"));
+                .filter(_ -> scope.canShare(query))
+                .map(tag -> new TagInSubquery(tag, query));
     }
 }

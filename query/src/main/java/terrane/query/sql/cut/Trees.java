@@ -8,6 +8,8 @@ import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
+import terrane.query.sql.tree.SqlNodes;
 
 import tools.jackson.databind.JsonNode;
 
@@ -77,6 +79,34 @@ final class Trees {
         };
     }
 
+    /// Whether an expression has the same value for the same row whenever it is computed.
+    static boolean isFixed(Expr expression, FunctionKinds functions) {
+        return parts(expression).allMatch(part -> isPure(part, functions) && !isClock(part));
+    }
+
+    /// Whether it is `x IN (SELECT …)`.
+    static boolean isInSubquery(Expr condition) {
+        return condition.is(Kind.SUBQUERY)
+                && condition.node().path("subquery_type").asString("").equals("ANY")
+                && condition.node().path("comparison_type").asString("").equals("COMPARE_EQUAL");
+    }
+
+    /// @param conditions are copied
+    static QueryNode select(List<Expr> items, RelationNode from, List<Expr> conditions) {
+        var select = QueryNode.select(items, from);
+        if (!conditions.isEmpty()) {
+            var copies = conditions.stream().map(each -> copy(each).node()).toList();
+            select.node().set("where_clause", SqlNodes.and(copies));
+        }
+        return select;
+    }
+
+    /// @param select has no modifiers, and is changed
+    static QueryNode distinct(QueryNode select) {
+        select.node().putArray("modifiers").addObject().put("type", "DISTINCT_MODIFIER");
+        return select;
+    }
+
     /// The conditions of a WHERE that must all hold.
     static List<Expr> conjuncts(QueryNode select) {
         return clause(select, "where_clause").flatMap(Trees::conjuncts).toList();
@@ -87,7 +117,7 @@ final class Trees {
         return clause(select, "qualify").flatMap(Trees::conjuncts).toList();
     }
 
-    private static Stream<Expr> conjuncts(Expr condition) {
+    static Stream<Expr> conjuncts(Expr condition) {
         return condition.isForm("CONJUNCTION_AND")
                 ? condition.operands().stream().flatMap(Trees::conjuncts)
                 : Stream.of(condition);

@@ -58,7 +58,9 @@ public final class FromClause {
         boolean inner = plain && type.equals("INNER");
         boolean left = plain && (type.equals("LEFT") || type.equals("SEMI") || type.equals("ANTI"));
         boolean right = plain && type.equals("RIGHT");
-        visit(join.path("left"), found, kept && (inner || left));
+        // Without a row of its right side, ASOF would take an earlier one.
+        boolean asOf = kind.equals("ASOF") && (type.equals("INNER") || type.equals("LEFT"));
+        visit(join.path("left"), found, kept && (inner || left || asOf));
         visit(join.path("right"), found, kept && (inner || right));
         if (kept && inner && join.has("condition")) {
             innerConditions.add(join.path("condition"));

@@ -104,6 +104,12 @@ public record RelationNode(ObjectNode node) {
         return SqlNodes.tablePath(node);
     }
 
+    /// Makes a table's name that of a temporary one, which no common table expression can hide.
+    public void readTemporary(String table) {
+        node.put("table_name", table);
+        node.putObject("qualified_name").putArray("path").add("temp").add("main").add(table);
+    }
+
     public QueryNode query() {
         return QueryNode.of(node.path("subquery").path("node"));
     }

@@ -1,0 +1,85 @@
+package terrane.query.execute;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.scan.Predicate;
+import terrane.core.scan.RowExpr;
+import terrane.core.scan.RowExpr.Operation;
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.core.table.Literal;
+import terrane.duckdb.DuckSession;
+import terrane.query.plan.CutSelect.Meaning;
+
+import java.sql.SQLException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+
+/// The values of a query, of which a column of a piece must have one.
+///
+/// @param texts the distinct ones that are not null
+/// @param isWhole false if there are too many to send
+record ListedValues(List<String> texts, boolean hasNull, boolean isWhole) {
+    /// Of all texts, with 16 more for each. A request has them twice.
+    private static final int CHARS_MAX = 1 << 19;
+
+    /// Longer numbers may not fit into a long.
+    private static final int DIGITS_MAX = 18;
+
+    /// Within a step.
+    static ListedValues read(DuckSession session, String sql) throws SQLException {
+        try (var statement = session.statement();
+                var rows = statement.executeQuery(sql)) {
+            var texts = new LinkedHashSet<String>();
+            boolean hasNull = false;
+            long chars = 0;
+            while (chars <= CHARS_MAX && rows.next()) {
+                String text = rows.getString(1);
+                hasNull |= text == null;
+                chars += text != null && texts.add(text) ? text.length() + 16 : 0;
+            }
+            boolean isWhole = chars <= CHARS_MAX && rows.getMetaData().getColumnCount() == 1;
+            return new ListedValues(List.copyOf(texts), hasNull, isWhole);
+        }
+    }
+
+    /// @throws TerraneException.Rejected with code UNSUPPORTED if another method must run the query
+    RowExpr filter(Column column, Meaning.Values meaning) {
+        if (!isWhole && meaning.isNeeded()) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED, "a condition leaves too many values of a tag");
+        }
+        if (isWhole && texts.isEmpty() && !passesNull(meaning)) {
+            return PieceConstants.FALSE;
+        }
+        if (!isWhole || column.type() != ColumnType.STRING) {
+            return PieceConstants.TRUE;
+        }
+        var test = new RowExpr.TextTest(column.id(), RowExpr.TextRelation.EQUAL, texts);
+        return passesNull(meaning) ? Operation.OR.of(Operation.IS_NULL.of(test), test) : test;
+    }
+
+    /// For the index of series.
+    Optional<Predicate> predicate(Column column, Meaning.Values meaning) {
+        boolean isText = column.type() == ColumnType.STRING;
+        if (!isWhole
+                || texts.isEmpty()
+                || passesNull(meaning)
+                || column.semantic() != Column.Semantic.TAG
+                || (!isText && texts.stream().anyMatch(text -> text.length() > DIGITS_MAX))) {
+            return Optional.empty();
+        }
+        var literals =
+                texts.stream()
+                        .<Literal>map(text ->
+                                isText
+                                        ? new Literal.Text(text)
+                                        : new Literal.Whole(Long.parseLong(text)));
+        return Optional.of(new Predicate.In(column.id(), literals.toList()));
+    }
+
+    private boolean passesNull(Meaning.Values meaning) {
+        return hasNull && meaning.hasNull();
+    }
+}

@@ -1,0 +1,123 @@
+package terrane.query.sql.cut;
+
+import static terrane.query.plan.OtherQueryException.unless;
+
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.RowExpr;
+import terrane.core.scan.TimeRange;
+import terrane.query.plan.CutSelect;
+import terrane.query.plan.CutSelect.ConstantQuery;
+import terrane.query.sql.tree.FunctionKinds;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Collects what is cut off a statement, and makes its plan when the tree changes no more.
+final class CutParts {
+    /// Each needs a relation in DuckDB and a scan in each region.
+    private static final int PIECES_MAX = 32;
+
+    private final List<Found> found = new ArrayList<>();
+    private final List<JoinFilter> filters = new ArrayList<>();
+    private final RemainingNames remaining = new RemainingNames();
+
+    /// @param constants are cut
+    /// @param visible for these
+    private record Found(
+            String relation, Cut cut, List<ScanConstants.Late> constants, CommonTables visible) {}
+
+    /// Puts a piece in the place of its table.
+    ///
+    /// @param constants those of the cut, after their own cuts
+    void add(Cut cut, List<ScanConstants.Late> constants, CommonTables visible) {
+        unless(found.size() < PIECES_MAX, "it mentions more than %d tables".formatted(PIECES_MAX));
+        cut.changes().forEach(Runnable::run);
+        String relation = "__piece_" + found.size();
+        cut.mention().readTemporary(relation);
+        found.add(new Found(relation, cut, constants, visible));
+    }
+
+    void addFilters(List<JoinFilter> more) {
+        filters.addAll(more);
+    }
+
+    /// They are no longer in the tree, but may read its common table expressions.
+    Stream<JsonNode> constantQueries() {
+        return found.stream()
+                .flatMap(each -> each.constants().stream())
+                .map(each -> each.query().node());
+    }
+
+    /// @param root is changed
+    /// @throws terrane.query.plan.OtherQueryException if no piece would be smaller than its table
+    CutSelect assemble(QueryNode root, FunctionKinds functions, Function<QueryNode, String> print) {
+        unless(!found.isEmpty(), "it reads no table");
+        unless(
+                !filters.isEmpty()
+                        || found.stream().anyMatch(each -> isSelective(each.cut().request())),
+                found.getFirst().cut().reason());
+        var shared = new SharedResults();
+        for (var each : found) {
+            each.constants()
+                    .forEach(late -> shared.shareReadBy(late.query().node(), each.visible()));
+        }
+        filters.stream()
+                .filter(each -> !FlatRelation.isRepeatable(each.partner(), functions))
+                .forEach(each -> shared.share(each.partner(), each.visible()));
+        Function<QueryNode, CutSelect.Query> printer = query -> printed(query, print);
+        var results = shared.all(printer);
+        var pieces = found.stream().map(each -> piece(each, printer)).toList();
+        String rest = printer.apply(root).sql();
+        return new CutSelect(rest, pieces.stream().map(remaining::narrow).toList(), results);
+    }
+
+    private static boolean isSelective(PieceRequest request) {
+        return !(request.shape() instanceof PieceRequest.Shape.Filtered)
+                || !request.filters().isEmpty()
+                || !request.rows().predicates().isEmpty()
+                || !request.rows().times().equals(TimeRange.ALL);
+    }
+
+    private CutSelect.Query printed(QueryNode query, Function<QueryNode, String> print) {
+        remaining.add(query.node());
+        var needs =
+                RelationNode.tablesWithin(query.node()).stream()
+                        .map(RelationNode::path)
+                        .filter(path -> path.size() == 3)
+                        .map(List::getLast)
+                        .collect(Collectors.toUnmodifiableSet());
+        return new CutSelect.Query(print.apply(query), needs);
+    }
+
+    private CutSelect.Piece piece(Found piece, Function<QueryNode, CutSelect.Query> printer) {
+        var cut = piece.cut();
+        var givens = new ArrayList<ConstantQuery>();
+        for (var late : piece.constants()) {
+            var query = printer.apply(piece.visible().aroundCut(late.query()));
+            givens.add(new ConstantQuery(query, late.meaning()));
+        }
+        var conditions = new ArrayList<>(cut.request().filters());
+        for (var filter : filters) {
+            if (filter.mention().isAt(cut.mention())) {
+                conditions.add(new RowExpr.Given(givens.size()));
+                var query = printer.apply(filter.visible().aroundCut(filter.query()));
+                givens.add(new ConstantQuery(query, filter.meaning()));
+            }
+        }
+        return new CutSelect.Piece(
+                piece.relation(),
+                cut.scan().table(),
+                cut.scan().spec().columnIds(),
+                new PieceRequest(cut.request().rows(), conditions, cut.request().shape()),
+                cut.partTypes(),
+                givens,
+                cut.reason());
+    }
+}

@@ -1,0 +1,39 @@
+package terrane.query.sql.cut;
+
+import terrane.query.plan.CutSelect.Meaning;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
+
+import java.util.List;
+
+/// Keeps a scan from rows that can have no partner in another relation, which is computed first.
+/// The condition that asks for the partner stays in the statement. All nodes are those of the tree,
+/// so they follow its cuts.
+///
+/// @param mention of the table that is scanned
+/// @param value of the partner, with which a column is compared
+/// @param conditions that the partner must meet too
+/// @param visible for the partner
+record JoinFilter(
+        RelationNode mention,
+        Meaning meaning,
+        RelationNode partner,
+        Expr value,
+        List<Expr> conditions,
+        CommonTables visible) {
+
+    /// What the scan needs to know of the partner, in the form that [#meaning] asks for.
+    QueryNode query() {
+        var from = RelationNode.of(partner.node().deepCopy());
+        if (meaning instanceof Meaning.Times) {
+            var items =
+                    List.of(
+                            Expr.call("count", Trees.copy(value)),
+                            Expr.call("epoch_us", Expr.call("min", Trees.copy(value))),
+                            Expr.call("epoch_us", Expr.call("max", Trees.copy(value))));
+            return Trees.select(items, from, conditions);
+        }
+        return Trees.distinct(Trees.select(List.of(Trees.copy(value)), from, conditions));
+    }
+}

@@ -1,0 +1,219 @@
+package terrane.query.sql.cut;
+
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.query.plan.CutSelect.Meaning;
+import terrane.query.plan.TableScan;
+import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Finds the [JoinFilter]s of one SELECT, in its joins and in `IN (SELECT …)`.
+final class JoinFilters {
+    /// The work grows with the square of their number.
+    private static final int LEAVES_MAX = 8;
+
+    private final QueryNode select;
+    private final CutScope scope;
+
+    /// A relation narrows only those behind it, so none waits for itself.
+    private final List<Leaf> leaves = new ArrayList<>();
+
+    /// A relation of the FROM clause that is no join.
+    ///
+    /// @param flat present if a scan can be narrowed for it
+    private record Leaf(RelationNode node, Optional<FlatRelation> flat) {}
+
+    /// Call this before the SELECT is cut.
+    JoinFilters(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
+        this.select = select;
+        this.scope = scope;
+        var all =
+                select.from()
+                        .withParts()
+                        .filter(part -> part.kind() != RelationNode.Kind.JOIN)
+                        .map(part ->
+                                new Leaf(
+                                        part,
+                                        FlatRelation.within(select, part, scans, scope.binder())))
+                        .toList();
+        if (all.size() <= LEAVES_MAX && !select.node().has("sample")) {
+            leaves.addAll(all.reversed());
+            leaves.sort(smallFirst());
+        }
+    }
+
+    /// Groups and constants come before tables. Queries tend to name their large table first.
+    private Comparator<Leaf> smallFirst() {
+        var tables = SizeGuess.smallFirst(select);
+        Comparator<Leaf> bySize =
+                (one, other) ->
+                        one.flat().isPresent() && other.flat().isPresent()
+                                ? tables.compare(one.flat().get(), other.flat().get())
+                                : Boolean.compare(one.flat().isPresent(), other.flat().isPresent());
+        return bySize.thenComparing(leaf -> !JoinTree.isKept(leaf.node(), select.from()));
+    }
+
+    /// Call this before the SELECT is cut.
+    List<JoinFilter> ofJoins() {
+        var found = new ArrayList<JoinFilter>();
+        for (int i = 0; i < leaves.size(); i++) {
+            for (var target : leaves.subList(i + 1, leaves.size())) {
+                var partner = leaves.get(i).node();
+                target.flat()
+                        .ifPresent(flat -> found.addAll(between(target.node(), flat, partner)));
+            }
+        }
+        return found;
+    }
+
+    private List<JoinFilter> between(RelationNode target, FlatRelation flat, RelationNode partner) {
+        var comparisons = new ArrayList<Comparison>();
+        var conditions = new ArrayList<Expr>();
+        var from = select.from();
+        if (JoinTree.isKept(partner, from)) {
+            conditions.addAll(Trees.conjuncts(select));
+            if (JoinTree.isKept(target, from)) {
+                conditions.forEach(each -> comparisons.addAll(Comparison.within(each)));
+            }
+        }
+        for (var join : from.withParts().filter(part -> pairs(part, target, partner)).toList()) {
+            var own = join.conditions().stream().flatMap(Trees::conjuncts).toList();
+            own.forEach(each -> comparisons.addAll(Comparison.within(each)));
+            conditions.addAll(join.isAsOf() ? List.of() : own);
+            var keys = join.usingColumns();
+            // The last key of ASOF is no equality.
+            for (String key : keys.subList(0, Math.max(0, keys.size() - (join.isAsOf() ? 1 : 0)))) {
+                var column = Expr.column(List.of(key));
+                if (!JoinTree.mayBeKeyOfOthers(column.path(), target, from)) {
+                    comparisons.add(new Comparison(column, column, true, true));
+                }
+            }
+        }
+        var found = new ArrayList<JoinFilter>();
+        for (var comparison : comparisons) {
+            var meaning =
+                    flat.storedAt(comparison.subject())
+                            .flatMap(column ->
+                                    type(comparison.value(), partner)
+                                            .flatMap(type -> meaning(column, comparison, type)));
+            if (meaning.isPresent()) {
+                conditions.removeIf(each -> type(each, partner).isEmpty());
+                found.add(
+                        new JoinFilter(
+                                flat.mention(),
+                                meaning.get(),
+                                partner,
+                                comparison.value(),
+                                List.copyOf(conditions),
+                                scope.commonTables()));
+            }
+        }
+        return found;
+    }
+
+    /// Whether a row of the target has no effect on a join unless it meets the join's condition
+    /// with a row of the partner.
+    private static boolean pairs(RelationNode join, RelationNode target, RelationNode partner) {
+        return join.kind() == RelationNode.Kind.JOIN
+                && JoinTree.sidesThatNeedPartners(join).stream()
+                        .anyMatch(side ->
+                                JoinTree.isKept(target, side)
+                                        && JoinTree.isKept(
+                                                partner,
+                                                side.isAt(join.left())
+                                                        ? join.right()
+                                                        : join.left()));
+    }
+
+    /// Call this after the SELECT is cut, which removes some of these conditions, and before its
+    /// subqueries are. It wraps the subqueries that it uses.
+    List<JoinFilter> ofSubqueries() {
+        var found = new ArrayList<JoinFilter>();
+        for (var condition : Trees.conjuncts(select)) {
+            if (Trees.isInSubquery(condition) && scope.canShare(condition.subquery())) {
+                found.addAll(ofSubquery(condition));
+            }
+        }
+        return found;
+    }
+
+    private List<JoinFilter> ofSubquery(Expr condition) {
+        var left = condition.child();
+        var subjects = left.function().equals("row") ? left.arguments() : List.of(left);
+        var names =
+                Stream.iterate(1, i -> i + 1).limit(subjects.size()).map(i -> "__" + i).toList();
+        var partner = RelationNode.subquery(condition.subquery().copy(), "__keys");
+        partner.nameColumns(names);
+        var found = new ArrayList<JoinFilter>();
+        for (var leaf : leaves) {
+            var flat = leaf.flat().filter(_ -> JoinTree.isKept(leaf.node(), select.from()));
+            for (int i = 0; flat.isPresent() && i < subjects.size(); i++) {
+                var value = Expr.column(List.of(names.get(i)));
+                var comparison = new Comparison(subjects.get(i), value, true, true);
+                flat.get()
+                        .storedAt(comparison.subject())
+                        .flatMap(column ->
+                                type(value, partner)
+                                        .flatMap(type -> meaning(column, comparison, type)))
+                        .map(meaning ->
+                                new JoinFilter(
+                                        flat.get().mention(),
+                                        meaning,
+                                        partner,
+                                        value,
+                                        List.of(),
+                                        scope.commonTables()))
+                        .ifPresent(found::add);
+            }
+        }
+        if (!found.isEmpty()) {
+            condition.subquery().node().removeAll().setAll(QueryNode.allOf(partner).node());
+        }
+        return found;
+    }
+
+    /// @return empty unless the expression depends on nothing but a row of the partner
+    private Optional<SqlType> type(Expr written, RelationNode partner) {
+        boolean mayBeOwn =
+                Trees.isFixed(written, scope.functions())
+                        && written.has(Kind.COLUMN_REF)
+                        && Trees.parts(written)
+                                .filter(part -> part.is(Kind.COLUMN_REF))
+                                .map(Expr::path)
+                                .allMatch(path -> mayBeOf(partner, path));
+        var query = QueryNode.select(List.of(Trees.copy(written)), partner);
+        return mayBeOwn && scope.canShare(query) ? scope.typeAlone(query) : Optional.empty();
+    }
+
+    private boolean mayBeOf(RelationNode partner, List<String> name) {
+        return name.size() == 1
+                ? !JoinTree.mayBeKeyOfOthers(name, partner, select.from())
+                : name.getFirst().equalsIgnoreCase(partner.name());
+    }
+
+    private static Optional<Meaning> meaning(Column column, Comparison comparison, SqlType type) {
+        if (column.semantic() == Column.Semantic.TIMESTAMP) {
+            boolean mayBeRounded = !type.equals(SqlType.of(column.type()));
+            var times = new Meaning.Times(comparison.isLower(), comparison.isUpper(), mayBeRounded);
+            return Optional.<Meaning>of(times).filter(_ -> type.isTimestamp() && !type.hasZone());
+        }
+        boolean isAlike =
+                column.type() == ColumnType.STRING
+                        ? type.equals(SqlType.TEXT)
+                        : column.semantic() == Column.Semantic.TAG
+                                && SqlType.of(column.type()).isInteger()
+                                && type.isInteger();
+        return Optional.<Meaning>of(new Meaning.Values(column.id(), false, false))
+                .filter(_ -> isAlike && comparison.isLower() && comparison.isUpper());
+    }
+}

@@ -1,0 +1,218 @@
+package terrane.query.sql.cut;
+
+import terrane.core.table.Column;
+import terrane.query.plan.TableScan;
+import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
+import terrane.query.sql.tree.SqlNodes;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Turns conditions with a subquery that uses columns of its SELECT into joins with a subquery that
+/// does not. Both tables can then have groups and [JoinFilter]s.
+///
+/// | condition of WHERE | is joined with |
+/// | --- | --- |
+/// | `[NOT] EXISTS (SELECT …)` | the distinct values that the subquery compares |
+/// | `x > (SELECT max(y) … WHERE tag = outer.tag)` | that aggregate for each value of the tag |
+final class SemiJoins {
+    /// They are null without rows, which meets no comparison.
+    private static final Set<String> AGGREGATES = Set.of("min", "max", "avg", "sum");
+
+    private final QueryNode select;
+    private final Map<String, TableScan> scans;
+    private final Binder binder;
+
+    /// A subquery of one table.
+    ///
+    /// @param own the conditions that name only this table
+    /// @param correlated the others
+    private record Inner(
+            QueryNode query, FlatRelation table, List<Expr> own, List<Expr> correlated) {}
+
+    SemiJoins(QueryNode select, Map<String, TableScan> scans, Binder binder) {
+        this.select = select;
+        this.scans = scans;
+        this.binder = binder;
+    }
+
+    /// A sample would be taken behind these joins, instead of before the conditions.
+    void rewrite() {
+        if (select.node().has("sample") || select.from().kind() == RelationNode.Kind.EMPTY) {
+            return;
+        }
+        for (var condition : Trees.conjuncts(select)) {
+            boolean isNegated = condition.isForm("OPERATOR_NOT");
+            var test = isNegated ? condition.operands().getFirst() : condition;
+            boolean isJoined =
+                    test.node().path("subquery_type").asString("").equals("EXISTS")
+                            ? joinExisting(test.subquery(), isNegated ? "ANTI" : "SEMI")
+                            : joinAggregate(condition);
+            if (isJoined) {
+                condition.become(binder.parse("true"));
+            }
+        }
+    }
+
+    private boolean joinExisting(QueryNode subquery, String type) {
+        var inner = inner(subquery).filter(_ -> FlatRelation.isPlain(subquery, binder.functions()));
+        if (inner.isEmpty()) {
+            return false;
+        }
+        var keys = new ArrayList<Expr>();
+        var conditions = onKeys(inner.get(), keys);
+        if (keys.isEmpty()) {
+            return false;
+        }
+        join(
+                type,
+                Trees.distinct(Trees.select(keys, subquery.from(), inner.get().own())),
+                conditions);
+        return true;
+    }
+
+    private boolean joinAggregate(Expr condition) {
+        if (Comparison.within(condition).isEmpty() || !condition.is(Kind.COMPARISON)) {
+            return false;
+        }
+        var compared = Trees.copy(condition);
+        var sides = compared.operands();
+        var ordered = sides.getFirst().isScalarSubquery() ? sides : sides.reversed();
+        var inner =
+                Optional.of(ordered.getFirst())
+                        .filter(side -> side.isScalarSubquery() && canMove(ordered.getLast()))
+                        .flatMap(side -> inner(side.subquery()))
+                        .filter(this::hasOneAggregate)
+                        .filter(found ->
+                                found.correlated().stream()
+                                        .allMatch(each -> isEqualKey(each, found.table())));
+        if (inner.isEmpty()) {
+            return false;
+        }
+        var query = inner.get().query();
+        var items = new ArrayList<Expr>();
+        var conditions = new ArrayList<>(onKeys(inner.get(), items));
+        ordered.getFirst().become(key(query.items().getFirst(), items));
+        conditions.add(compared);
+        var grouped = Trees.select(items, query.from(), inner.get().own());
+        grouped.node().put("aggregate_handling", "FORCE_AGGREGATES"); // GROUP BY ALL
+        join("SEMI", grouped, conditions);
+        return true;
+    }
+
+    /// @return empty unless it uses a column of a query around it, and only in WHERE
+    private Optional<Inner> inner(QueryNode query) {
+        boolean isSimple =
+                query.kind() == QueryNode.Kind.SELECT_NODE
+                        && query.commonTables().isEmpty()
+                        && !query.hasGroups()
+                        && Stream.of("modifiers", "qualify", "sample", "having")
+                                .noneMatch(query.node()::has);
+        var table =
+                Optional.of(query)
+                        .filter(_ -> isSimple)
+                        .flatMap(_ -> FlatRelation.of(query.from(), scans, binder))
+                        .filter(FlatRelation::isClosed);
+        if (table.isEmpty()) {
+            return Optional.empty();
+        }
+        var inner = new Inner(query, table.get(), new ArrayList<>(), new ArrayList<>());
+        for (var condition : Trees.conjuncts(query)) {
+            var resolved = table.get().resolveColumns(condition);
+            if (resolved.isEmpty() || !canMove(resolved.get()) || hasAlias(resolved.get(), query)) {
+                return Optional.empty();
+            }
+            (table.get().hasForeignName(resolved.get()) ? inner.correlated() : inner.own())
+                    .add(condition);
+        }
+        return Optional.of(inner).filter(_ -> !inner.correlated().isEmpty());
+    }
+
+    /// Whether an expression means the same in the condition of a join.
+    private boolean canMove(Expr expression) {
+        return Trees.parts(expression).allMatch(part -> Trees.isPure(part, binder.functions()))
+                && !expression.has(Kind.LAMBDA)
+                && !hasAlias(expression, select);
+    }
+
+    private static boolean hasAlias(Expr expression, QueryNode query) {
+        var aliases = query.items().stream().flatMap(item -> item.alias().stream()).toList();
+        return Trees.parts(expression)
+                .filter(part -> part.is(Kind.COLUMN_REF) && part.path().size() == 1)
+                .anyMatch(name ->
+                        aliases.stream().anyMatch(name.path().getFirst()::equalsIgnoreCase));
+    }
+
+    /// One of other columns would belong to the query around it.
+    private boolean hasOneAggregate(Inner inner) {
+        var item = inner.query().items().getFirst();
+        return inner.query().items().size() == 1
+                && item.is(Kind.FUNCTION)
+                && AGGREGATES.contains(item.function())
+                && item.operands().stream()
+                        .allMatch(each -> Trees.isFixed(each, binder.functions()))
+                && inner.table()
+                        .resolveColumns(item)
+                        .filter(each -> !inner.table().hasForeignName(each))
+                        .isPresent();
+    }
+
+    /// Whether a column of the table equals one of the SELECT. With another type, one value could
+    /// equal those of several groups.
+    private boolean isEqualKey(Expr condition, FlatRelation table) {
+        return condition.isForm("COMPARE_EQUAL")
+                && Comparison.within(condition).stream()
+                        .anyMatch(each -> isEqualKey(each.subject(), each.value(), table));
+    }
+
+    private boolean isEqualKey(Expr own, Expr other, FlatRelation table) {
+        var type = table.storedAt(own).map(Column::type);
+        return own.is(Kind.COLUMN_REF)
+                && type.isPresent()
+                && table.storedAt(other).isEmpty()
+                && JoinTree.kept(select.from()).stream()
+                        .flatMap(leaf -> FlatRelation.within(select, leaf, scans, binder).stream())
+                        .anyMatch(outer -> outer.storedAt(other).map(Column::type).equals(type));
+    }
+
+    /// The correlated conditions, with keys of the joined subquery for the table's columns.
+    ///
+    /// @param keys gets the items of that subquery
+    private List<Expr> onKeys(Inner inner, List<Expr> keys) {
+        var conditions = inner.correlated().stream().map(Trees::copy).toList();
+        for (var part : conditions.stream().flatMap(Trees::parts).toList()) {
+            if (part.is(Kind.COLUMN_REF) && inner.table().column(part).isPresent()) {
+                part.become(key(part, keys));
+            }
+        }
+        return conditions;
+    }
+
+    /// Adds an item, and returns its name.
+    private Expr key(Expr value, List<Expr> items) {
+        var item = Trees.copy(value);
+        String name = "__key_" + items.size();
+        item.nameAs(name);
+        items.add(item);
+        return Expr.column(List.of(nextName(), name));
+    }
+
+    private String nextName() {
+        return "__semi_" + select.from().withParts().count();
+    }
+
+    private void join(String type, QueryNode subquery, List<Expr> conditions) {
+        var join = RelationNode.product(select.from(), RelationNode.subquery(subquery, nextName()));
+        join.node().put("join_type", type).put("ref_type", "REGULAR");
+        join.joinOn(Expr.of(SqlNodes.and(conditions.stream().map(Expr::node).toList())));
+        select.node().set("from_table", join.node());
+    }
+}

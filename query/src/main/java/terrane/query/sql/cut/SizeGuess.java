@@ -1,0 +1,40 @@
+package terrane.query.sql.cut;
+
+import terrane.core.table.Column;
+import terrane.query.sql.tree.QueryNode;
+
+import java.util.Comparator;
+
+/// Guesses which of the tables of a join has fewer rows that count. Only speed depends on it.
+final class SizeGuess {
+    private SizeGuess() {}
+
+    /// A table of measurements has more tags than one that describes its series.
+    static Comparator<FlatRelation> smallFirst(QueryNode select) {
+        return Comparator.<FlatRelation, Boolean>comparing(flat -> !choosesSeries(flat))
+                .thenComparing(SizeGuess::tagCount)
+                .thenComparing(flat -> !hasCondition(flat, select));
+    }
+
+    private static boolean choosesSeries(FlatRelation flat) {
+        var schema = flat.scan().table().schema();
+        return flat.scan().spec().predicates().stream()
+                .map(each -> schema.column(each.columnId()).orElseThrow())
+                .anyMatch(SizeGuess::isTag);
+    }
+
+    private static long tagCount(FlatRelation flat) {
+        return flat.scan().table().schema().columns().stream().filter(SizeGuess::isTag).count();
+    }
+
+    private static boolean isTag(Column column) {
+        return column.semantic() == Column.Semantic.TAG;
+    }
+
+    private static boolean hasCondition(FlatRelation flat, QueryNode select) {
+        return !flat.conditions().isEmpty()
+                || Trees.conjuncts(select).stream()
+                        .flatMap(each -> flat.resolveColumns(each).stream())
+                        .anyMatch(each -> !flat.hasForeignName(each));
+    }
+}
