@@ -35,3 +35,17 @@ SELECT host, a FROM t ORDER BY host DESC, ts DESC LIMIT 2;
 methods: PUSHDOWN
 | h149 | 1002 |
 | h149 | 849 |
+
+-- A piece of rows comes in several rounds. Without a reason to fetch so many, the datanode answers.
+CREATE TABLE once (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, a BIGINT);
+
+INSERT INTO once SELECT 'h' || (i % 50), i / 50, i FROM range(400000) AS r(i);
+
+ADMIN flush_table('once');
+
+SELECT len(list(a)), list_sum(list(a)) FROM once WHERE upper(host) <> 'H0';
+methods: PUSHDOWN
+| 392000 | 78400000000 |
+
+EXPLAIN ANALYZE SELECT len(list(a)) FROM once WHERE a >= 0;
+contains: so many rows that DuckDB is faster

@@ -409,9 +409,14 @@ public final class RegionRequestHandler implements RequestHandler {
             RegionRequest.Compute compute, RegionEngine.RegionSources region, ReplySink parts)
             throws InterruptedException {
         for (var piece : compute.pieces()) {
-            for (var part : parts.runWhileOpen(() -> engine.compute(piece, region))) {
-                load.countScannedRows(part.rowCount());
-                parts.send(new RegionRequest.ScanChunk(part.rowCount(), part.arrow()));
+            var result = engine.piece(piece, region);
+            for (var round = parts.runWhileOpen(result::next);
+                    !round.isEmpty();
+                    round = parts.runWhileOpen(result::next)) {
+                for (var part : round) {
+                    load.countScannedRows(part.rowCount());
+                    parts.send(new RegionRequest.ScanChunk(part.rowCount(), part.arrow()));
+                }
             }
             parts.send(new RegionRequest.ScanChunk(0, new byte[0]));
         }

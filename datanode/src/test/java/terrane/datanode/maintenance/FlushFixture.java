@@ -29,7 +29,6 @@ import terrane.engine.region.FlushedFile;
 import terrane.engine.region.ParquetRegionEngine;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
-import terrane.engine.scan.ScanPart;
 import terrane.engine.series.FileCaches;
 import terrane.engine.storage.FileCache;
 import terrane.engine.storage.ObjectStore;
@@ -273,9 +272,8 @@ public final class FlushFixture implements AutoCloseable {
         }
 
         @Override
-        public List<ScanPart> compute(PieceRequest request, RegionSources region)
-                throws InterruptedException {
-            return engine.compute(request, region);
+        public PieceParts piece(PieceRequest request, RegionSources region) {
+            return engine.piece(request, region);
         }
 
         @Override

@@ -19,11 +19,11 @@ final class FilteredOutput implements PieceOutput {
     private final int[] places = new int[RowBlock.ROWS_MAX];
 
     /// @param limit so many rows are enough
-    FilteredOutput(SeriesRequest series, long limit, RowCollector rows, int rowBytes) {
+    FilteredOutput(SeriesRequest series, long limit, RowCollector rows, int rowsMax) {
         this.conditions = new RowConditions(series);
         this.limit = limit;
         this.rows = rows;
-        this.rowsMax = Math.min(1 << 17, PieceWorker.BYTES_MAX / rowBytes);
+        this.rowsMax = rowsMax;
     }
 
     @Override

@@ -47,7 +47,7 @@ public final class PieceWorker {
     private final RowVector passedInPage = new RowVector(false);
 
     /// That result, and the other filters.
-    private final Optional<CompiledExpr> afterPages;
+    private final CompiledExpr afterPages;
 
     /// Whether a block may have the rows of several series, because nothing tells them apart.
     private final boolean canJoinSeries;
@@ -74,8 +74,7 @@ public final class PieceWorker {
                 parts.getOrDefault(true, List.of()).stream()
                         .reduce(RowExpr.Operation.AND::of)
                         .flatMap(builder::build);
-        this.afterPages =
-                Optional.of(after(all(parts.getOrDefault(false, List.of()).stream(), compiler)));
+        this.afterPages = after(all(parts.getOrDefault(false, List.of()).stream(), compiler));
         this.canJoinSeries = canJoinSeries(request, compiler);
         var rows = new RowCollector(series, columns);
         this.output =
@@ -88,7 +87,7 @@ public final class PieceWorker {
                             new TopOutput(List.of(), shape, compiler, rows, rowBytes(columns));
                     case Shape.Filtered _ ->
                             new FilteredOutput(
-                                    series, request.rows().limit(), rows, rowBytes(columns));
+                                    series, request.rows().limit(), rows, rowsMax(columns));
                 };
     }
 
@@ -120,6 +119,11 @@ public final class PieceWorker {
         return others.map(rest ->
                         new CompiledExpr(false, b -> ConditionLoops.and(first, rest, out, b)))
                 .orElse(first);
+    }
+
+    /// How many filtered rows a worker may hold.
+    public static int rowsMax(List<Column> columns) {
+        return (int) Math.max(3, BYTES_MAX / rowBytes(columns));
     }
 
     /// About what a row of the result takes while it is collected and sent.
@@ -195,7 +199,7 @@ public final class PieceWorker {
             block.moveTo(run, 0);
             Masks.copy(mask, at, passedInPage.ownTruths(), next - at);
             var _ = passedInPage.ofTruths(next - at);
-            addBlock(afterPages);
+            addBlock(Optional.of(afterPages));
             at = Masks.firstSet(mask, next, rows);
         }
     }

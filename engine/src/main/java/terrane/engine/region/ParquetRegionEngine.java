@@ -20,7 +20,6 @@ import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.scan.AggregateScanner;
 import terrane.engine.scan.RegionScanner;
 import terrane.engine.scan.RowScanner;
-import terrane.engine.scan.ScanPart;
 import terrane.engine.scan.TextScanner;
 import terrane.engine.series.FileCaches;
 
@@ -112,9 +111,8 @@ public final class ParquetRegionEngine implements RegionEngine {
     }
 
     @Override
-    public List<ScanPart> compute(PieceRequest request, RegionSources region)
-            throws InterruptedException {
-        return aggregates.compute(request, region, allocator);
+    public PieceParts piece(PieceRequest request, RegionSources region) {
+        return aggregates.piece(request, region, allocator);
     }
 
     @Override

@@ -17,6 +17,7 @@ import terrane.engine.scan.ScanPart;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -118,12 +119,29 @@ public interface RegionEngine extends AutoCloseable {
     List<AggregateGroups> aggregate(AggregateRequest request, RegionSources region)
             throws InterruptedException;
 
-    /// Computes a piece of a statement, on all processors. Blocks until all of it is there.
-    ///
-    /// @return parts with at least one row each
-    /// @throws terrane.core.TerraneException.Rejected with code UNSUPPORTED if the result would be
-    ///   too large, or a value is undefined or overflows. DuckDB must run the statement then
-    List<ScanPart> compute(PieceRequest request, RegionSources region) throws InterruptedException;
+    /// The result of a piece, which is computed on all processors while it is asked for.
+    interface PieceParts {
+        /// Groups and first rows come at once, and other rows in several rounds.
+        ///
+        /// @return parts with at least one row each; none at the end
+        /// @throws terrane.core.TerraneException.Rejected with code UNSUPPORTED if they would be
+        ///   too large, or a value is undefined or overflows. DuckDB must run the statement then
+        List<ScanPart> next() throws InterruptedException;
+    }
+
+    /// @param region must stay open until the last round
+    PieceParts piece(PieceRequest request, RegionSources region);
+
+    /// All parts of a small [#piece].
+    default List<ScanPart> compute(PieceRequest request, RegionSources region)
+            throws InterruptedException {
+        var piece = piece(request, region);
+        var all = new ArrayList<ScanPart>();
+        for (var parts = piece.next(); !parts.isEmpty(); parts = piece.next()) {
+            all.addAll(parts);
+        }
+        return all;
+    }
 
     /// Passes rows on as samples, on other threads, which an interrupt reaches. Blocks until all
     /// are read.

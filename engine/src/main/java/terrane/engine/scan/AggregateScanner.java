@@ -175,13 +175,17 @@ public final class AggregateScanner implements AutoCloseable {
         return slices;
     }
 
-    /// See [RegionEngine#compute].
-    public List<ScanPart> compute(
-            PieceRequest request, RegionEngine.RegionSources region, BufferAllocator allocator)
-            throws InterruptedException {
+    /// See [RegionEngine#piece].
+    public RegionEngine.PieceParts piece(
+            PieceRequest request, RegionEngine.RegionSources region, BufferAllocator allocator) {
+        var scan = new PieceScan(request, region, files, allocator);
+        return () -> scan.isOver() ? List.of() : nextRound(scan);
+    }
+
+    /// Holds no place while the reader takes the parts.
+    private List<ScanPart> nextRound(PieceScan scan) throws InterruptedException {
         takePlace();
         try {
-            var scan = new PieceScan(request, region, files, allocator);
             Callable<Optional<List<ScanPart>>> begin =
                     // To wake another thread would take as long as many a query.
                     () -> scan.plan() > 1 ? Optional.empty() : Optional.of(scan.work());

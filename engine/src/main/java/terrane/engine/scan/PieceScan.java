@@ -5,6 +5,7 @@ import org.apache.arrow.memory.BufferAllocator;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.scan.PieceRequest;
+import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -56,6 +57,11 @@ final class PieceScan {
     /// About how many rows the tasks have.
     private long rowCount;
 
+    private volatile boolean isPlanned;
+
+    /// So many rows end a thread's round. A task adds about as many at most.
+    private final int roundRows;
+
     private interface Reading {
         void read(PieceWorker worker) throws IOException;
     }
@@ -74,15 +80,29 @@ final class PieceScan {
         var read = request.columns();
         var _ = RowScanner.columns(read, region.schema());
         this.columns = RowScanner.columns(request.rows(), region.schema());
+        this.roundRows = Math.min(TASK_ROWS, PieceWorker.rowsMax(columns) / 3);
         this.series = SeriesRequest.of(read, region.schema());
         this.wanted = new WantedSeries(SeriesSelector.of(series, files));
         this.separation = new SourceSeparation(region.schema(), files.pages(), wanted.selector());
     }
 
-    /// Makes the tasks.
+    /// Makes the tasks, unless they are there.
     ///
     /// @return [#threadCount]
     int plan() throws IOException {
+        if (!isPlanned) {
+            addTasks();
+            isPlanned = true;
+        }
+        return threadCount();
+    }
+
+    /// Whether all tasks have been taken.
+    boolean isOver() {
+        return isPlanned && next.get() >= tasks.size();
+    }
+
+    private void addTasks() throws IOException {
         var direct = new DirectParts(this::addDirect);
         for (var part :
                 Overlap.groups(request.rows().times(), region.files(), region.memtables())) {
@@ -105,7 +125,6 @@ final class PieceScan {
         } else {
             tasks.sort(Comparator.comparingLong(task -> task.times().from()));
         }
-        return threadCount();
     }
 
     /// How many threads should call [#work].
@@ -217,7 +236,7 @@ final class PieceScan {
         var index = file.index();
         int to = from;
         long rows = 0;
-        for (; to < numbers.length && rows < TASK_ROWS; to++) {
+        for (; to < numbers.length && rows < (hasRounds() ? roundRows : TASK_ROWS); to++) {
             rows += index.endRow(numbers[to]) - index.firstRow(numbers[to]);
         }
         rowCount += rows;
@@ -246,24 +265,38 @@ final class PieceScan {
         }
     }
 
-    /// Takes tasks until none is left. An interrupt ends it.
+    /// Whether rows can be sent before all are read.
+    private boolean hasRounds() {
+        return request.shape() instanceof PieceRequest.Shape.Filtered
+                && request.rows().limit() == ScanRequest.NO_LIMIT;
+    }
+
+    /// Takes tasks until none is left, or it has enough rows for a round. An interrupt ends it.
     ///
     /// @return what this thread has found
     List<ScanPart> work() throws IOException {
+        boolean hasFailed = true;
         try {
             var worker = new PieceWorker(request, series, columns);
             for (int i = next.getAndIncrement(); i < tasks.size(); i = next.getAndIncrement()) {
                 if (worker.wants(tasks.get(i).times())) {
                     tasks.get(i).reading().read(worker);
                 }
+                if (hasRounds() && worker.result().rowCount() >= roundRows) {
+                    break;
+                }
             }
             region.rowsRead().add(worker.rowsRead());
-            return parts(worker.result());
+            var parts = parts(worker.result());
+            hasFailed = false;
+            return parts;
         } catch (ArithmeticException e) {
             throw new TerraneException.Rejected(
                     ErrorCode.UNSUPPORTED, "a value is undefined, or too large for its type", e);
         } finally {
-            next.set(tasks.size()); // if this thread has failed, the others stop too
+            if (hasFailed) {
+                next.set(tasks.size()); // the others stop too
+            }
         }
     }
 

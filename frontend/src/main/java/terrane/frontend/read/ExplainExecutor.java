@@ -100,7 +100,7 @@ public final class ExplainExecutor {
                     addScan(query.table(), query.times(), query.predicates(), rows);
             case QueryPlan.Rows(var query, _, _) ->
                     addScan(query.table(), query.times(), query.predicates(), rows);
-            case QueryPlan.Pushdown(var query, _) -> addPieces(query, rows);
+            case QueryPlan.Pushdown(var query, _, _) -> addPieces(query, rows);
             case QueryPlan.OnDatanode(var query, _, _) -> addDuckDb(query, session, rows);
             case QueryPlan.Distributed distributed -> {
                 var query = distributed.query();

@@ -48,7 +48,9 @@ sealed interface QueryPlan {
     /// runs the rest of the statement in DuckDB.
     ///
     /// @param leaders by the relations of the pieces
-    record Pushdown(CutSelect select, Map<String, List<LeaderHint>> leaders) implements QueryPlan {
+    /// @param rowsMax of a piece of rows in one region; with more, the next method answers
+    record Pushdown(CutSelect select, Map<String, List<LeaderHint>> leaders, long rowsMax)
+            implements QueryPlan {
         @Override
         public Method method() {
             return Method.PUSHDOWN;

@@ -234,7 +234,10 @@ final class SelectRunner {
                             .execute(
                                     query.select(),
                                     RegionPieces.source(
-                                            query.leaders(), sources.rpcClient(), atMost),
+                                            query.leaders(),
+                                            query.rowsMax(),
+                                            sources.rpcClient(),
+                                            atMost),
                                     atMost,
                                     sink);
             case QueryPlan.OnDatanode query -> remote.run(query, atMost, sink);

@@ -21,6 +21,15 @@ public record CutSelect(String sql, List<Piece> pieces, List<Shared> shared) {
         shared = List.copyOf(shared);
     }
 
+    /// Whether a scan is narrowed by other relations, which no other method does.
+    public boolean isNarrowedLate() {
+        return pieces.stream()
+                .flatMap(piece -> piece.givens().stream())
+                .anyMatch(given ->
+                        !given.query().needs().isEmpty()
+                                || !(given.meaning() instanceof Meaning.Number));
+    }
+
     /// One that DuckDB runs before the rest.
     ///
     /// @param needs the relations of the pieces and shared results that it reads

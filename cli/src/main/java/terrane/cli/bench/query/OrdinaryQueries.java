@@ -49,6 +49,15 @@ public final class OrdinaryQueries {
               FROM hosts JOIN racks USING (rack) ORDER BY excess DESC, hostname LIMIT 10
             one-host-window: SELECT max(step) FROM (SELECT usage_user - lag(usage_user) OVER \
               (ORDER BY greptime_timestamp) AS step FROM %1$s WHERE hostname = 'host_0')
+            regular-expression: SELECT hostname, greptime_timestamp, usage_user FROM %1$s WHERE \
+              hostname ~ '^host_[07]$' ORDER BY usage_user, greptime_timestamp, hostname LIMIT 20
+            joined-hosts: WITH busy AS (SELECT hostname FROM %1$s GROUP BY hostname ORDER BY \
+              avg(usage_user) DESC, hostname LIMIT 3) SELECT date_trunc('minute', \
+              greptime_timestamp) AS minute, max(usage_idle) FROM %1$s JOIN busy USING \
+              (hostname) GROUP BY minute ORDER BY minute
+            newest-of-each: SELECT team, max(usage_user) FROM %1$s AS c WHERE greptime_timestamp \
+              = (SELECT max(greptime_timestamp) FROM %1$s WHERE hostname = c.hostname) GROUP BY \
+              team ORDER BY team
             """;
 
     /// The queries by their names, in the order in which they are asked.

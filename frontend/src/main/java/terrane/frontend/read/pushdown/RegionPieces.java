@@ -1,6 +1,9 @@
 package terrane.frontend.read.pushdown;
 
+import terrane.core.ErrorCode;
 import terrane.core.LeaderHint;
+import terrane.core.TerraneException;
+import terrane.core.scan.PieceRequest;
 import terrane.frontend.catalog.RpcClient;
 import terrane.query.execute.PieceSource;
 import terrane.query.plan.CutSelect;
@@ -25,6 +28,10 @@ public final class RegionPieces implements PieceSource.Parts {
     private final RpcClient rpcClient;
     private final Duration atMost;
     private final List<CutSelect.Piece> pieces;
+    private final long rowsMax;
+
+    /// Of the piece that the first open region is sending.
+    private long rowCount;
 
     /// For each region that has not been asked yet, the places of its pieces.
     private final SequencedMap<LeaderHint, Deque<Integer>> waiting = new LinkedHashMap<>();
@@ -34,17 +41,23 @@ public final class RegionPieces implements PieceSource.Parts {
     /// @param pieces the places of those that have not ended
     private record Open(ReplyStream<RegionRequest.ScanChunk> chunks, Deque<Integer> pieces) {}
 
-    private RegionPieces(RpcClient rpcClient, Duration atMost, List<CutSelect.Piece> pieces) {
+    private RegionPieces(
+            RpcClient rpcClient, Duration atMost, List<CutSelect.Piece> pieces, long rowsMax) {
+        this.rowsMax = rowsMax;
         this.rpcClient = rpcClient;
         this.atMost = atMost;
         this.pieces = List.copyOf(pieces);
     }
 
     /// @param leaders by the relations of the pieces
+    /// @param rowsMax with more filtered rows of one piece in one region, another method is faster
     public static PieceSource source(
-            Map<String, List<LeaderHint>> leaders, RpcClient rpcClient, Duration atMost) {
+            Map<String, List<LeaderHint>> leaders,
+            long rowsMax,
+            RpcClient rpcClient,
+            Duration atMost) {
         return pieces -> {
-            var regions = new RegionPieces(rpcClient, atMost, pieces);
+            var regions = new RegionPieces(rpcClient, atMost, pieces, rowsMax);
             for (int i = 0; i < pieces.size(); i++) {
                 for (var leader : leaders.getOrDefault(pieces.get(i).relation(), List.of())) {
                     regions.waiting.computeIfAbsent(leader, _ -> new ArrayDeque<>()).add(i);
@@ -86,12 +99,22 @@ public final class RegionPieces implements PieceSource.Parts {
                 send();
             } else if (chunk.get().rowCount() == 0) {
                 region.pieces().removeFirst();
+                rowCount = 0;
             } else {
+                count(pieces.get(region.pieces().getFirst()), chunk.get().rowCount());
                 return Optional.of(
                         new PieceSource.Part(region.pieces().getFirst(), chunk.get().arrow()));
             }
         }
         return Optional.empty();
+    }
+
+    private void count(CutSelect.Piece piece, long rows) {
+        rowCount += rows;
+        if (rowCount > rowsMax && piece.request().shape() instanceof PieceRequest.Shape.Filtered) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED, "a piece has so many rows that DuckDB is faster");
+        }
     }
 
     @Override
