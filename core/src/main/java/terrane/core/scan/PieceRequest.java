@@ -18,7 +18,8 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
     /// Which rows the result has. They are in no order.
     public sealed interface Shape {
         /// One row of each group, followed by partial aggregates of the group. A group may come in
-        /// several parts, each with a row of its own.
+        /// several parts, each with a row of its own. Beyond [ScanRequest#limit] values of its tags
+        /// the scan may give up, because the sender has another method.
         ///
         /// @param keys have one value in a group
         /// @param spans a group lies within one of them

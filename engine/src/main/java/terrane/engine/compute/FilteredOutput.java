@@ -12,23 +12,35 @@ import java.io.IOException;
 
 /// Keeps all rows.
 final class FilteredOutput implements PieceOutput {
+    private static final int HELD_MAX = 1 << 15;
+
     private final RowConditions conditions;
     private final long limit;
     private final RowCollector rows;
-    private final long rowsMax;
+    private final long heldMax;
+    private final PieceWorker.Spill spill;
     private final int[] places = new int[RowBlock.ROWS_MAX];
 
+    private long spilled;
+
     /// @param limit so many rows are enough
-    FilteredOutput(SeriesRequest series, long limit, RowCollector rows, int rowsMax) {
+    /// @param heldMax with so many rows, it spills them
+    FilteredOutput(
+            SeriesRequest series,
+            long limit,
+            RowCollector rows,
+            long heldMax,
+            PieceWorker.Spill spill) {
         this.conditions = new RowConditions(series);
         this.limit = limit;
         this.rows = rows;
-        this.rowsMax = rowsMax;
+        this.heldMax = Math.min(heldMax, HELD_MAX);
+        this.spill = spill;
     }
 
     @Override
     public boolean wants(TimeRange times) {
-        return rows.count() < limit;
+        return spilled + rows.count() < limit;
     }
 
     @Override
@@ -51,12 +63,17 @@ final class FilteredOutput implements PieceOutput {
     }
 
     private void add(RowBlock block, int[] selected, int kept) throws IOException {
-        if (rows.count() + kept > rowsMax) {
-            throw PieceWorker.tooLarge("rows");
+        if (kept == 0) {
+            return;
         }
-        if (kept > 0) {
-            rows.add(block.run(), selected, kept);
+        if (rows.count() > 0 && rows.count() + kept > heldMax) {
+            spilled += rows.count();
+            if (spill.take(result()) > PieceWorker.BYTES_MAX) {
+                throw PieceWorker.tooLarge("rows");
+            }
+            rows.clear();
         }
+        rows.add(block.run(), selected, kept);
     }
 
     @Override

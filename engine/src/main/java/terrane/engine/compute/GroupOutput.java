@@ -24,6 +24,9 @@ final class GroupOutput implements PieceOutput {
 
     private static final int GROUP_ROWS_MIN = 8;
 
+    /// A new value of a tag costs about as much as so many rows do in DuckDB.
+    private static final int TAG_GROUP_ROWS_MIN = 64;
+
     /// The places in [#key]: the tags' number, the span, a bit for each null, then the other keys.
     private static final int SPAN = 1;
 
@@ -36,6 +39,7 @@ final class GroupOutput implements PieceOutput {
     private final List<PartialStates> partials;
     private final RowCollector rows;
     private final long groupsMax;
+    private final long tagGroupsLimit;
     private final TagGroups tagGroups;
     private final KeyTable groups;
 
@@ -64,8 +68,10 @@ final class GroupOutput implements PieceOutput {
     private int capacity;
     private long rowCount;
 
+    /// @param tagGroupsLimit more groups of series than these must be worth it
     GroupOutput(
             PieceRequest.Shape.Grouped shape,
+            long tagGroupsLimit,
             ExprCompiler compiler,
             RowCollector rows,
             int rowBytes) {
@@ -80,6 +86,7 @@ final class GroupOutput implements PieceOutput {
         this.partials =
                 shape.partials().stream().map(each -> PartialStates.of(each, compiler)).toList();
         this.rows = rows;
+        this.tagGroupsLimit = tagGroupsLimit;
         this.groupsMax = PieceWorker.BYTES_MAX / (rowBytes + 32L * (1 + partials.size()));
 
         this.key = new long[VALUES + rowKeys.size()];
@@ -251,7 +258,9 @@ final class GroupOutput implements PieceOutput {
         if (group < known) {
             return group;
         }
-        if (group >= groupsMax || (group > GROUPS_MIN && group > rowCount / GROUP_ROWS_MIN)) {
+        if (group >= groupsMax
+                || (group > GROUPS_MIN && group > rowCount / GROUP_ROWS_MIN)
+                || (key[0] > tagGroupsLimit && key[0] > rowCount / TAG_GROUP_ROWS_MIN)) {
             throw PieceWorker.tooLarge("groups");
         }
         firsts[firstCount++] = block.from() + row;

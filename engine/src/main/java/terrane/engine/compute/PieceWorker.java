@@ -57,10 +57,18 @@ public final class PieceWorker {
     /// The columns of the request, followed by those of its partial aggregates.
     public record Found(int rowCount, List<ColumnValues> columns) {}
 
+    /// Takes filtered rows that are then no part of the [#result].
+    public interface Spill {
+        /// @param found is valid only during the call
+        /// @return the bytes of all that it has taken
+        long take(Found found) throws IOException;
+    }
+
     /// @param series has all columns that the request reads. Its conditions on fields may be
     ///   ignored unless the request is for filtered rows
     /// @param columns of the result
-    public PieceWorker(PieceRequest request, SeriesRequest series, List<Column> columns) {
+    public PieceWorker(
+            PieceRequest request, SeriesRequest series, List<Column> columns, Spill spill) {
         this.series = series;
         var compiler = new ExprCompiler(series);
         this.onTags = all(request.filters().stream().filter(compiler::readsOnlyTags), compiler);
@@ -80,14 +88,23 @@ public final class PieceWorker {
         this.output =
                 switch (request.shape()) {
                     case Shape.Grouped shape ->
-                            new GroupOutput(shape, compiler, rows, rowBytes(columns));
+                            new GroupOutput(
+                                    shape,
+                                    request.rows().limit(),
+                                    compiler,
+                                    rows,
+                                    rowBytes(columns));
                     case Shape.TopOfGroups(var tagIds, var top) ->
                             new TopOutput(tagIds, top, compiler, rows, rowBytes(columns));
                     case Shape.Top shape ->
                             new TopOutput(List.of(), shape, compiler, rows, rowBytes(columns));
                     case Shape.Filtered _ ->
                             new FilteredOutput(
-                                    series, request.rows().limit(), rows, rowsMax(columns));
+                                    series,
+                                    request.rows().limit(),
+                                    rows,
+                                    BYTES_MAX / 4 / rowBytes(columns),
+                                    spill);
                 };
     }
 
@@ -119,11 +136,6 @@ public final class PieceWorker {
         return others.map(rest ->
                         new CompiledExpr(false, b -> ConditionLoops.and(first, rest, out, b)))
                 .orElse(first);
-    }
-
-    /// How many filtered rows a worker may hold.
-    public static int rowsMax(List<Column> columns) {
-        return (int) Math.max(3, BYTES_MAX / rowBytes(columns));
     }
 
     /// About what a row of the result takes while it is collected and sent.

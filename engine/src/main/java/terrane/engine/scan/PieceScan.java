@@ -43,6 +43,9 @@ final class PieceScan {
 
     private static final int PART_ROWS = 1 << 15;
 
+    /// With so many, a thread takes no more tasks until its parts are sent.
+    private static final int ROUND_BYTES = 2 << 20;
+
     private final PieceRequest request;
     private final RegionEngine.RegionSources region;
     private final FileCaches files;
@@ -58,9 +61,6 @@ final class PieceScan {
     private long rowCount;
 
     private volatile boolean isPlanned;
-
-    /// So many rows end a thread's round. A task adds about as many at most.
-    private final int roundRows;
 
     private interface Reading {
         void read(PieceWorker worker) throws IOException;
@@ -80,7 +80,6 @@ final class PieceScan {
         var read = request.columns();
         var _ = RowScanner.columns(read, region.schema());
         this.columns = RowScanner.columns(request.rows(), region.schema());
-        this.roundRows = Math.min(TASK_ROWS, PieceWorker.rowsMax(columns) / 3);
         this.series = SeriesRequest.of(read, region.schema());
         this.wanted = new WantedSeries(SeriesSelector.of(series, files));
         this.separation = new SourceSeparation(region.schema(), files.pages(), wanted.selector());
@@ -236,7 +235,7 @@ final class PieceScan {
         var index = file.index();
         int to = from;
         long rows = 0;
-        for (; to < numbers.length && rows < (hasRounds() ? roundRows : TASK_ROWS); to++) {
+        for (; to < numbers.length && rows < TASK_ROWS; to++) {
             rows += index.endRow(numbers[to]) - index.firstRow(numbers[to]);
         }
         rowCount += rows;
@@ -277,17 +276,23 @@ final class PieceScan {
     List<ScanPart> work() throws IOException {
         boolean hasFailed = true;
         try {
-            var worker = new PieceWorker(request, series, columns);
+            var parts = new ArrayList<ScanPart>();
+            PieceWorker.Spill spill =
+                    found -> {
+                        parts.addAll(parts(found));
+                        return bytes(parts);
+                    };
+            var worker = new PieceWorker(request, series, columns, spill);
             for (int i = next.getAndIncrement(); i < tasks.size(); i = next.getAndIncrement()) {
                 if (worker.wants(tasks.get(i).times())) {
                     tasks.get(i).reading().read(worker);
                 }
-                if (hasRounds() && worker.result().rowCount() >= roundRows) {
+                if (hasRounds() && bytes(parts) >= ROUND_BYTES) {
                     break;
                 }
             }
             region.rowsRead().add(worker.rowsRead());
-            var parts = parts(worker.result());
+            parts.addAll(parts(worker.result()));
             hasFailed = false;
             return parts;
         } catch (ArithmeticException e) {
@@ -298,6 +303,10 @@ final class PieceScan {
                 next.set(tasks.size()); // the others stop too
             }
         }
+    }
+
+    private static long bytes(List<ScanPart> parts) {
+        return parts.stream().mapToLong(part -> part.arrow().length).sum();
     }
 
     private List<ScanPart> parts(PieceWorker.Found found) throws IOException {

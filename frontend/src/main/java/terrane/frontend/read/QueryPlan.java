@@ -1,6 +1,7 @@
 package terrane.frontend.read;
 
 import terrane.core.LeaderHint;
+import terrane.frontend.read.pushdown.PieceLimits;
 import terrane.query.plan.AggregateQuery;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.RowQuery;
@@ -48,8 +49,7 @@ sealed interface QueryPlan {
     /// runs the rest of the statement in DuckDB.
     ///
     /// @param leaders by the relations of the pieces
-    /// @param rowsMax of a piece of rows in one region; with more, the next method answers
-    record Pushdown(CutSelect select, Map<String, List<LeaderHint>> leaders, long rowsMax)
+    record Pushdown(CutSelect select, Map<String, List<LeaderHint>> leaders, PieceLimits limits)
             implements QueryPlan {
         @Override
         public Method method() {

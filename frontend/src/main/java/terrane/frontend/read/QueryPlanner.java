@@ -14,6 +14,7 @@ import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.RegionPruner;
 import terrane.frontend.read.QueryPlan.Method;
+import terrane.frontend.read.pushdown.PieceLimits;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.plan.AggregateQuery;
@@ -54,12 +55,6 @@ import java.util.Optional;
 public final class QueryPlanner {
     /// All of them send rows at the same time, and each may send some megabytes ahead.
     private static final int ROW_REGIONS_MAX = 16;
-
-    /// From about so many rows on, DuckDB reads a region faster than the frontend gets them.
-    private static final int PIECE_ROWS_MAX = 1 << 18;
-
-    /// The same if DuckDB would read rows that a join or a subquery spares the piece.
-    private static final int NARROWED_ROWS_MAX = 1 << 21;
 
     private static final String NO_LEADER = "a region has no leader at the moment";
 
@@ -297,22 +292,13 @@ public final class QueryPlanner {
         if (cut.isEmpty()) {
             return Optional.empty();
         }
-        long rowsMax = rowsMax(cut.get(), leaders, excluded);
-        return Optional.of(new QueryPlan.Pushdown(cut.get(), leaders, rowsMax));
-    }
-
-    /// Many rows are better left on the datanodes. But the last method would fetch even more.
-    private long rowsMax(
-            CutSelect cut, Map<String, List<LeaderHint>> leaders, Map<Method, String> excluded)
-            throws InterruptedException {
         var regions = leaders.values().stream().flatMap(List::stream).toList();
-        boolean canRunThere =
-                !excluded.containsKey(Method.DATANODE)
-                        && (cut.pieces().size() == 1 || byReaders(regions).size() <= 1);
-        if (!canRunThere) {
-            return Long.MAX_VALUE;
-        }
-        return cut.isNarrowedLate() ? NARROWED_ROWS_MAX : PIECE_ROWS_MAX;
+        var limits =
+                excluded.containsKey(Method.DATANODE)
+                        ? PieceLimits.NONE
+                        : PieceLimits.of(
+                                cut.get(), byReaders(regions).size() <= 1, select.hasOneMention());
+        return Optional.of(new QueryPlan.Pushdown(cut.get(), leaders, limits));
     }
 
     private static <Q> Optional<Q> found(

@@ -235,7 +235,7 @@ final class SelectRunner {
                                     query.select(),
                                     RegionPieces.source(
                                             query.leaders(),
-                                            query.rowsMax(),
+                                            query.limits(),
                                             sources.rpcClient(),
                                             atMost),
                                     atMost,

@@ -58,4 +58,9 @@ public final class AnalyzedSelect {
         }
         return bytes;
     }
+
+    /// Whether it names one table, and that once.
+    public boolean hasOneMention() {
+        return unprinted.scans().size() == 1 && unprinted.isReadOnce();
+    }
 }

@@ -1,9 +1,6 @@
 package terrane.frontend.read.pushdown;
 
-import terrane.core.ErrorCode;
 import terrane.core.LeaderHint;
-import terrane.core.TerraneException;
-import terrane.core.scan.PieceRequest;
 import terrane.frontend.catalog.RpcClient;
 import terrane.query.execute.PieceSource;
 import terrane.query.plan.CutSelect;
@@ -28,7 +25,7 @@ public final class RegionPieces implements PieceSource.Parts {
     private final RpcClient rpcClient;
     private final Duration atMost;
     private final List<CutSelect.Piece> pieces;
-    private final long rowsMax;
+    private final PieceLimits limits;
 
     /// Of the piece that the first open region is sending.
     private long rowCount;
@@ -42,22 +39,24 @@ public final class RegionPieces implements PieceSource.Parts {
     private record Open(ReplyStream<RegionRequest.ScanChunk> chunks, Deque<Integer> pieces) {}
 
     private RegionPieces(
-            RpcClient rpcClient, Duration atMost, List<CutSelect.Piece> pieces, long rowsMax) {
-        this.rowsMax = rowsMax;
+            RpcClient rpcClient,
+            Duration atMost,
+            List<CutSelect.Piece> pieces,
+            PieceLimits limits) {
+        this.limits = limits;
         this.rpcClient = rpcClient;
         this.atMost = atMost;
         this.pieces = List.copyOf(pieces);
     }
 
     /// @param leaders by the relations of the pieces
-    /// @param rowsMax with more filtered rows of one piece in one region, another method is faster
     public static PieceSource source(
             Map<String, List<LeaderHint>> leaders,
-            long rowsMax,
+            PieceLimits limits,
             RpcClient rpcClient,
             Duration atMost) {
         return pieces -> {
-            var regions = new RegionPieces(rpcClient, atMost, pieces, rowsMax);
+            var regions = new RegionPieces(rpcClient, atMost, pieces, limits);
             for (int i = 0; i < pieces.size(); i++) {
                 for (var leader : leaders.getOrDefault(pieces.get(i).relation(), List.of())) {
                     regions.waiting.computeIfAbsent(leader, _ -> new ArrayDeque<>()).add(i);
@@ -77,7 +76,10 @@ public final class RegionPieces implements PieceSource.Parts {
         while (open.size() < OPEN_MAX && !waiting.isEmpty()) {
             var next = waiting.pollFirstEntry();
             var leader = next.getKey();
-            var requests = next.getValue().stream().map(i -> pieces.get(i).request()).toList();
+            var requests =
+                    next.getValue().stream()
+                            .map(i -> limits.apply(pieces.get(i).request()))
+                            .toList();
             var request =
                     new RegionRequest.Compute(
                             leader.region(),
@@ -101,20 +103,13 @@ public final class RegionPieces implements PieceSource.Parts {
                 region.pieces().removeFirst();
                 rowCount = 0;
             } else {
-                count(pieces.get(region.pieces().getFirst()), chunk.get().rowCount());
+                rowCount += chunk.get().rowCount();
+                limits.check(pieces.get(region.pieces().getFirst()).request(), rowCount);
                 return Optional.of(
                         new PieceSource.Part(region.pieces().getFirst(), chunk.get().arrow()));
             }
         }
         return Optional.empty();
-    }
-
-    private void count(CutSelect.Piece piece, long rows) {
-        rowCount += rows;
-        if (rowCount > rowsMax && piece.request().shape() instanceof PieceRequest.Shape.Filtered) {
-            throw TerraneException.rejected(
-                    ErrorCode.UNSUPPORTED, "a piece has so many rows that DuckDB is faster");
-        }
     }
 
     @Override

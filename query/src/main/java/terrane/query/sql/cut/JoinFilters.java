@@ -60,7 +60,20 @@ final class JoinFilters {
                         one.flat().isPresent() && other.flat().isPresent()
                                 ? tables.compare(one.flat().get(), other.flat().get())
                                 : Boolean.compare(one.flat().isPresent(), other.flat().isPresent());
-        return bySize.thenComparing(leaf -> !JoinTree.isKept(leaf.node(), select.from()));
+        return Comparator.<Leaf, Boolean>comparing(leaf -> !hasFirstRows(leaf))
+                .thenComparing(bySize)
+                .thenComparing(leaf -> !JoinTree.isKept(leaf.node(), select.from()));
+    }
+
+    /// Whether a LIMIT will probably leave few rows of a table, whatever it is joined with.
+    private boolean hasFirstRows(Leaf leaf) {
+        var kept = JoinTree.kept(select.from());
+        return kept.size() == 1
+                && kept.getFirst().isAt(leaf.node())
+                && JoinTree.above(leaf.node(), select.from()).stream()
+                        .noneMatch(RelationNode::isFilteringJoin)
+                && Trees.modifier(select, "LIMIT_MODIFIER").isPresent()
+                && !GroupingCut.isGrouping(select, scope.functions());
     }
 
     /// Call this before the SELECT is cut.

@@ -1,0 +1,59 @@
+package terrane.frontend.read.pushdown;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.PieceRequest.Shape;
+import terrane.core.scan.ScanRequest;
+import terrane.query.plan.CutSelect;
+
+/// Says when a piece is so large that the datanodes should run the statement in DuckDB instead. If
+/// they cannot, there is no limit: the last method would fetch even more.
+///
+/// @param rowsMax filtered rows of one piece in one region
+/// @param limitsGroups whether regions are asked to give up at many small groups of series
+public record PieceLimits(long rowsMax, boolean limitsGroups) {
+    public static final PieceLimits NONE = new PieceLimits(Long.MAX_VALUE, false);
+
+    /// From about so many rows on, DuckDB reads a region faster than the frontend gets them.
+    private static final int ROWS_MAX = 1 << 18;
+
+    /// The same if DuckDB would read rows that a join or a subquery spares the piece.
+    private static final int NARROWED_ROWS_MAX = 1 << 21;
+
+    private static final int TAG_GROUPS_MAX = 1 << 15;
+
+    /// @param hasOneReader whether one datanode has all regions
+    /// @param hasOneMention whether the statement names one table once
+    public static PieceLimits of(CutSelect select, boolean hasOneReader, boolean hasOneMention) {
+        if (!hasOneReader && !hasOneMention) {
+            return NONE;
+        }
+        // Several datanodes cannot compute every aggregate. A second piece of one mention lists the
+        // values of a tag.
+        return new PieceLimits(
+                select.isNarrowedLate() ? NARROWED_ROWS_MAX : ROWS_MAX,
+                hasOneReader || select.pieces().size() > 1);
+    }
+
+    /// What a region is asked.
+    PieceRequest apply(PieceRequest request) {
+        if (!limitsGroups || !(request.shape() instanceof Shape.Grouped)) {
+            return request;
+        }
+        var rows = request.rows();
+        return new PieceRequest(
+                new ScanRequest(rows.columnIds(), rows.times(), rows.predicates(), TAG_GROUPS_MAX),
+                request.filters(),
+                request.shape());
+    }
+
+    /// @param rowCount that one region has sent so far
+    /// @throws TerraneException.Rejected with code UNSUPPORTED if the next method should answer
+    void check(PieceRequest request, long rowCount) {
+        if (rowCount > rowsMax && request.shape() instanceof Shape.Filtered) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED, "a piece has so many rows that DuckDB is faster");
+        }
+    }
+}
