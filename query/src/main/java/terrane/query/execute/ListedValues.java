@@ -2,6 +2,7 @@ package terrane.query.execute;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.scan.LabelTerms;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
@@ -27,6 +28,9 @@ record ListedValues(List<String> texts, boolean hasNull, boolean isWhole) {
     /// Longer numbers may not fit into a long.
     private static final int DIGITS_MAX = 18;
 
+    /// In files without an index, each series is searched for each of them.
+    private static final int LABEL_VALUES_MAX = 500;
+
     /// Within a step.
     static ListedValues read(DuckSession session, String sql) throws SQLException {
         try (var statement = session.statement();
@@ -50,7 +54,7 @@ record ListedValues(List<String> texts, boolean hasNull, boolean isWhole) {
             throw TerraneException.rejected(
                     ErrorCode.UNSUPPORTED, "a condition leaves too many values of a tag");
         }
-        if (isWhole && texts.isEmpty() && !passesNull(meaning)) {
+        if (isEmpty(meaning.hasNull())) {
             return PieceConstants.FALSE;
         }
         if (!isWhole || column.type() != ColumnType.STRING) {
@@ -77,6 +81,17 @@ record ListedValues(List<String> texts, boolean hasNull, boolean isWhole) {
                                         ? new Literal.Text(text)
                                         : new Literal.Whole(Long.parseLong(text)));
         return Optional.of(new Predicate.In(column.id(), literals.toList()));
+    }
+
+    Optional<Predicate> predicate(Meaning.LabelValues meaning) {
+        return isWhole && texts.size() <= LABEL_VALUES_MAX && !(hasNull && meaning.hasNull())
+                ? LabelTerms.predicate(meaning.label(), texts)
+                : Optional.empty();
+    }
+
+    /// Whether no row can pass.
+    boolean isEmpty(boolean doesNullCount) {
+        return isWhole && texts.isEmpty() && !(hasNull && doesNullCount);
     }
 
     private boolean passesNull(Meaning.Values meaning) {

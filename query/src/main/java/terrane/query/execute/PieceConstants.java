@@ -49,6 +49,11 @@ final class PieceConstants {
                                         session.run(() -> firstRow(session, sql)),
                                         bounds,
                                         schema.timeIndex());
+                        case Meaning.LabelValues meaning -> {
+                            var listed = session.run(() -> ListedValues.read(session, sql));
+                            listed.predicate(meaning).ifPresent(predicates::add);
+                            yield listed.isEmpty(meaning.hasNull()) ? FALSE : TRUE;
+                        }
                         case Meaning.Values meaning -> {
                             var column = schema.column(meaning.columnId()).orElseThrow();
                             var listed = session.run(() -> ListedValues.read(session, sql));

@@ -85,6 +85,11 @@ public record CutSelect(String sql, List<Piece> pieces, List<Shared> shared) {
         /// @param hasNull whether a null among them lets nulls pass
         record Values(int columnId, boolean isNeeded, boolean hasNull) implements Meaning {}
 
+        /// A filter that the rest implies: a label of a physical table has one of the values.
+        ///
+        /// @param hasNull whether a null among them lets series without the label pass
+        record LabelValues(String label, boolean hasNull) implements Meaning {}
+
         /// A filter on the time that the rest implies. One row has a number of times, and the least
         /// and the greatest in microseconds.
         ///

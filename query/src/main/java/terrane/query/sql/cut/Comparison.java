@@ -29,6 +29,10 @@ record Comparison(Expr subject, Expr value, boolean isLower, boolean isUpper) {
         return List.of(one, one.flipped());
     }
 
+    boolean isEquality() {
+        return isLower && isUpper;
+    }
+
     private Comparison flipped() {
         return new Comparison(value, subject, isUpper, isLower);
     }

@@ -1,5 +1,6 @@
 package terrane.query.sql.cut;
 
+import terrane.core.TableId;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.plan.CutSelect.Meaning;
@@ -41,13 +42,14 @@ final class JoinFilters {
                 select.from()
                         .withParts()
                         .filter(part -> part.kind() != RelationNode.Kind.JOIN)
-                        .map(part ->
-                                new Leaf(
-                                        part,
-                                        FlatRelation.within(select, part, scans, scope.binder())))
                         .toList();
-        if (all.size() <= LEAVES_MAX && !select.node().has("sample")) {
-            leaves.addAll(all.reversed());
+        boolean hasPartners =
+                all.size() > 1 || Trees.conjuncts(select).stream().anyMatch(Trees::isInSubquery);
+        if (hasPartners && all.size() <= LEAVES_MAX && !select.node().has("sample")) {
+            for (var part : all.reversed()) {
+                leaves.add(
+                        new Leaf(part, FlatRelation.within(select, part, scans, scope.binder())));
+            }
             leaves.sort(smallFirst());
         }
     }
@@ -81,12 +83,26 @@ final class JoinFilters {
         var found = new ArrayList<JoinFilter>();
         for (int i = 0; i < leaves.size(); i++) {
             for (var target : leaves.subList(i + 1, leaves.size())) {
-                var partner = leaves.get(i).node();
+                var first = leaves.get(i);
+                var partner = first.node();
                 target.flat()
+                        .filter(_ -> !areAlike(first, target))
                         .ifPresent(flat -> found.addAll(between(target.node(), flat, partner)));
             }
         }
         return found;
+    }
+
+    /// Whether a table is joined with as much of itself, as two metrics often are.
+    private boolean areAlike(Leaf partner, Leaf target) {
+        return smallFirst().compare(partner, target) == 0
+                && partner.flat()
+                        .map(JoinFilters::tableId)
+                        .equals(target.flat().map(JoinFilters::tableId));
+    }
+
+    private static TableId tableId(FlatRelation flat) {
+        return flat.scan().table().id();
     }
 
     private List<JoinFilter> between(RelationNode target, FlatRelation flat, RelationNode partner) {
@@ -114,11 +130,7 @@ final class JoinFilters {
         }
         var found = new ArrayList<JoinFilter>();
         for (var comparison : comparisons) {
-            var meaning =
-                    flat.storedAt(comparison.subject())
-                            .flatMap(column ->
-                                    type(comparison.value(), partner)
-                                            .flatMap(type -> meaning(column, comparison, type)));
+            var meaning = meaning(flat, comparison, partner);
             if (meaning.isPresent()) {
                 conditions.removeIf(each -> type(each, partner).isEmpty());
                 found.add(
@@ -173,11 +185,7 @@ final class JoinFilters {
             for (int i = 0; flat.isPresent() && i < subjects.size(); i++) {
                 var value = Expr.column(List.of(names.get(i)));
                 var comparison = new Comparison(subjects.get(i), value, true, true);
-                flat.get()
-                        .storedAt(comparison.subject())
-                        .flatMap(column ->
-                                type(value, partner)
-                                        .flatMap(type -> meaning(column, comparison, type)))
+                meaning(flat.get(), comparison, partner)
                         .map(meaning ->
                                 new JoinFilter(
                                         flat.get().mention(),
@@ -214,6 +222,22 @@ final class JoinFilters {
                 : name.getFirst().equalsIgnoreCase(partner.name());
     }
 
+    /// @return empty unless the scan can choose its rows by the comparison
+    private Optional<Meaning> meaning(
+            FlatRelation flat, Comparison comparison, RelationNode partner) {
+        var subject = flat.resolveColumns(comparison.subject());
+        var label = subject.flatMap(each -> LabelReads.name(each, flat));
+        if (label.isPresent() && comparison.isEquality()) {
+            return type(comparison.value(), partner)
+                    .filter(SqlType.TEXT::equals)
+                    .map(_ -> new Meaning.LabelValues(label.get(), false));
+        }
+        return subject.flatMap(flat::stored)
+                .flatMap(column ->
+                        type(comparison.value(), partner)
+                                .flatMap(type -> meaning(column, comparison, type)));
+    }
+
     private static Optional<Meaning> meaning(Column column, Comparison comparison, SqlType type) {
         if (column.semantic() == Column.Semantic.TIMESTAMP) {
             boolean mayBeRounded = !type.equals(SqlType.of(column.type()));
@@ -227,6 +251,6 @@ final class JoinFilters {
                                 && SqlType.of(column.type()).isInteger()
                                 && type.isInteger();
         return Optional.<Meaning>of(new Meaning.Values(column.id(), false, false))
-                .filter(_ -> isAlike && comparison.isLower() && comparison.isUpper());
+                .filter(_ -> isAlike && comparison.isEquality());
     }
 }

@@ -46,8 +46,8 @@ final class RowExprBuilder {
         return constants.late();
     }
 
-    /// The condition that a column has one of the values of a query.
-    RowExpr among(QueryNode query, Meaning.Values meaning) {
+    /// The condition that a column or label has one of the values of a query.
+    RowExpr among(QueryNode query, Meaning meaning) {
         return constants.given(new ScanConstants.Late(query, meaning));
     }
 

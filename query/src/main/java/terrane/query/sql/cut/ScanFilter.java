@@ -6,7 +6,6 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
-import terrane.core.table.ColumnType;
 import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.sql.narrow.TimeBounds;
 import terrane.query.sql.tree.Expr;
@@ -27,8 +26,11 @@ final class ScanFilter {
     private final List<Runnable> changes = new ArrayList<>();
     private final List<Other> others = new ArrayList<>();
 
-    /// Those that the scan computes from tags and times alone. Resolved.
+    /// Those by which the scan chooses series and times. Resolved.
     private final List<Expr> ofSeries = new ArrayList<>();
+
+    /// The planner lacks those that stand behind a view.
+    private final List<Predicate> onLabels = new ArrayList<>();
 
     /// The planner's range lacks the conditions on the columns of views and subqueries.
     private final List<TimeRange> ranges = new ArrayList<>();
@@ -57,6 +59,11 @@ final class ScanFilter {
         for (var condition : Stream.concat(relation.conditions().stream(), own.stream()).toList()) {
             var resolved = condition.resolved();
             ranges.add(bounds.of(resolved.node()));
+            LabelReads.listed(resolved, relation)
+                    .ifPresent(listed -> {
+                        onLabels.add(listed);
+                        ofSeries.add(resolved);
+                    });
             builder.attempt(
                             () -> builder.build(resolved, ScanType.BOOLEAN),
                             reason -> others.add(new Other(condition, reason)))
@@ -104,11 +111,16 @@ final class ScanFilter {
     /// Keeps the scan from series that DuckDB's conditions on tags would drop. These stay.
     void narrowTags() {
         for (var other : others) {
-            TagCondition.of(other.condition().resolved(), relation, scope)
-                    .ifPresent(found ->
-                            found.tags().stream()
-                                    .filter(tag -> tag.type() == ColumnType.STRING)
-                                    .forEach(tag -> filters.add(passing(found, tag, false))));
+            TagCondition.of(other.condition().resolved(), relation, scope).ifPresent(this::narrow);
+        }
+    }
+
+    private void narrow(TagCondition condition) {
+        condition.textTags().forEach(tag -> filters.add(passing(condition, tag, false)));
+        for (var label : condition.labels()) {
+            var meaning =
+                    new Meaning.LabelValues(LabelReads.name(label, relation).orElseThrow(), true);
+            filters.add(builder.among(condition.passing(label, ofSeries), meaning));
         }
     }
 
@@ -141,7 +153,8 @@ final class ScanFilter {
         var spec = relation.scan().spec();
         var schema = relation.scan().table().schema();
         var conditions =
-                spec.predicates().stream()
+                Stream.concat(spec.predicates().stream(), onLabels.stream())
+                        .distinct()
                         .filter(each ->
                                 each instanceof Predicate.HasTerm
                                         || (shape instanceof PieceRequest.Shape.Filtered

@@ -187,14 +187,14 @@ public final class SelectCutter {
         Optional.of(subquery)
                 .filter(_ -> FlatRelation.isPlain(subquery, binder.functions()))
                 .flatMap(_ -> FlatRelation.of(subquery.from(), scans, binder))
-                .filter(table ->
-                        subquery.items().stream()
-                                .allMatch(item ->
-                                        table.storedAt(item)
-                                                .filter(each ->
-                                                        each.semantic() == Column.Semantic.TAG)
-                                                .isPresent()))
+                .filter(table -> subquery.items().stream().allMatch(item -> isOfTags(item, table)))
                 .ifPresent(_ -> Trees.distinct(subquery));
+    }
+
+    private static boolean isOfTags(Expr item, FlatRelation table) {
+        var columns = table.resolveColumns(item).map(table::storedIn).orElse(List.of());
+        return !columns.isEmpty()
+                && columns.stream().allMatch(each -> each.semantic() == Column.Semantic.TAG);
     }
 
     /// At most one relation of a join gets groups: the others then count once for each of its rows.

@@ -16,15 +16,23 @@ final class SizeGuess {
                 .thenComparing(flat -> !hasCondition(flat, select));
     }
 
+    /// Each logical table has one that names it.
     private static boolean choosesSeries(FlatRelation flat) {
-        var schema = flat.scan().table().schema();
-        return flat.scan().spec().predicates().stream()
-                .map(each -> schema.column(each.columnId()).orElseThrow())
-                .anyMatch(SizeGuess::isTag);
+        var table = flat.scan().table();
+        long count =
+                flat.scan().spec().predicates().stream()
+                        .map(each -> table.schema().column(each.columnId()).orElseThrow())
+                        .filter(SizeGuess::isTag)
+                        .count();
+        return count > (table.isPhysical() ? 1 : 0);
     }
 
+    /// One tag of a physical table holds all labels.
     private static long tagCount(FlatRelation flat) {
-        return flat.scan().table().schema().columns().stream().filter(SizeGuess::isTag).count();
+        var table = flat.scan().table();
+        return table.isPhysical()
+                ? Long.MAX_VALUE
+                : table.schema().columns().stream().filter(SizeGuess::isTag).count();
     }
 
     private static boolean isTag(Column column) {

@@ -2,6 +2,7 @@ package terrane.query.sql.cut;
 
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.core.table.MetricTables;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
@@ -28,23 +29,58 @@ record TagCondition(List<Column> tags, Expr resolved, FlatRelation relation) {
         return Optional.of(new TagCondition(tags, resolved, relation)).filter(_ -> isOfTags);
     }
 
-    /// Whether the values of one tag decide it.
+    /// Whether the values of one tag decide it. Those of a physical table's labels are as many as
+    /// its series.
     boolean isExact() {
-        return tags.size() == 1 && tags.getFirst().type() == ColumnType.STRING;
+        return tags.size() == 1 && textTags().size() == 1;
+    }
+
+    /// The tags whose values are worth listing.
+    List<Column> textTags() {
+        boolean isPhysical = relation.scan().table().isPhysical();
+        return tags.stream()
+                .filter(tag -> tag.type() == ColumnType.STRING)
+                .filter(tag -> !isPhysical || tag.id() != MetricTables.LABELS_COLUMN)
+                .toList();
+    }
+
+    /// The labels whose values are worth listing. That reads each series of the metric, and a
+    /// negation mostly leaves them all.
+    List<Expr> labels() {
+        boolean isNegation =
+                Stream.of(
+                                "COMPARE_NOTEQUAL",
+                                "COMPARE_NOT_IN",
+                                "OPERATOR_NOT",
+                                "OPERATOR_IS_NOT_NULL")
+                        .anyMatch(resolved::isForm);
+        return isNegation || LabelReads.listed(resolved, relation).isPresent()
+                ? List.of()
+                : LabelReads.within(resolved, relation);
     }
 
     /// The values that one of the tags has where the condition holds.
     ///
     /// @param others resolved conditions of the same rows, which spare the scan some series
     QueryNode passing(Column tag, List<Expr> others) {
+        return passing(named(tag), others);
+    }
+
+    /// The same for one of the [#labels].
+    QueryNode passing(Expr value, List<Expr> others) {
         var conditions =
-                Stream.concat(Stream.of(resolved), others.stream()).map(Trees::copy).toList();
-        for (var part : conditions.stream().flatMap(Trees::parts).toList()) {
-            relation.stored(part).ifPresent(column -> part.become(named(column)));
-        }
+                Stream.concat(Stream.of(resolved), others.stream()).map(this::written).toList();
         var table = RelationNode.of(relation.mention().node().deepCopy());
         table.nameAs("__tags");
-        return Trees.distinct(Trees.select(List.of(named(tag)), table, conditions));
+        return Trees.distinct(Trees.select(List.of(written(value)), table, conditions));
+    }
+
+    private Expr written(Expr expression) {
+        var copy = Trees.copy(expression);
+        for (var part : Trees.parts(copy).toList()) {
+            relation.stored(part).ifPresent(column -> part.become(named(column)));
+        }
+        return copy;
     }
 
     private static Expr named(Column column) {

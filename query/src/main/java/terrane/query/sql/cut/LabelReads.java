@@ -1,0 +1,56 @@
+package terrane.query.sql.cut;
+
+import terrane.core.scan.LabelTerms;
+import terrane.core.scan.Predicate;
+import terrane.core.table.MetricTables;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+
+import java.util.List;
+import java.util.Optional;
+
+/// Finds the labels of a logical table in resolved expressions, where each is a field of one tag's
+/// JSON. The index of series knows them as it knows tags.
+final class LabelReads {
+    private LabelReads() {}
+
+    /// The label that an expression is.
+    static Optional<String> name(Expr resolved, FlatRelation relation) {
+        boolean isOfLabels =
+                relation.scan().table().isPhysical()
+                        && resolved.function().equals("json_extract_string")
+                        && resolved.arguments().size() == 2
+                        && relation.stored(resolved.argument(0))
+                                .filter(tag -> tag.id() == MetricTables.LABELS_COLUMN)
+                                .isPresent();
+        return Optional.of(resolved)
+                .filter(_ -> isOfLabels)
+                .flatMap(call -> call.argument(1).text())
+                .filter(pointer -> pointer.matches("/[^/~]+"))
+                .map(pointer -> pointer.substring(1));
+    }
+
+    /// The labels in an expression, each once.
+    static List<Expr> within(Expr resolved, FlatRelation relation) {
+        return Trees.parts(resolved)
+                .filter(part -> name(part, relation).isPresent())
+                .map(Trees::copy)
+                .distinct()
+                .toList();
+    }
+
+    /// What the index can do for `label = 'text'` and `label IN ('text', …)`.
+    static Optional<Predicate> listed(Expr resolved, FlatRelation relation) {
+        boolean isEquality = resolved.is(Kind.COMPARISON) && resolved.isForm("COMPARE_EQUAL");
+        if (!isEquality && !resolved.isForm("COMPARE_IN")) {
+            return Optional.empty();
+        }
+        var written = resolved.operands();
+        var operands =
+                isEquality && written.getFirst().text().isPresent() ? written.reversed() : written;
+        var texts = operands.stream().skip(1).flatMap(each -> each.text().stream()).toList();
+        return name(operands.getFirst(), relation)
+                .filter(_ -> texts.size() == operands.size() - 1)
+                .flatMap(label -> LabelTerms.predicate(label, texts));
+    }
+}
