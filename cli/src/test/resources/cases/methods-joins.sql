@@ -284,3 +284,7 @@ methods: PUSHDOWN
 
 SELECT t.v FROM t, LATERAL (SELECT upper(t.host) AS h) l WHERE t.host = l.h;
 | 2 |
+
+-- No method guesses whose column a name is.
+SELECT count(*) FROM t JOIN hosts h ON t.host = h.host WHERE v > 5;
+error: Ambiguous reference to column name "v"

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 @ExtendWith(CaseCluster.Shared.class)
 class PushdownPropertyTest {
     private static final int TABLES = 4;
-    private static final int QUERIES = 220;
+    private static final int QUERIES = 260;
     private static final String IN_DUCKDB = "SET direct_scan = false; ";
     private static final Pattern NEGATIVE_ZERO = Pattern.compile("-0\\.0 ");
 
@@ -37,7 +37,7 @@ class PushdownPropertyTest {
             for (int round = 0; round < Dice.rounds(QUERIES); round++) {
                 var table = dice.pick(tables);
                 String zone = "SET time_zone = '%s'; ".formatted(dice.pick(Dice.ZONES));
-                String query = queries.next(round % 3 == 0 ? "join" : "query");
+                String query = queries.next(round % 5 < 2 ? "join" : "query");
                 var expected = run(session, zone + IN_DUCKDB, query, table.plainName());
                 var without = run(session, zone + IN_DUCKDB, query, table.name());
                 var with = run(session, zone, query, table.name());

@@ -1,5 +1,6 @@
 package terrane.query.sql.cut;
 
+import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
@@ -7,7 +8,9 @@ import tools.jackson.databind.JsonNode;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The common table expressions that a part of a statement sees.
@@ -29,6 +32,31 @@ record CommonTables(List<Entry> entries) {
 
     static QueryNode query(JsonNode entry) {
         return QueryNode.of(entry.path("value").path("query_node"));
+    }
+
+    /// The names, in lower case, of those in a statement that have one reader. None if two have the
+    /// same name, because a query could then mean others in another place.
+    static Set<String> readOnce(QueryNode statement) {
+        var entries =
+                QueryNode.within(statement.node()).stream()
+                        .flatMap(each -> of(each).stream())
+                        .toList();
+        var tables =
+                entries.isEmpty()
+                        ? List.<RelationNode>of()
+                        : RelationNode.tablesWithin(statement.node());
+        if (entries.stream().map(CommonTables::name).distinct().count() < entries.size()) {
+            return Set.of();
+        }
+        return entries.stream()
+                .filter(entry -> tables.stream().filter(table -> means(table, entry)).count() == 1)
+                .map(CommonTables::name)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /// In lower case.
+    static String name(JsonNode entry) {
+        return TableReference.lower(entry.path("key").asString(""));
     }
 
     CommonTables with(JsonNode entry) {

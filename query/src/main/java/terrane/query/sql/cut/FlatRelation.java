@@ -156,13 +156,7 @@ record FlatRelation(
                         .forEach(column ->
                                 put(own, column, Objects.requireNonNull(columns.get(column))));
             } else {
-                String heading =
-                        item.alias()
-                                .orElseGet(() ->
-                                        item.is(Kind.COLUMN_REF)
-                                                ? item.path().getLast()
-                                                : binder.heading(item));
-                put(own, heading, resolve(item, select));
+                put(own, Trees.heading(item, binder), resolve(item, select));
             }
         }
         var all = new ArrayList<>(conditions);

@@ -1,6 +1,5 @@
 package terrane.query.sql.cut;
 
-import terrane.core.TableId;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.plan.CutSelect.Meaning;
@@ -12,7 +11,6 @@ import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,13 +24,7 @@ final class JoinFilters {
     private final QueryNode select;
     private final CutScope scope;
 
-    /// A relation narrows only those behind it, so none waits for itself.
-    private final List<Leaf> leaves = new ArrayList<>();
-
-    /// A relation of the FROM clause that is no join.
-    ///
-    /// @param flat present if a scan can be narrowed for it
-    private record Leaf(RelationNode node, Optional<FlatRelation> flat) {}
+    private final JoinOrder order;
 
     /// Call this before the SELECT is cut.
     JoinFilters(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
@@ -45,67 +37,30 @@ final class JoinFilters {
                         .toList();
         boolean hasPartners =
                 all.size() > 1 || Trees.conjuncts(select).stream().anyMatch(Trees::isInSubquery);
-        if (hasPartners && all.size() <= LEAVES_MAX && !select.node().has("sample")) {
-            for (var part : all.reversed()) {
-                leaves.add(
-                        new Leaf(part, FlatRelation.within(select, part, scans, scope.binder())));
-            }
-            leaves.sort(smallFirst());
-        }
-    }
-
-    /// Groups and constants come before tables. Queries tend to name their large table first.
-    private Comparator<Leaf> smallFirst() {
-        var tables = SizeGuess.smallFirst(select);
-        Comparator<Leaf> bySize =
-                (one, other) ->
-                        one.flat().isPresent() && other.flat().isPresent()
-                                ? tables.compare(one.flat().get(), other.flat().get())
-                                : Boolean.compare(one.flat().isPresent(), other.flat().isPresent());
-        return Comparator.<Leaf, Boolean>comparing(leaf -> !hasFirstRows(leaf))
-                .thenComparing(bySize)
-                .thenComparing(leaf -> !JoinTree.isKept(leaf.node(), select.from()));
-    }
-
-    /// Whether a LIMIT will probably leave few rows of a table, whatever it is joined with.
-    private boolean hasFirstRows(Leaf leaf) {
-        var kept = JoinTree.kept(select.from());
-        return kept.size() == 1
-                && kept.getFirst().isAt(leaf.node())
-                && JoinTree.above(leaf.node(), select.from()).stream()
-                        .noneMatch(RelationNode::isFilteringJoin)
-                && Trees.modifier(select, "LIMIT_MODIFIER").isPresent()
-                && !GroupingCut.isGrouping(select, scope.functions());
+        boolean isTried = hasPartners && all.size() <= LEAVES_MAX && !select.node().has("sample");
+        var leaves =
+                all.stream()
+                        .filter(_ -> isTried)
+                        .map(leaf -> JoinLeaf.of(leaf, select, scans, scope));
+        this.order = new JoinOrder(select, leaves.toList(), scope.functions());
     }
 
     /// Call this before the SELECT is cut.
     List<JoinFilter> ofJoins() {
+        var leaves = order.sorted();
         var found = new ArrayList<JoinFilter>();
         for (int i = 0; i < leaves.size(); i++) {
             for (var target : leaves.subList(i + 1, leaves.size())) {
-                var first = leaves.get(i);
-                var partner = first.node();
-                target.flat()
-                        .filter(_ -> !areAlike(first, target))
-                        .ifPresent(flat -> found.addAll(between(target.node(), flat, partner)));
+                if (order.mayNarrow(leaves.get(i), target)) {
+                    found.addAll(between(target, leaves.get(i).node()));
+                }
             }
         }
         return found;
     }
 
-    /// Whether a table is joined with as much of itself, as two metrics often are.
-    private boolean areAlike(Leaf partner, Leaf target) {
-        return smallFirst().compare(partner, target) == 0
-                && partner.flat()
-                        .map(JoinFilters::tableId)
-                        .equals(target.flat().map(JoinFilters::tableId));
-    }
-
-    private static TableId tableId(FlatRelation flat) {
-        return flat.scan().table().id();
-    }
-
-    private List<JoinFilter> between(RelationNode target, FlatRelation flat, RelationNode partner) {
+    private List<JoinFilter> between(JoinLeaf leaf, RelationNode partner) {
+        var target = leaf.node();
         var comparisons = new ArrayList<Comparison>();
         var conditions = new ArrayList<Expr>();
         var from = select.from();
@@ -130,12 +85,12 @@ final class JoinFilters {
         }
         var found = new ArrayList<JoinFilter>();
         for (var comparison : comparisons) {
-            var meaning = meaning(flat, comparison, partner);
+            var meaning = meaning(leaf, comparison, partner);
             if (meaning.isPresent()) {
                 conditions.removeIf(each -> type(each, partner).isEmpty());
                 found.add(
                         new JoinFilter(
-                                flat.mention(),
+                                leaf.table().orElseThrow().mention(),
                                 meaning.get(),
                                 partner,
                                 comparison.value(),
@@ -180,12 +135,12 @@ final class JoinFilters {
         var partner = RelationNode.subquery(condition.subquery().copy(), "__keys");
         partner.nameColumns(names);
         var found = new ArrayList<JoinFilter>();
-        for (var leaf : leaves) {
-            var flat = leaf.flat().filter(_ -> JoinTree.isKept(leaf.node(), select.from()));
+        for (var leaf : order.leaves()) {
+            var flat = leaf.table().filter(_ -> JoinTree.isKept(leaf.node(), select.from()));
             for (int i = 0; flat.isPresent() && i < subjects.size(); i++) {
                 var value = Expr.column(List.of(names.get(i)));
                 var comparison = new Comparison(subjects.get(i), value, true, true);
-                meaning(flat.get(), comparison, partner)
+                meaning(leaf, comparison, partner)
                         .map(meaning ->
                                 new JoinFilter(
                                         flat.get().mention(),
@@ -223,9 +178,9 @@ final class JoinFilters {
     }
 
     /// @return empty unless the scan can choose its rows by the comparison
-    private Optional<Meaning> meaning(
-            FlatRelation flat, Comparison comparison, RelationNode partner) {
-        var subject = flat.resolveColumns(comparison.subject());
+    private Optional<Meaning> meaning(JoinLeaf leaf, Comparison comparison, RelationNode partner) {
+        var flat = leaf.table().orElseThrow();
+        var subject = leaf.resolve().apply(comparison.subject());
         var label = subject.flatMap(each -> LabelReads.name(each, flat));
         if (label.isPresent() && comparison.isEquality()) {
             return type(comparison.value(), partner)

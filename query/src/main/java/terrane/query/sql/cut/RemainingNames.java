@@ -4,9 +4,12 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.query.plan.CutSelect;
 import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
 
 import tools.jackson.databind.JsonNode;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,31 +20,72 @@ final class RemainingNames {
     /// Every text of the trees, which is more than their names.
     private final Set<String> names = new HashSet<>();
 
-    /// @param tree is cut already
+    /// Those that stand alone for a column, which may also be a relation's whole row.
+    private final Set<String> bareNames = new HashSet<>();
+
+    /// The relations in the FROM clauses of SELECTs with a star.
+    private final List<RelationNode> starred = new ArrayList<>();
+
+    private final List<RelationNode> tables = new ArrayList<>();
+
+    /// Whether something reads columns of unknown relations without naming them.
+    private boolean readsAll;
+
     void add(JsonNode tree) {
         if (tree.isString()) {
             names.add(TableReference.lower(tree.stringValue()));
+        } else if (tree.path("column_names").size() == 1) {
+            bareNames.add(TableReference.lower(tree.path("column_names").path(0).asString("")));
+        } else if (tree.has("from_table") && hasStar(tree, true)) {
+            QueryNode.of(tree).from().withParts().forEach(starred::add);
+        } else if (tree.has("table_name") && tree.has("qualified_name")) {
+            tables.add(RelationNode.of(tree));
         }
+        readsAll |=
+                is(tree, "class", "POSITIONAL_REFERENCE")
+                        || is(tree, "ref_type", "NATURAL")
+                        || is(tree, "type", "PIVOT")
+                        || (is(tree, "type", "JOIN") && tree.has("alias"));
         tree.forEach(this::add);
+    }
+
+    private static boolean is(JsonNode node, String field, String text) {
+        return node.path(field).isString() && node.path(field).stringValue().equals(text);
+    }
+
+    /// Those of subqueries are of their own relations.
+    private static boolean hasStar(JsonNode part, boolean isSelect) {
+        return is(part, "class", "STAR")
+                || ((isSelect || !part.has("cte_map"))
+                        && part.valueStream().anyMatch(child -> hasStar(child, false)));
+    }
+
+    boolean has(String name) {
+        return names.contains(TableReference.lower(name));
+    }
+
+    /// Whether columns of a relation may be read without their names.
+    boolean readsAllOf(RelationNode relation) {
+        return readsAll
+                || !relation.columnNames().isEmpty()
+                || bareNames.contains(TableReference.lower(relation.name()))
+                || starred.stream().anyMatch(relation::isAt);
     }
 
     /// The same piece without the columns that nothing names.
     CutSelect.Piece narrow(CutSelect.Piece piece) {
         var schema = piece.table().schema();
         var request = piece.request();
-        // A star or a position reads columns without naming them, and makes the planner ask for
-        // all.
-        if (!(request.shape() instanceof PieceRequest.Shape.Filtered)
-                || piece.namedIds().size() == schema.columns().size()) {
+        if (request.shape() instanceof PieceRequest.Shape.Grouped
+                || tables.stream()
+                        .filter(table -> table.path().getLast().equals(piece.relation()))
+                        .anyMatch(this::readsAllOf)) {
             return piece;
         }
         var rows = request.rows();
         var ids =
                 rows.columnIds().stream()
-                        .filter(id ->
-                                names.contains(
-                                        TableReference.lower(
-                                                schema.column(id).orElseThrow().name())))
+                        .filter(id -> has(schema.column(id).orElseThrow().name()))
                         .toList();
         var narrow =
                 new ScanRequest(

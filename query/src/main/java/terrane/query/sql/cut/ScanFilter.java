@@ -6,6 +6,8 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.core.table.Literal;
 import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.sql.narrow.TimeBounds;
 import terrane.query.sql.tree.Expr;
@@ -30,7 +32,7 @@ final class ScanFilter {
     private final List<Expr> ofSeries = new ArrayList<>();
 
     /// The planner lacks those that stand behind a view.
-    private final List<Predicate> onLabels = new ArrayList<>();
+    private final List<Predicate> forIndex = new ArrayList<>();
 
     /// The planner's range lacks the conditions on the columns of views and subqueries.
     private final List<TimeRange> ranges = new ArrayList<>();
@@ -61,7 +63,7 @@ final class ScanFilter {
             ranges.add(bounds.of(resolved.node()));
             LabelReads.listed(resolved, relation)
                     .ifPresent(listed -> {
-                        onLabels.add(listed);
+                        forIndex.add(listed);
                         ofSeries.add(resolved);
                     });
             builder.attempt(
@@ -69,11 +71,26 @@ final class ScanFilter {
                             reason -> others.add(new Other(condition, reason)))
                     .ifPresent(filter -> {
                         take(condition, filter);
+                        listed(filter).ifPresent(forIndex::add);
                         if (isOfSeries(resolved)) {
                             ofSeries.add(resolved);
                         }
                     });
         }
+    }
+
+    /// The predicate of a filter that lists the values of a tag.
+    private Optional<Predicate> listed(RowExpr filter) {
+        if (!(filter instanceof RowExpr.TextTest(int id, var test, var texts))
+                || test != RowExpr.TextRelation.EQUAL) {
+            return Optional.empty();
+        }
+        var column = relation.scan().table().schema().column(id).orElseThrow();
+        var literals = texts.stream().<Literal>map(Literal.Text::new).toList();
+        return Optional.<Predicate>of(new Predicate.In(id, literals))
+                .filter(_ ->
+                        column.semantic() == Column.Semantic.TAG
+                                && column.type() == ColumnType.STRING);
     }
 
     private boolean isOfSeries(Expr resolved) {
@@ -153,7 +170,7 @@ final class ScanFilter {
         var spec = relation.scan().spec();
         var schema = relation.scan().table().schema();
         var conditions =
-                Stream.concat(spec.predicates().stream(), onLabels.stream())
+                Stream.concat(spec.predicates().stream(), forIndex.stream())
                         .distinct()
                         .filter(each ->
                                 each instanceof Predicate.HasTerm

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +39,9 @@ public final class SelectCutter {
     private final Instant now;
     private final Map<String, TableScan> scans;
     private final CutParts parts = new CutParts();
+
+    /// See [CommonTables#readOnce].
+    private Set<String> readOnce = Set.of();
 
     /// What DuckDB has said of subqueries that stand alone.
     private final Map<JsonNode, Optional<SqlType>> subqueries = new HashMap<>();
@@ -64,9 +68,18 @@ public final class SelectCutter {
         unless(!QueryNode.hasParameters(tree), "it has parameters");
         unless(tree.findValue("cte_name") == null, "it is recursive");
         var root = QueryNode.root(tree);
+        // A name of two relations is a mistake, which would vanish with its condition.
+        unless(!hasJoin(root) || typeAlone(root.copy()).isPresent(), "DuckDB refuses it");
         inline(root.node(), CommonTables.NONE, tree);
+        readOnce = CommonTables.readOnce(root);
         cutQuery(root, new CutScope(binder, CommonTables.NONE, this::typeAlone, now));
         return parts.assemble(root, binder.functions(), this::print);
+    }
+
+    private static boolean hasJoin(QueryNode root) {
+        return QueryNode.within(root.node()).stream()
+                .filter(query -> query.kind() == QueryNode.Kind.SELECT_NODE)
+                .anyMatch(query -> query.from().kind() == RelationNode.Kind.JOIN);
     }
 
     /// Puts common table expressions where they are read, if the SELECT there can narrow their
@@ -145,6 +158,7 @@ public final class SelectCutter {
                                     && item.has(Expr.Kind.SUBQUERY)
                                     && !item.has(Expr.Kind.STAR))
                     .forEach(item -> item.nameAs(binder.heading(item)));
+            openSubqueries(query, scopes.getLast());
             RowNumbers.noteBound(query);
             Trees.conjuncts(query).stream()
                     .flatMap(Trees::parts)
@@ -168,6 +182,32 @@ public final class SelectCutter {
                 query.node().withObject("cte_map").withArray("map").remove(i);
             }
         }
+    }
+
+    /// Brings what a SELECT does nearer to the tables in its subqueries.
+    private void openSubqueries(QueryNode select, CutScope scope) {
+        if (!Trees.conjuncts(select).isEmpty()
+                || select.from().kind() == RelationNode.Kind.JOIN
+                || GroupingCut.isGrouping(select, binder.functions())) {
+            select.from()
+                    .withParts()
+                    .filter(leaf -> isTable(leaf.node()))
+                    .forEach(leaf -> inlineSingle(leaf, scope));
+        }
+        SubqueryMerge.apply(select, scans, scope);
+        new InnerConditions(select, scans, scope).move();
+        UnusedColumns.remove(select, scans, binder);
+    }
+
+    /// Puts a common table expression in the place of its only reader.
+    private void inlineSingle(RelationNode reader, CutScope scope) {
+        scope.commonTables()
+                .find(reader)
+                .filter(entry -> !entry.path("value").has("aliases"))
+                .filter(entry -> readOnce.contains(CommonTables.name(entry)))
+                .map(entry -> CommonTables.query(entry).copy())
+                .filter(query -> scope.typeAlone(query).isPresent())
+                .ifPresent(reader::become);
     }
 
     private void cutWithin(JsonNode part, CutScope scope) {

@@ -127,7 +127,9 @@ final class SemiJoins {
         var inner = new Inner(query, table.get(), new ArrayList<>(), new ArrayList<>());
         for (var condition : Trees.conjuncts(query)) {
             var resolved = table.get().resolveColumns(condition);
-            if (resolved.isEmpty() || !canMove(resolved.get()) || hasAlias(resolved.get(), query)) {
+            if (resolved.isEmpty()
+                    || !canMove(resolved.get())
+                    || Trees.hasAlias(resolved.get(), query)) {
                 return Optional.empty();
             }
             (table.get().hasForeignName(resolved.get()) ? inner.correlated() : inner.own())
@@ -140,15 +142,7 @@ final class SemiJoins {
     private boolean canMove(Expr expression) {
         return Trees.parts(expression).allMatch(part -> Trees.isPure(part, binder.functions()))
                 && !expression.has(Kind.LAMBDA)
-                && !hasAlias(expression, select);
-    }
-
-    private static boolean hasAlias(Expr expression, QueryNode query) {
-        var aliases = query.items().stream().flatMap(item -> item.alias().stream()).toList();
-        return Trees.parts(expression)
-                .filter(part -> part.is(Kind.COLUMN_REF) && part.path().size() == 1)
-                .anyMatch(name ->
-                        aliases.stream().anyMatch(name.path().getFirst()::equalsIgnoreCase));
+                && !Trees.hasAlias(expression, select);
     }
 
     /// One of other columns would belong to the query around it.

@@ -28,7 +28,7 @@ final class SizeGuess {
     }
 
     /// One tag of a physical table holds all labels.
-    private static long tagCount(FlatRelation flat) {
+    static long tagCount(FlatRelation flat) {
         var table = flat.scan().table();
         return table.isPhysical()
                 ? Long.MAX_VALUE

@@ -2,6 +2,7 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
@@ -16,6 +17,7 @@ import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Questions about parts of a syntax tree.
@@ -47,6 +49,47 @@ final class Trees {
                 ? part.path().size() == 1
                         && CLOCKS.contains(TableReference.lower(part.path().getFirst()))
                 : part.is(Kind.FUNCTION) && CLOCKS.contains(part.function());
+    }
+
+    /// Whether a part names a column or an alias.
+    static boolean isName(Expr part) {
+        return part.is(Kind.COLUMN_REF) && !isClock(part);
+    }
+
+    /// A copy with other expressions in the places of names, apart from those in subqueries.
+    ///
+    /// @return empty if a name has none, or may be the parameter of a lambda
+    static Optional<Expr> replaceNames(Expr expression, Function<Expr, Optional<Expr>> values) {
+        var copy = copy(expression);
+        for (var name : parts(copy).filter(Trees::isName).toList()) {
+            var value = values.apply(name);
+            if (value.isEmpty()) {
+                return Optional.empty();
+            }
+            name.become(copy(value.get()));
+        }
+        return Optional.of(copy).filter(_ -> !expression.has(Kind.LAMBDA));
+    }
+
+    /// Whether a name in an expression is also the alias of an item.
+    static boolean hasAlias(Expr expression, QueryNode select) {
+        var aliases = select.items().stream().flatMap(item -> item.alias().stream()).toList();
+        return parts(expression)
+                .filter(part -> part.is(Kind.COLUMN_REF) && part.path().size() == 1)
+                .map(name -> name.path().getFirst())
+                .anyMatch(name -> aliases.stream().anyMatch(name::equalsIgnoreCase));
+    }
+
+    /// The name of an item's column.
+    static String heading(Expr item, Binder binder) {
+        return item.alias()
+                .orElseGet(() ->
+                        item.is(Kind.COLUMN_REF) ? item.path().getLast() : binder.heading(item));
+    }
+
+    static void addCondition(QueryNode select, Expr condition) {
+        var all = Stream.concat(clause(select, "where_clause"), Stream.of(condition));
+        select.node().set("where_clause", SqlNodes.and(all.map(Expr::node).toList()));
     }
 
     static boolean isAggregate(Expr part, FunctionKinds functions) {

@@ -1,0 +1,161 @@
+package terrane.query.sql.cut;
+
+import terrane.query.plan.TableScan;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Moves the conditions of a SELECT into its subqueries and views: below their joins, groups,
+/// windows and unions, where a scan can test them.
+final class InnerConditions {
+    private final QueryNode select;
+    private final Map<String, TableScan> scans;
+    private final CutScope scope;
+
+    InnerConditions(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
+        this.select = select;
+        this.scans = scans;
+        this.scope = scope;
+    }
+
+    /// A [FlatRelation] is seen through anyway.
+    void move() {
+        if (select.node().has("sample") || Trees.conjuncts(select).isEmpty()) {
+            return;
+        }
+        for (var leaf : JoinTree.kept(select.from())) {
+            if (FlatRelation.of(leaf, scans, scope.binder()).isEmpty()) {
+                var branches = branches(leaf);
+                Trees.conjuncts(select).forEach(condition -> move(condition, leaf, branches));
+            }
+        }
+    }
+
+    /// @return none unless all columns of a subquery are known
+    List<Projection> branches(RelationNode leaf) {
+        if (leaf.kind() != RelationNode.Kind.SUBQUERY
+                || leaf.node().has("sample")
+                || !leaf.columnNames().isEmpty()) {
+            return List.of();
+        }
+        var selects = Projection.branches(leaf.query());
+        var all =
+                selects.stream()
+                        .flatMap(each -> Projection.of(each, scans, scope.binder()).stream())
+                        .toList();
+        boolean areAlike = all.stream().map(each -> each.names().size()).distinct().count() == 1;
+        return all.size() == selects.size() && areAlike ? all : List.of();
+    }
+
+    private void move(Expr condition, RelationNode leaf, List<Projection> branches) {
+        // Each branch would compute a subquery anew.
+        if (branches.isEmpty()
+                || (branches.size() > 1 && condition.has(Kind.SUBQUERY))
+                || Trees.parts(condition).noneMatch(Trees::isName)) {
+            return;
+        }
+        var moved = new ArrayList<Expr>();
+        for (var branch : branches) {
+            below(condition, leaf, branch, branches).ifPresent(moved::add);
+        }
+        if (moved.size() == branches.size() && Trees.parts(condition).allMatch(scope::isPure)) {
+            for (int i = 0; i < moved.size(); i++) {
+                Trees.addCondition(branches.get(i).select(), moved.get(i));
+            }
+            condition.become(scope.binder().parse("true"));
+        }
+    }
+
+    /// An expression over a subquery as one over the FROM clause of a branch.
+    ///
+    /// @return empty unless rows with another value there have no effect on those with this one
+    Optional<Expr> below(
+            Expr expression, RelationNode leaf, Projection branch, List<Projection> branches) {
+        return Trees.replaceNames(
+                expression,
+                name ->
+                        place(name.path(), leaf, branches.getFirst())
+                                .filter(place -> hasOneType(place, branches))
+                                .flatMap(place -> branch.valueAt(place, scope))
+                                .filter(value -> dividesRows(value, branch)));
+    }
+
+    private Optional<Integer> place(List<String> name, RelationNode leaf, Projection first) {
+        boolean mayBeOwn =
+                name.size() == 1
+                        ? !JoinTree.mayBeKeyOfOthers(name, leaf, select.from())
+                        : name.size() == 2 && name.getFirst().equalsIgnoreCase(leaf.name());
+        return first.place(name.getLast()).filter(_ -> mayBeOwn);
+    }
+
+    /// A union casts the values of its branches.
+    private boolean hasOneType(int place, List<Projection> branches) {
+        if (branches.size() == 1) {
+            return true;
+        }
+        var types =
+                branches.stream()
+                        .map(branch ->
+                                QueryNode.select(
+                                        List.of(Trees.copy(branch.values().get(place))),
+                                        branch.select().from()))
+                        .map(query ->
+                                Optional.of(query)
+                                        .filter(scope::canShare)
+                                        .flatMap(scope::typeAlone))
+                        .distinct()
+                        .toList();
+        return types.size() == 1 && types.getFirst().isPresent();
+    }
+
+    /// Whether a SELECT keeps rows with different values apart. A selected value that is no
+    /// aggregate is the same in a group.
+    private boolean dividesRows(Expr value, Projection branch) {
+        var query = branch.select();
+        boolean hasOneGrouping =
+                !GroupingCut.isAggregating(query, scope.functions())
+                        || query.isGroupedByAll()
+                        || (!query.groups().isEmpty()
+                                && query.node().path("group_sets").size() == 1);
+        var windows =
+                Trees.results(query).stream()
+                        .flatMap(Trees::parts)
+                        .filter(part -> part.is(Kind.WINDOW))
+                        .map(window ->
+                                window.node()
+                                        .path("partitions")
+                                        .valueStream()
+                                        .map(Expr::of)
+                                        .toList());
+        var distinctOn =
+                Trees.modifier(query, "DISTINCT_MODIFIER").stream()
+                        .filter(modifier -> modifier.has("distinct_on_targets"))
+                        .map(modifier ->
+                                modifier.path("distinct_on_targets")
+                                        .valueStream()
+                                        .map(Expr::of)
+                                        .toList())
+                        .map(keys ->
+                                keys.stream().filter(key -> !Trees.hasAlias(key, query)).toList());
+        return hasOneGrouping
+                && !query.node().has("sample")
+                && query.node()
+                        .path("modifiers")
+                        .valueStream()
+                        .map(modifier -> modifier.path("type").asString(""))
+                        .allMatch(type -> type.matches("(ORDER|DISTINCT)_MODIFIER"))
+                && Stream.concat(windows, distinctOn)
+                        .allMatch(keys -> isOfKeys(value, keys, branch.from()));
+    }
+
+    private static boolean isOfKeys(Expr value, List<Expr> keys, FromColumns from) {
+        return keys.stream().flatMap(key -> from.qualify(key).stream()).anyMatch(value::equals);
+    }
+}
