@@ -9,8 +9,6 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
 import terrane.query.plan.TableScan;
-import terrane.query.sql.analyze.PredicatePushdown;
-import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
@@ -117,16 +115,7 @@ final class RowsCut {
             return ofGroups(
                     targets.valueStream().map(each -> named(Expr.of(each))).toList(), keys, 1);
         }
-        var limit = Trees.modifier(select, "LIMIT_MODIFIER").filter(PredicatePushdown::isLimit);
-        var count =
-                limit.flatMap(each ->
-                        ConstantEvaluator.count(each.path("limit"))
-                                .flatMap(rows ->
-                                        (each.has("offset")
-                                                        ? ConstantEvaluator.count(
-                                                                each.path("offset"))
-                                                        : Optional.of(0L))
-                                                .map(offset -> offset + rows)));
+        var count = Trees.rowLimit(select);
         unless(count.isPresent(), "it needs all of its rows");
         return ofGroups(deciding(conditions), keys, count.orElseThrow());
     }

@@ -194,9 +194,12 @@ public final class SelectCutter {
                     .filter(leaf -> isTable(leaf.node()))
                     .forEach(leaf -> inlineSingle(leaf, scope));
         }
+        var order = new InnerOrder(select, scans, scope);
+        order.removeUnused();
         SubqueryMerge.apply(select, scans, scope);
         new InnerConditions(select, scans, scope).move();
         UnusedColumns.remove(select, scans, binder);
+        order.passLimit();
     }
 
     /// Puts a common table expression in the place of its only reader.

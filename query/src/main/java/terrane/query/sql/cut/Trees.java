@@ -3,6 +3,7 @@ package terrane.query.sql.cut;
 import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.analyze.PredicatePushdown;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
@@ -189,6 +190,20 @@ final class Trees {
                 .valueStream()
                 .filter(modifier -> modifier.path("type").asString("").equals(type))
                 .findFirst();
+    }
+
+    /// How many rows LIMIT and OFFSET need together, if both are numbers.
+    static Optional<Long> rowLimit(QueryNode select) {
+        return modifier(select, "LIMIT_MODIFIER")
+                .filter(PredicatePushdown::isLimit)
+                .flatMap(limit -> {
+                    var offset =
+                            limit.has("offset")
+                                    ? ConstantEvaluator.count(limit.path("offset"))
+                                    : Optional.of(0L);
+                    return ConstantEvaluator.count(limit.path("limit"))
+                            .flatMap(rows -> offset.map(skipped -> skipped + rows));
+                });
     }
 
     /// The item that a position in GROUP BY or ORDER BY stands for.

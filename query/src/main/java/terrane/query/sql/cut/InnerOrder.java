@@ -1,0 +1,149 @@
+package terrane.query.sql.cut;
+
+import terrane.query.plan.TableScan;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.Expr.Kind;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/// Adjusts ORDER BY and LIMIT of the one subquery or view that a SELECT reads to what the SELECT
+/// needs. Tools for reports wrap their users' queries in this way.
+final class InnerOrder {
+    /// Aggregates whose result does not depend on the order of their rows.
+    private static final Set<String> UNORDERED =
+            Set.of(
+                    "count",
+                    "count_star",
+                    "count_if",
+                    "sum",
+                    "avg",
+                    "min",
+                    "max",
+                    "stddev",
+                    "stddev_samp",
+                    "stddev_pop",
+                    "variance",
+                    "var_samp",
+                    "var_pop",
+                    "median",
+                    "quantile_cont");
+
+    private final QueryNode select;
+    private final Map<String, TableScan> scans;
+    private final CutScope scope;
+
+    InnerOrder(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
+        this.select = select;
+        this.scans = scans;
+        this.scope = scope;
+    }
+
+    /// Removes an order that aggregates ignore.
+    void removeUnused() {
+        boolean isIgnored =
+                readsSubquery()
+                        && GroupingCut.isAggregating(select, scope.functions())
+                        && resultParts().stream().allMatch(this::ignoresOrder);
+        if (isIgnored && modifiers(select.from().query()).equals(List.of("ORDER_MODIFIER"))) {
+            select.from().query().node().remove("modifiers");
+        }
+    }
+
+    private boolean ignoresOrder(Expr part) {
+        return (part.is(Kind.FUNCTION) && UNORDERED.contains(part.function()))
+                || Trees.isPure(part, scope.functions());
+    }
+
+    /// Gives the subquery the LIMIT of a SELECT that takes its first rows as they come, and each
+    /// branch of UNION ALL the ORDER BY too. Call this after the conditions have moved.
+    void passLimit() {
+        boolean takesFirstRows =
+                readsSubquery()
+                        && !GroupingCut.isGrouping(select, scope.functions())
+                        && !select.node().has("qualify")
+                        && Trees.conjuncts(select).stream()
+                                .allMatch(scope.binder().parse("true")::equals)
+                        && resultParts().stream()
+                                .allMatch(part ->
+                                        part.isPlainStar()
+                                                || Trees.isPure(part, scope.functions()));
+        var count = Trees.rowLimit(select).filter(_ -> takesFirstRows);
+        if (count.isEmpty()) {
+            return;
+        }
+        var query = select.from().query();
+        if (!select.isOrdered() && modifiers(query).equals(List.of("ORDER_MODIFIER"))) {
+            limit(query, count.get());
+        } else if (isUnionOfAll(query)) {
+            var inner = new InnerConditions(select, scans, scope);
+            var branches = inner.branches(select.from());
+            for (var branch : branches) {
+                if (modifiers(branch.select()).isEmpty()
+                        && order(
+                                branch, key -> inner.below(key, select.from(), branch, branches))) {
+                    limit(branch.select(), count.get());
+                }
+            }
+        }
+    }
+
+    /// Gives a branch the order of the SELECT, if it can.
+    private boolean order(Projection branch, Function<Expr, Optional<Expr>> below) {
+        var order = Trees.modifier(select, "ORDER_MODIFIER").map(JsonNode::deepCopy);
+        for (var each : order.stream().flatMap(all -> all.path("orders").valueStream()).toList()) {
+            var key = Expr.of(each.path("expression"));
+            var value =
+                    Optional.of(key)
+                            .filter(_ -> key.has(Kind.COLUMN_REF) && !Trees.hasAlias(key, select))
+                            .flatMap(below)
+                            .filter(found -> !Trees.hasAlias(found, branch.select()));
+            if (value.isEmpty()) {
+                return false;
+            }
+            ((ObjectNode) each).set("expression", value.get().node());
+        }
+        order.ifPresent(branch.select().node().withArray("modifiers")::add);
+        return true;
+    }
+
+    private static void limit(QueryNode query, long count) {
+        var limit = query.node().withArray("modifiers").addObject().put("type", "LIMIT_MODIFIER");
+        limit.set("limit", Expr.ofInteger(count).node());
+    }
+
+    private static boolean isUnionOfAll(QueryNode query) {
+        return query.kind() == QueryNode.Kind.SET_OPERATION_NODE
+                && query.node().path("setop_type").asString("").equals("UNION")
+                && query.node().path("setop_all").asBoolean(true)
+                && query.branches().stream()
+                        .allMatch(each ->
+                                each.kind() == QueryNode.Kind.SELECT_NODE || isUnionOfAll(each));
+    }
+
+    private boolean readsSubquery() {
+        return select.from().kind() == RelationNode.Kind.SUBQUERY
+                && !select.from().node().has("sample")
+                && !select.node().has("sample");
+    }
+
+    private List<Expr> resultParts() {
+        return Trees.results(select).stream().flatMap(Trees::parts).toList();
+    }
+
+    private static List<String> modifiers(QueryNode query) {
+        return query.node()
+                .path("modifiers")
+                .valueStream()
+                .map(modifier -> modifier.path("type").asString(""))
+                .toList();
+    }
+}
