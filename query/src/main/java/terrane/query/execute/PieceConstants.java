@@ -42,7 +42,7 @@ final class PieceConstants {
             String sql = relations.apply(given.query().sql());
             values.add(
                     switch (given.meaning()) {
-                        case Meaning.Number(var scale) ->
+                        case Meaning.Scalar(var scale) ->
                                 number(session.run(() -> firstRow(session, sql)), scale);
                         case Meaning.Times bounds ->
                                 times(

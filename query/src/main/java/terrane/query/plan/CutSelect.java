@@ -27,7 +27,7 @@ public record CutSelect(String sql, List<Piece> pieces, List<Shared> shared) {
                 .flatMap(piece -> piece.givens().stream())
                 .anyMatch(given ->
                         !given.query().needs().isEmpty()
-                                || !(given.meaning() instanceof Meaning.Number));
+                                || !(given.meaning() instanceof Meaning.Scalar));
     }
 
     /// One that DuckDB runs before the rest.
@@ -76,7 +76,7 @@ public record CutSelect(String sql, List<Piece> pieces, List<Shared> shared) {
         /// One row has it as a text.
         ///
         /// @param scale how many digits behind the point an integer counts; empty for a double
-        record Number(OptionalInt scale) implements Meaning {}
+        record Scalar(OptionalInt scale) implements Meaning {}
 
         /// The filter that a column has one of the values.
         ///
@@ -97,7 +97,7 @@ public record CutSelect(String sql, List<Piece> pieces, List<Shared> shared) {
         record Times(boolean hasLower, boolean hasUpper, boolean mayBeRounded) implements Meaning {}
     }
 
-    /// @param scale as that of a [Meaning.Number]
+    /// @param scale as that of a [Meaning.Scalar]
     /// @throws ArithmeticException if it does not fit into 64 bits
     public static RowExpr constant(String number, OptionalInt scale) {
         return scale.isEmpty()

@@ -92,7 +92,7 @@ final class ScanConstants {
         unless(
                 scope.commonTables().readBy(select.node()).isEmpty() || scope.canShare(select),
                 "a subquery reads a common table expression with a collation or a bare null");
-        return given(new Late(select, new Meaning.Number(type.countedScale())));
+        return given(new Late(select, new Meaning.Scalar(type.countedScale())));
     }
 
     /// Stands for what a query says when the statement runs.
