@@ -49,3 +49,12 @@ methods: PUSHDOWN
 
 EXPLAIN ANALYZE SELECT len(list(a)) FROM once WHERE a >= 0;
 contains: so many rows that DuckDB is faster
+
+-- If the datanodes turn out unable to run it, the piece is still better than the whole table.
+CREATE TABLE parted (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, a BIGINT) PARTITION ON COLUMNS (host) (host < 'x', host >= 'x');
+
+INSERT INTO parted SELECT * FROM once UNION ALL SELECT 'x', TIMESTAMP '1970-01-01', 1;
+
+SELECT count(*), max(n) FROM (SELECT row_number() OVER (ORDER BY a) + rank() OVER (ORDER BY a) AS n FROM parted WHERE a % 10 > 0);
+methods: PUSHDOWN
+| 360001 | 720002 |

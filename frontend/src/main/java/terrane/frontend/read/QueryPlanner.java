@@ -123,7 +123,14 @@ public final class QueryPlanner {
         }
         var plan = planner.plan(analyzed);
         var remote = onDatanodes(plan, excluded);
-        return remote.isPresent() ? remote.get() : new QueryPlan.OnFrontend(plan);
+        if (remote.isPresent()) {
+            return remote.get();
+        }
+        // The datanodes cannot run it after all, so the pieces now have no limit.
+        if (excluded.remove(Method.PUSHDOWN, PieceLimits.EXCEEDED)) {
+            return pushdown(analyzed, excluded).orElseGet(() -> new QueryPlan.OnFrontend(plan));
+        }
+        return new QueryPlan.OnFrontend(plan);
     }
 
     /// Plans for reads that go to followers.

@@ -15,6 +15,10 @@ import terrane.query.plan.CutSelect;
 public record PieceLimits(long rowsMax, boolean limitsGroups) {
     public static final PieceLimits NONE = new PieceLimits(Long.MAX_VALUE, false);
 
+    /// Why a query ends at [#rowsMax].
+    public static final String EXCEEDED =
+            "a piece has so many rows that DuckDB is faster on the datanodes";
+
     /// From about so many rows on, DuckDB reads a region faster than the frontend gets them.
     private static final int ROWS_MAX = 1 << 18;
 
@@ -52,8 +56,7 @@ public record PieceLimits(long rowsMax, boolean limitsGroups) {
     /// @throws TerraneException.Rejected with code UNSUPPORTED if the next method should answer
     void check(PieceRequest request, long rowCount) {
         if (rowCount > rowsMax && request.shape() instanceof Shape.Filtered) {
-            throw TerraneException.rejected(
-                    ErrorCode.UNSUPPORTED, "a piece has so many rows that DuckDB is faster");
+            throw TerraneException.rejected(ErrorCode.UNSUPPORTED, EXCEEDED);
         }
     }
 }

@@ -12,7 +12,7 @@ final class SizeGuess {
     /// A table of measurements has more tags than one that describes its series.
     static Comparator<FlatRelation> smallFirst(QueryNode select) {
         return Comparator.<FlatRelation, Boolean>comparing(flat -> !choosesSeries(flat))
-                .thenComparing(SizeGuess::tagCount)
+                .thenComparingLong(SizeGuess::tagCount)
                 .thenComparing(flat -> !hasCondition(flat, select));
     }
 
