@@ -58,3 +58,8 @@ INSERT INTO parted SELECT * FROM once UNION ALL SELECT 'x', TIMESTAMP '1970-01-0
 SELECT count(*), max(n) FROM (SELECT row_number() OVER (ORDER BY a) + rank() OVER (ORDER BY a) AS n FROM parted WHERE a % 10 > 0);
 methods: PUSHDOWN
 | 360001 | 720002 |
+
+-- The first 100,000 rows of each host might not fit, so all rows are sent.
+SELECT count(*), max(a) FROM (SELECT a FROM once JOIN (SELECT 'h' || range AS h FROM range(20)) ON host = h ORDER BY a LIMIT 100000);
+methods: PUSHDOWN
+| 100000 | 249969 |

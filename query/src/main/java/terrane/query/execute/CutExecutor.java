@@ -64,7 +64,7 @@ public final class CutExecutor {
                 throw TerraneException.rejected(
                         ErrorCode.UNSUPPORTED, "its pieces need each other");
             }
-            load(session, ready, source, relations);
+            loadFirstOrAll(session, ready, source, relations);
             ready.forEach(piece -> done.add(piece.relation()));
             pieces.removeIf(piece -> done.contains(piece.relation()));
         }
@@ -85,6 +85,25 @@ public final class CutExecutor {
                             "CREATE TEMP TABLE %s AS %s".formatted(shared.relation(), query));
                     return true;
                 });
+    }
+
+    /// If first rows are too many to hold, all rows do as well, and those are sent as they are
+    /// read.
+    private static void loadFirstOrAll(
+            DuckSession session,
+            List<CutSelect.Piece> pieces,
+            PieceSource source,
+            PieceRelations relations)
+            throws InterruptedException {
+        try {
+            load(session, pieces, source, relations);
+        } catch (TerraneException.Rejected e) {
+            var unlimited = pieces.stream().map(CutSelect.Piece::withAllRows).toList();
+            if (e.code() != ErrorCode.UNSUPPORTED || unlimited.equals(pieces)) {
+                throw e;
+            }
+            load(session, unlimited, source, relations);
+        }
     }
 
     private static void load(

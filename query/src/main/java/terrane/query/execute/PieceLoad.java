@@ -153,7 +153,9 @@ final class PieceLoad {
         String view = piece.relation() + "_" + views;
         String select = "SELECT " + items(hasRows) + (hasRows ? " FROM " + view : " LIMIT 0");
         String sql =
-                (views++ == 0 ? "CREATE TEMP TABLE %s AS %s" : "INSERT INTO temp.main.%s %s")
+                (views++ == 0
+                                ? "CREATE OR REPLACE TEMP TABLE %s AS %s"
+                                : "INSERT INTO temp.main.%s %s")
                         .formatted(piece.relation(), select);
         if (hasRows) {
             ArrowLoad.read(session, view, stream.toByteArray(), sql);

@@ -1,6 +1,7 @@
 package terrane.query.plan;
 
 import terrane.core.scan.PieceRequest;
+import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.RowExpr;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
@@ -56,6 +57,18 @@ public record CutSelect(String sql, List<Piece> pieces, List<Shared> shared) {
         public Piece {
             partTypes = List.copyOf(partTypes);
             givens = List.copyOf(givens);
+        }
+
+        /// Itself, unless it asks for first rows.
+        public Piece withAllRows() {
+            return switch (request.shape()) {
+                case Shape.Top _, Shape.TopOfGroups _ ->
+                        with(
+                                new PieceRequest(
+                                        request.rows(), request.filters(), new Shape.Filtered()),
+                                givens);
+                case Shape.Grouped _, Shape.Filtered _ -> this;
+            };
         }
 
         public Piece with(PieceRequest other, List<ConstantQuery> constants) {

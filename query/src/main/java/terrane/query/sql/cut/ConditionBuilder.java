@@ -8,6 +8,8 @@ import terrane.core.scan.RowExpr.TextRelation;
 import terrane.core.table.Column;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 
@@ -106,8 +108,8 @@ final class ConditionBuilder {
     }
 
     RowExpr isNull(Expr operand) {
-        if (ScanConstants.isNull(operand) || operand.text().isPresent()) {
-            return new RowExpr.WholeValue(ScanConstants.isNull(operand) ? 1 : 0);
+        if (Trees.isNull(operand) || operand.text().isPresent()) {
+            return new RowExpr.WholeValue(Trees.isNull(operand) ? 1 : 0);
         }
         return Operation.IS_NULL.of(
                 text(operand)
@@ -163,7 +165,7 @@ final class ConditionBuilder {
     private ScanType common(List<Expr> operands) {
         var types =
                 operands.stream()
-                        .filter(each -> !ScanConstants.isNull(each))
+                        .filter(each -> !Trees.isNull(each))
                         .map(each ->
                                 each.digits().isPresent() ? ScanType.BIGINT : values.type(each))
                         .toList();

@@ -4,6 +4,7 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 

@@ -5,6 +5,9 @@ import static terrane.query.plan.OtherQueryException.unless;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
 import terrane.core.table.Column;
+import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 

@@ -4,6 +4,9 @@ import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.core.table.Column;
 import terrane.query.plan.CutSelect;
+import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.SizeGuess;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.FunctionKinds;
@@ -34,20 +37,6 @@ final class GroupingCut {
         this.builder = new RowExprBuilder(source.relation(), scope);
         this.keys = new GroupKeys(source.relation(), scope, builder);
         this.aggregates = new AggregateCut(source, scope, builder, keys);
-    }
-
-    /// Whether a SELECT makes one row of several.
-    static boolean isGrouping(QueryNode select, FunctionKinds functions) {
-        return select.hasGroups() || isAggregating(select, functions);
-    }
-
-    /// Whether it does so by more than DISTINCT.
-    static boolean isAggregating(QueryNode select, FunctionKinds functions) {
-        return select.isGroupedByAll()
-                || Stream.of("group_expressions", "group_sets", "having")
-                        .anyMatch(select.node()::has)
-                || Trees.results(select).stream()
-                        .anyMatch(each -> Trees.hasAggregate(each, functions));
     }
 
     /// The sources of a SELECT, those first whose rows groups would spare most: the ones that are
@@ -83,7 +72,7 @@ final class GroupingCut {
         var filter = new ScanFilter(relation, source.conditions(), scope, builder);
         filter.others().forEach(keys::require);
         source.joinKeys(scope).forEach(keys::require);
-        if (isAggregating(select, scope.functions())) {
+        if (Trees.isAggregating(select, scope.functions())) {
             cutGroups();
         } else {
             cutDistinct();

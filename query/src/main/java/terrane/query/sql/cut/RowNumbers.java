@@ -1,5 +1,6 @@
 package terrane.query.sql.cut;
 
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;

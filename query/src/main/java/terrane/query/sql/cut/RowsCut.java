@@ -9,6 +9,9 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
 import terrane.query.plan.TableScan;
+import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.JoinTree;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
@@ -144,7 +147,7 @@ final class RowsCut {
         return Trees.modifier(select, "DISTINCT_MODIFIER")
                         .filter(each -> each.has("distinct_on_targets"))
                         .isPresent()
-                && !GroupingCut.isAggregating(select, scope.functions());
+                && !Trees.isAggregating(select, scope.functions());
     }
 
     private Shape numbered(Expr window) {

@@ -6,6 +6,8 @@ import terrane.core.scan.RowExpr;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.plan.OtherQueryException;
+import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -44,14 +46,9 @@ final class ScanConstants {
                 && Trees.parts(expression).allMatch(scope::isPure);
     }
 
-    static boolean isNull(Expr constant) {
-        return constant.is(Kind.CONSTANT)
-                && constant.node().path("literal").path("kind").asString("").startsWith("NULL");
-    }
-
     /// The value of a constant after a cast.
     RowExpr value(Expr constant, ScanType type) {
-        if (isNull(constant)) {
+        if (Trees.isNull(constant)) {
             return new RowExpr.NullValue(type.isReal());
         }
         try {

@@ -12,6 +12,16 @@ import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.cut.join.JoinFilters;
+import terrane.query.sql.cut.relation.CommonTables;
+import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.subquery.InnerConditions;
+import terrane.query.sql.cut.subquery.InnerOrder;
+import terrane.query.sql.cut.subquery.SemiJoins;
+import terrane.query.sql.cut.subquery.SubqueryMerge;
+import terrane.query.sql.cut.subquery.UnusedColumns;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.KnownTrees;
 import terrane.query.sql.tree.QueryNode;
@@ -188,7 +198,7 @@ public final class SelectCutter {
     private void openSubqueries(QueryNode select, CutScope scope) {
         if (!Trees.conjuncts(select).isEmpty()
                 || select.from().kind() == RelationNode.Kind.JOIN
-                || GroupingCut.isGrouping(select, binder.functions())) {
+                || Trees.isGrouping(select, binder.functions())) {
             select.from()
                     .withParts()
                     .filter(leaf -> isTable(leaf.node()))
@@ -244,7 +254,7 @@ public final class SelectCutter {
     private void cutSelect(QueryNode select, CutScope scope) {
         var sources = new ArrayList<>(SelectSource.of(select, scans, binder));
         var reasons = new ArrayList<String>();
-        if (GroupingCut.isGrouping(select, binder.functions())) {
+        if (Trees.isGrouping(select, binder.functions())) {
             for (var source : GroupingCut.bestFirst(sources, binder.functions())) {
                 var cut = attempt(() -> new GroupingCut(source, scope).cut(), reasons);
                 if (cut.isPresent()) {

@@ -4,6 +4,10 @@ import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.JoinTree;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;

@@ -1,6 +1,7 @@
 package terrane.query.sql.cut;
 
 import terrane.query.plan.CutSelect;
+import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 

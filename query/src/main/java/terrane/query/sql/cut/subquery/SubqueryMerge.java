@@ -1,6 +1,10 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.subquery;
 
 import terrane.query.plan.TableScan;
+import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.Projection;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
@@ -14,7 +18,7 @@ import java.util.stream.Stream;
 
 /// Merges a SELECT with the one subquery or view that it reads, if that only filters and projects a
 /// join. The groups or first rows of the SELECT can then be cut below the join.
-final class SubqueryMerge {
+public final class SubqueryMerge {
     private final QueryNode select;
     private final Projection inner;
     private final CutScope scope;
@@ -25,7 +29,7 @@ final class SubqueryMerge {
         this.scope = scope;
     }
 
-    static void apply(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
+    public static void apply(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
         while (mayGain(select, scans, scope)) {
             var merged =
                     Projection.of(select.from().query(), scans, scope.binder())

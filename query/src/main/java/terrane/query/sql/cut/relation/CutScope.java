@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.relation;
 
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.Binder;
@@ -17,50 +17,51 @@ import java.util.Optional;
 ///
 /// @param subqueries says what DuckDB makes of a query that stands alone
 /// @param now not later than the statement will run
-record CutScope(Binder binder, CommonTables commonTables, Subqueries subqueries, Instant now) {
-    interface Subqueries {
+public record CutScope(
+        Binder binder, CommonTables commonTables, Subqueries subqueries, Instant now) {
+    public interface Subqueries {
         /// @return the type of its first column; empty if it needs a query around it
         Optional<SqlType> type(QueryNode query);
     }
 
-    FunctionKinds functions() {
+    public FunctionKinds functions() {
         return binder.functions();
     }
 
-    CutScope with(JsonNode commonTable) {
+    public CutScope with(JsonNode commonTable) {
         return new CutScope(binder, commonTables.with(commonTable), subqueries, now);
     }
 
     /// The type of a subquery's first column, if it uses no column of a query around it.
-    Optional<SqlType> typeAlone(QueryNode subquery) {
+    public Optional<SqlType> typeAlone(QueryNode subquery) {
         return subqueries.type(commonTables.around(subquery.copy()));
     }
 
     /// Whether a query stands alone, and its values mean the same in a table of their own. There a
     /// null would get a type, and a text might lose its collation.
-    boolean canShare(QueryNode query) {
+    public boolean canShare(QueryNode query) {
         var whole = commonTables.around(query).node();
         return QueryNode.within(whole).stream()
                         .flatMap(each -> each.items().stream())
-                        .noneMatch(ScanConstants::isNull)
+                        .noneMatch(Trees::isNull)
                 && whole.findValue("collation") == null
                 && typeAlone(query).isPresent();
     }
 
     /// Whether a part, but for its operands, has one value that depends on nothing but the names in
     /// these.
-    boolean isPure(Expr part) {
+    public boolean isPure(Expr part) {
         return part.is(Kind.SUBQUERY)
                 ? typeAlone(part.subquery()).isPresent()
                 : Trees.isPure(part, functions());
     }
 
     /// Ends the cut unless all parts of an expression are pure.
-    void checkPure(Expr expression) {
+    public void checkPure(Expr expression) {
         Trees.parts(expression).forEach(this::checkPart);
     }
 
-    void checkPart(Expr part) {
+    public void checkPart(Expr part) {
         if (!isPure(part)) {
             throw new OtherQueryException(
                     part.is(Kind.SUBQUERY)

@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.relation;
 
 import terrane.core.table.Column;
 import terrane.query.plan.TableScan;
@@ -19,10 +19,12 @@ import java.util.stream.IntStream;
 ///
 /// @param names distinct in any case
 /// @param values in the same order; they may be parts of the tree
-record Projection(QueryNode select, FromColumns from, List<String> names, List<Expr> values) {
+public record Projection(
+        QueryNode select, FromColumns from, List<String> names, List<Expr> values) {
     /// @param scans by their relations
     /// @return empty if a column is not known
-    static Optional<Projection> of(QueryNode select, Map<String, TableScan> scans, Binder binder) {
+    public static Optional<Projection> of(
+            QueryNode select, Map<String, TableScan> scans, Binder binder) {
         if (select.kind() != QueryNode.Kind.SELECT_NODE || !select.commonTables().isEmpty()) {
             return Optional.empty();
         }
@@ -56,7 +58,7 @@ record Projection(QueryNode select, FromColumns from, List<String> names, List<E
     }
 
     /// Of the columns of a relation that is no join.
-    static Optional<List<String>> names(
+    public static Optional<List<String>> names(
             RelationNode leaf, Map<String, TableScan> scans, Binder binder) {
         if (!leaf.columnNames().isEmpty()) {
             return Optional.empty();
@@ -77,7 +79,7 @@ record Projection(QueryNode select, FromColumns from, List<String> names, List<E
 
     /// The SELECTs whose rows a query combines by the positions of their columns; itself if it is
     /// one. None if it does more than that.
-    static List<QueryNode> branches(QueryNode query) {
+    public static List<QueryNode> branches(QueryNode query) {
         if (query.kind() == QueryNode.Kind.SELECT_NODE) {
             return List.of(query);
         }
@@ -90,7 +92,7 @@ record Projection(QueryNode select, FromColumns from, List<String> names, List<E
         return isPlain ? parts.stream().flatMap(List::stream).toList() : List.of();
     }
 
-    Optional<Integer> place(String name) {
+    public Optional<Integer> place(String name) {
         return IntStream.range(0, names.size())
                 .boxed()
                 .filter(i -> names.get(i).equalsIgnoreCase(name))
@@ -100,7 +102,7 @@ record Projection(QueryNode select, FromColumns from, List<String> names, List<E
     /// The value of a column, with the fullest names.
     ///
     /// @return empty unless it reads a row of the FROM clause, and nothing else
-    Optional<Expr> valueAt(int place, CutScope scope) {
+    public Optional<Expr> valueAt(int place, CutScope scope) {
         return from.qualify(values.get(place))
                 .filter(value -> Trees.isFixed(value, scope.functions()))
                 .filter(value -> value.has(Kind.COLUMN_REF));

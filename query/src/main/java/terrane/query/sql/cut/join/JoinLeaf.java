@@ -1,6 +1,10 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.join;
 
 import terrane.query.plan.TableScan;
+import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.subquery.InnerConditions;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;

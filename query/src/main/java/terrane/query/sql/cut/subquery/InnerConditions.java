@@ -1,6 +1,12 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.subquery;
 
 import terrane.query.plan.TableScan;
+import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.FromColumns;
+import terrane.query.sql.cut.relation.JoinTree;
+import terrane.query.sql.cut.relation.Projection;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
@@ -14,19 +20,19 @@ import java.util.stream.Stream;
 
 /// Moves the conditions of a SELECT into its subqueries and views: below their joins, groups,
 /// windows and unions, where a scan can test them.
-final class InnerConditions {
+public final class InnerConditions {
     private final QueryNode select;
     private final Map<String, TableScan> scans;
     private final CutScope scope;
 
-    InnerConditions(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
+    public InnerConditions(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
         this.select = select;
         this.scans = scans;
         this.scope = scope;
     }
 
     /// A [FlatRelation] is seen through anyway.
-    void move() {
+    public void move() {
         if (select.node().has("sample") || Trees.conjuncts(select).isEmpty()) {
             return;
         }
@@ -39,7 +45,7 @@ final class InnerConditions {
     }
 
     /// @return none unless all columns of a subquery are known
-    List<Projection> branches(RelationNode leaf) {
+    public List<Projection> branches(RelationNode leaf) {
         if (leaf.kind() != RelationNode.Kind.SUBQUERY
                 || leaf.node().has("sample")
                 || !leaf.columnNames().isEmpty()) {
@@ -76,7 +82,7 @@ final class InnerConditions {
     /// An expression over a subquery as one over the FROM clause of a branch.
     ///
     /// @return empty unless rows with another value there have no effect on those with this one
-    Optional<Expr> below(
+    public Optional<Expr> below(
             Expr expression, RelationNode leaf, Projection branch, List<Projection> branches) {
         return Trees.replaceNames(
                 expression,
@@ -120,7 +126,7 @@ final class InnerConditions {
     private boolean dividesRows(Expr value, Projection branch) {
         var query = branch.select();
         boolean hasOneGrouping =
-                !GroupingCut.isAggregating(query, scope.functions())
+                !Trees.isAggregating(query, scope.functions())
                         || query.isGroupedByAll()
                         || (!query.groups().isEmpty()
                                 && query.node().path("group_sets").size() == 1);

@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.relation;
 
 import terrane.core.table.Column;
 import terrane.query.sql.tree.QueryNode;
@@ -6,11 +6,11 @@ import terrane.query.sql.tree.QueryNode;
 import java.util.Comparator;
 
 /// Guesses which of the tables of a join has fewer rows that count. Only speed depends on it.
-final class SizeGuess {
+public final class SizeGuess {
     private SizeGuess() {}
 
     /// A table of measurements has more tags than one that describes its series.
-    static Comparator<FlatRelation> smallFirst(QueryNode select) {
+    public static Comparator<FlatRelation> smallFirst(QueryNode select) {
         return Comparator.<FlatRelation, Boolean>comparing(flat -> !choosesSeries(flat))
                 .thenComparingLong(SizeGuess::tagCount)
                 .thenComparing(flat -> !hasCondition(flat, select));
@@ -28,7 +28,7 @@ final class SizeGuess {
     }
 
     /// One tag of a physical table holds all labels.
-    static long tagCount(FlatRelation flat) {
+    public static long tagCount(FlatRelation flat) {
         var table = flat.scan().table();
         return table.isPhysical()
                 ? Long.MAX_VALUE

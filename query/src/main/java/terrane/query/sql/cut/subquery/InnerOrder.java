@@ -1,6 +1,9 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.subquery;
 
 import terrane.query.plan.TableScan;
+import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.Projection;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
@@ -17,7 +20,7 @@ import java.util.function.Function;
 
 /// Adjusts ORDER BY and LIMIT of the one subquery or view that a SELECT reads to what the SELECT
 /// needs. Tools for reports wrap their users' queries in this way.
-final class InnerOrder {
+public final class InnerOrder {
     /// Aggregates whose result does not depend on the order of their rows.
     private static final Set<String> UNORDERED =
             Set.of(
@@ -41,17 +44,17 @@ final class InnerOrder {
     private final Map<String, TableScan> scans;
     private final CutScope scope;
 
-    InnerOrder(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
+    public InnerOrder(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
         this.select = select;
         this.scans = scans;
         this.scope = scope;
     }
 
     /// Removes an order that aggregates ignore.
-    void removeUnused() {
+    public void removeUnused() {
         boolean isIgnored =
                 readsSubquery()
-                        && GroupingCut.isAggregating(select, scope.functions())
+                        && Trees.isAggregating(select, scope.functions())
                         && resultParts().stream().allMatch(this::ignoresOrder);
         if (isIgnored && modifiers(select.from().query()).equals(List.of("ORDER_MODIFIER"))) {
             select.from().query().node().remove("modifiers");
@@ -65,10 +68,10 @@ final class InnerOrder {
 
     /// Gives the subquery the LIMIT of a SELECT that takes its first rows as they come, and each
     /// branch of UNION ALL the ORDER BY too. Call this after the conditions have moved.
-    void passLimit() {
+    public void passLimit() {
         boolean takesFirstRows =
                 readsSubquery()
-                        && !GroupingCut.isGrouping(select, scope.functions())
+                        && !Trees.isGrouping(select, scope.functions())
                         && !select.node().has("qualify")
                         && Trees.conjuncts(select).stream()
                                 .allMatch(scope.binder().parse("true")::equals)

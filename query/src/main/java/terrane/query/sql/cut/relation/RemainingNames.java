@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.relation;
 
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.ScanRequest;
@@ -16,7 +16,7 @@ import java.util.Set;
 
 /// The names that are left for DuckDB after the cut. A column that only the scan's conditions read
 /// is not among them, and need not be sent.
-final class RemainingNames {
+public final class RemainingNames {
     /// Every text of the trees, which is more than their names.
     private final Set<String> names = new HashSet<>();
 
@@ -31,7 +31,7 @@ final class RemainingNames {
     /// Whether something reads columns of unknown relations without naming them.
     private boolean readsAll;
 
-    void add(JsonNode tree) {
+    public void add(JsonNode tree) {
         if (tree.isString()) {
             names.add(TableReference.lower(tree.stringValue()));
         } else if (tree.path("column_names").size() == 1) {
@@ -60,12 +60,12 @@ final class RemainingNames {
                         && part.valueStream().anyMatch(child -> hasStar(child, false)));
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return names.contains(TableReference.lower(name));
     }
 
     /// Whether columns of a relation may be read without their names.
-    boolean readsAllOf(RelationNode relation) {
+    public boolean readsAllOf(RelationNode relation) {
         return readsAll
                 || !relation.columnNames().isEmpty()
                 || bareNames.contains(TableReference.lower(relation.name()))
@@ -73,7 +73,7 @@ final class RemainingNames {
     }
 
     /// The same piece without the columns that nothing names.
-    CutSelect.Piece narrow(CutSelect.Piece piece) {
+    public CutSelect.Piece narrow(CutSelect.Piece piece) {
         var schema = piece.table().schema();
         var request = piece.request();
         if (request.shape() instanceof PieceRequest.Shape.Grouped

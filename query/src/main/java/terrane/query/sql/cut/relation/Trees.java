@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.relation;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Questions about parts of a syntax tree.
-final class Trees {
+public final class Trees {
     /// They have one value in a statement, but not the same in the next. The last ones are parsed
     /// as columns.
     private static final Set<String> CLOCKS =
@@ -36,16 +36,16 @@ final class Trees {
     private Trees() {}
 
     /// An expression and all within it, without those of subqueries.
-    static Stream<Expr> parts(Expr expression) {
+    public static Stream<Expr> parts(Expr expression) {
         return Stream.concat(
                 Stream.of(expression), expression.operands().stream().flatMap(Trees::parts));
     }
 
-    static Expr copy(Expr expression) {
+    public static Expr copy(Expr expression) {
         return Expr.of(expression.unnamed().deepCopy());
     }
 
-    static boolean isClock(Expr part) {
+    public static boolean isClock(Expr part) {
         return part.is(Kind.COLUMN_REF)
                 ? part.path().size() == 1
                         && CLOCKS.contains(TableReference.lower(part.path().getFirst()))
@@ -53,14 +53,15 @@ final class Trees {
     }
 
     /// Whether a part names a column or an alias.
-    static boolean isName(Expr part) {
+    public static boolean isName(Expr part) {
         return part.is(Kind.COLUMN_REF) && !isClock(part);
     }
 
     /// A copy with other expressions in the places of names, apart from those in subqueries.
     ///
     /// @return empty if a name has none, or may be the parameter of a lambda
-    static Optional<Expr> replaceNames(Expr expression, Function<Expr, Optional<Expr>> values) {
+    public static Optional<Expr> replaceNames(
+            Expr expression, Function<Expr, Optional<Expr>> values) {
         var copy = copy(expression);
         for (var name : parts(copy).filter(Trees::isName).toList()) {
             var value = values.apply(name);
@@ -73,7 +74,7 @@ final class Trees {
     }
 
     /// Whether a name in an expression is also the alias of an item.
-    static boolean hasAlias(Expr expression, QueryNode select) {
+    public static boolean hasAlias(Expr expression, QueryNode select) {
         var aliases = select.items().stream().flatMap(item -> item.alias().stream()).toList();
         return parts(expression)
                 .filter(part -> part.is(Kind.COLUMN_REF) && part.path().size() == 1)
@@ -82,27 +83,45 @@ final class Trees {
     }
 
     /// The name of an item's column.
-    static String heading(Expr item, Binder binder) {
+    public static String heading(Expr item, Binder binder) {
         return item.alias()
                 .orElseGet(() ->
                         item.is(Kind.COLUMN_REF) ? item.path().getLast() : binder.heading(item));
     }
 
-    static void addCondition(QueryNode select, Expr condition) {
+    public static void addCondition(QueryNode select, Expr condition) {
         var all = Stream.concat(clause(select, "where_clause"), Stream.of(condition));
         select.node().set("where_clause", SqlNodes.and(all.map(Expr::node).toList()));
     }
 
-    static boolean isAggregate(Expr part, FunctionKinds functions) {
+    public static boolean isAggregate(Expr part, FunctionKinds functions) {
         return part.is(Kind.FUNCTION) && functions.aggregates().contains(part.function());
     }
 
-    static boolean hasAggregate(Expr expression, FunctionKinds functions) {
+    public static boolean hasAggregate(Expr expression, FunctionKinds functions) {
         return parts(expression).anyMatch(part -> isAggregate(part, functions));
     }
 
+    public static boolean isNull(Expr constant) {
+        return constant.is(Kind.CONSTANT)
+                && constant.node().path("literal").path("kind").asString("").startsWith("NULL");
+    }
+
+    /// Whether a SELECT makes one row of several.
+    public static boolean isGrouping(QueryNode select, FunctionKinds functions) {
+        return select.hasGroups() || isAggregating(select, functions);
+    }
+
+    /// Whether it does so by more than DISTINCT.
+    public static boolean isAggregating(QueryNode select, FunctionKinds functions) {
+        return select.isGroupedByAll()
+                || Stream.of("group_expressions", "group_sets", "having")
+                        .anyMatch(select.node()::has)
+                || results(select).stream().anyMatch(each -> hasAggregate(each, functions));
+    }
+
     /// Whether a part, but for its operands, has one value that depends on nothing but the row.
-    static boolean isPure(Expr part, FunctionKinds functions) {
+    public static boolean isPure(Expr part, FunctionKinds functions) {
         return switch (part.kind()) {
             case FUNCTION ->
                     isClock(part)
@@ -124,19 +143,19 @@ final class Trees {
     }
 
     /// Whether an expression has the same value for the same row whenever it is computed.
-    static boolean isFixed(Expr expression, FunctionKinds functions) {
+    public static boolean isFixed(Expr expression, FunctionKinds functions) {
         return parts(expression).allMatch(part -> isPure(part, functions) && !isClock(part));
     }
 
     /// Whether it is `x IN (SELECT …)`.
-    static boolean isInSubquery(Expr condition) {
+    public static boolean isInSubquery(Expr condition) {
         return condition.is(Kind.SUBQUERY)
                 && condition.node().path("subquery_type").asString("").equals("ANY")
                 && condition.node().path("comparison_type").asString("").equals("COMPARE_EQUAL");
     }
 
     /// @param conditions are copied
-    static QueryNode select(List<Expr> items, RelationNode from, List<Expr> conditions) {
+    public static QueryNode select(List<Expr> items, RelationNode from, List<Expr> conditions) {
         var select = QueryNode.select(items, from);
         if (!conditions.isEmpty()) {
             var copies = conditions.stream().map(each -> copy(each).node()).toList();
@@ -146,29 +165,29 @@ final class Trees {
     }
 
     /// @param select has no modifiers, and is changed
-    static QueryNode distinct(QueryNode select) {
+    public static QueryNode distinct(QueryNode select) {
         select.node().putArray("modifiers").addObject().put("type", "DISTINCT_MODIFIER");
         return select;
     }
 
     /// The conditions of a WHERE that must all hold.
-    static List<Expr> conjuncts(QueryNode select) {
+    public static List<Expr> conjuncts(QueryNode select) {
         return clause(select, "where_clause").flatMap(Trees::conjuncts).toList();
     }
 
     /// As [#conjuncts], of QUALIFY.
-    static List<Expr> qualifiers(QueryNode select) {
+    public static List<Expr> qualifiers(QueryNode select) {
         return clause(select, "qualify").flatMap(Trees::conjuncts).toList();
     }
 
-    static Stream<Expr> conjuncts(Expr condition) {
+    public static Stream<Expr> conjuncts(Expr condition) {
         return condition.isForm("CONJUNCTION_AND")
                 ? condition.operands().stream().flatMap(Trees::conjuncts)
                 : Stream.of(condition);
     }
 
     /// The expressions that are computed after the grouping, if there is one.
-    static List<Expr> results(QueryNode select) {
+    public static List<Expr> results(QueryNode select) {
         return Stream.of(
                         select.items().stream(),
                         select.having().stream(),
@@ -184,7 +203,7 @@ final class Trees {
                 : Stream.empty();
     }
 
-    static Optional<JsonNode> modifier(QueryNode select, String type) {
+    public static Optional<JsonNode> modifier(QueryNode select, String type) {
         return select.node()
                 .path("modifiers")
                 .valueStream()
@@ -193,7 +212,7 @@ final class Trees {
     }
 
     /// How many rows LIMIT and OFFSET need together, if both are numbers.
-    static Optional<Long> rowLimit(QueryNode select) {
+    public static Optional<Long> rowLimit(QueryNode select) {
         return modifier(select, "LIMIT_MODIFIER")
                 .filter(PredicatePushdown::isLimit)
                 .flatMap(limit -> {
@@ -207,7 +226,7 @@ final class Trees {
     }
 
     /// The item that a position in GROUP BY or ORDER BY stands for.
-    static Optional<Expr> itemAt(QueryNode select, Expr position) {
+    public static Optional<Expr> itemAt(QueryNode select, Expr position) {
         var items = select.items();
         return ConstantEvaluator.count(position.node())
                 .map(number -> {
@@ -223,7 +242,7 @@ final class Trees {
     }
 
     /// The item whose alias a name may mean.
-    static Optional<Expr> itemCalled(QueryNode select, Expr name) {
+    public static Optional<Expr> itemCalled(QueryNode select, Expr name) {
         if (!name.is(Kind.COLUMN_REF) || name.path().size() != 1) {
             return Optional.empty();
         }
@@ -238,7 +257,7 @@ final class Trees {
         return found.stream().findFirst();
     }
 
-    static boolean isDescending(JsonNode order) {
+    public static boolean isDescending(JsonNode order) {
         return order.path("type").asString("").equals("DESCENDING");
     }
 }

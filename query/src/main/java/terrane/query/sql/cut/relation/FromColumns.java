@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.relation;
 
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /// The columns of a FROM clause, in their order.
-record FromColumns(List<Entry> entries) {
+public record FromColumns(List<Entry> entries) {
     /// @param relation empty for the key of USING, and in a subquery without a name
     /// @param isHidden whether only its relation's name reaches it, as behind such a key
-    record Entry(String relation, String name, boolean isHidden) {
+    public record Entry(String relation, String name, boolean isHidden) {
         Expr reference() {
             return Expr.column(relation.isEmpty() ? List.of(name) : List.of(relation, name));
         }
@@ -21,7 +21,7 @@ record FromColumns(List<Entry> entries) {
 
     /// @param names gives those of the columns of a relation that is no join
     /// @return empty if some are not known
-    static Optional<FromColumns> of(
+    public static Optional<FromColumns> of(
             RelationNode from, Function<RelationNode, Optional<List<String>>> names) {
         if (from.kind() != RelationNode.Kind.JOIN) {
             return names.apply(from)
@@ -54,7 +54,7 @@ record FromColumns(List<Entry> entries) {
     }
 
     /// The one column that a name means.
-    Optional<Entry> find(List<String> path) {
+    public Optional<Entry> find(List<String> path) {
         var found =
                 entries.stream()
                         .filter(entry -> entry.name().equalsIgnoreCase(path.getLast()))
@@ -68,12 +68,12 @@ record FromColumns(List<Entry> entries) {
         return found.stream().findFirst().filter(_ -> found.size() == 1);
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return entries.stream().anyMatch(entry -> entry.name().equalsIgnoreCase(name));
     }
 
     /// @param star a plain one
-    List<Entry> of(Expr star) {
+    public List<Entry> of(Expr star) {
         String relation = star.starRelation();
         return entries.stream()
                 .filter(entry ->
@@ -88,7 +88,7 @@ record FromColumns(List<Entry> entries) {
     /// A copy in which each column has its fullest name, so that equal expressions look equal.
     ///
     /// @return empty if it has another name, such as an alias
-    Optional<Expr> qualify(Expr expression) {
+    public Optional<Expr> qualify(Expr expression) {
         return Trees.replaceNames(expression, name -> find(name.path()).map(Entry::reference))
                 .filter(_ -> !expression.has(Kind.SUBQUERY));
     }

@@ -1,6 +1,9 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.join;
 
 import terrane.core.TableId;
+import terrane.query.sql.cut.relation.JoinTree;
+import terrane.query.sql.cut.relation.SizeGuess;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
@@ -76,6 +79,6 @@ record JoinOrder(QueryNode select, List<JoinLeaf> leaves, FunctionKinds function
                 && JoinTree.above(leaf.node(), select.from()).stream()
                         .noneMatch(RelationNode::isFilteringJoin)
                 && Trees.modifier(select, "LIMIT_MODIFIER").isPresent()
-                && !GroupingCut.isGrouping(select, functions);
+                && !Trees.isGrouping(select, functions);
     }
 }

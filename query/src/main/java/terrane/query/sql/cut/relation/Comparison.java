@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.relation;
 
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -9,9 +9,9 @@ import java.util.List;
 ///
 /// @param isLower whether the subject is at least the value
 /// @param isUpper whether it is at most the value
-record Comparison(Expr subject, Expr value, boolean isLower, boolean isUpper) {
+public record Comparison(Expr subject, Expr value, boolean isLower, boolean isUpper) {
     /// One for each way to read the condition.
-    static List<Comparison> within(Expr condition) {
+    public static List<Comparison> within(Expr condition) {
         if (condition.isForm("COMPARE_BETWEEN")) {
             var input = Expr.of(condition.node().path("input"));
             var lower = new Comparison(input, Expr.of(condition.node().path("lower")), true, false);
@@ -29,7 +29,7 @@ record Comparison(Expr subject, Expr value, boolean isLower, boolean isUpper) {
         return List.of(one, one.flipped());
     }
 
-    boolean isEquality() {
+    public boolean isEquality() {
         return isLower && isUpper;
     }
 

@@ -1,6 +1,8 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.join;
 
 import terrane.query.plan.CutSelect.Meaning;
+import terrane.query.sql.cut.relation.CommonTables;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
@@ -15,7 +17,7 @@ import java.util.List;
 /// @param value of the partner, with which a column is compared
 /// @param conditions that the partner must meet too
 /// @param visible for the partner
-record JoinFilter(
+public record JoinFilter(
         RelationNode mention,
         Meaning meaning,
         RelationNode partner,
@@ -24,7 +26,7 @@ record JoinFilter(
         CommonTables visible) {
 
     /// What the scan needs to know of the partner, in the form that [#meaning] asks for.
-    QueryNode query() {
+    public QueryNode query() {
         var from = RelationNode.of(partner.node().deepCopy());
         if (meaning instanceof Meaning.Times) {
             var items =

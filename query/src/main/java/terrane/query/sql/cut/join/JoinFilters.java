@@ -1,10 +1,15 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.join;
 
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.cut.relation.Comparison;
+import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.JoinTree;
+import terrane.query.sql.cut.relation.LabelReads;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
@@ -17,7 +22,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Finds the [JoinFilter]s of one SELECT, in its joins and in `IN (SELECT …)`.
-final class JoinFilters {
+public final class JoinFilters {
     /// The work grows with the square of their number.
     private static final int LEAVES_MAX = 8;
 
@@ -27,7 +32,7 @@ final class JoinFilters {
     private final JoinOrder order;
 
     /// Call this before the SELECT is cut.
-    JoinFilters(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
+    public JoinFilters(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
         this.select = select;
         this.scope = scope;
         var all =
@@ -46,7 +51,7 @@ final class JoinFilters {
     }
 
     /// Call this before the SELECT is cut.
-    List<JoinFilter> ofJoins() {
+    public List<JoinFilter> ofJoins() {
         var leaves = order.sorted();
         var found = new ArrayList<JoinFilter>();
         for (int i = 0; i < leaves.size(); i++) {
@@ -117,7 +122,7 @@ final class JoinFilters {
 
     /// Call this after the SELECT is cut, which removes some of these conditions, and before its
     /// subqueries are. It wraps the subqueries that it uses.
-    List<JoinFilter> ofSubqueries() {
+    public List<JoinFilter> ofSubqueries() {
         var found = new ArrayList<JoinFilter>();
         for (var condition : Trees.conjuncts(select)) {
             if (Trees.isInSubquery(condition) && scope.canShare(condition.subquery())) {

@@ -1,8 +1,13 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.subquery;
 
 import terrane.core.table.Column;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.cut.join.JoinFilter;
+import terrane.query.sql.cut.relation.Comparison;
+import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.JoinTree;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
@@ -23,7 +28,7 @@ import java.util.stream.Stream;
 /// | --- | --- |
 /// | `[NOT] EXISTS (SELECT …)` | the distinct values that the subquery compares |
 /// | `x > (SELECT max(y) … WHERE tag = outer.tag)` | that aggregate for each value of the tag |
-final class SemiJoins {
+public final class SemiJoins {
     /// They are null without rows, which meets no comparison.
     private static final Set<String> AGGREGATES = Set.of("min", "max", "avg", "sum");
 
@@ -38,14 +43,14 @@ final class SemiJoins {
     private record Inner(
             QueryNode query, FlatRelation table, List<Expr> own, List<Expr> correlated) {}
 
-    SemiJoins(QueryNode select, Map<String, TableScan> scans, Binder binder) {
+    public SemiJoins(QueryNode select, Map<String, TableScan> scans, Binder binder) {
         this.select = select;
         this.scans = scans;
         this.binder = binder;
     }
 
     /// A sample would be taken behind these joins, instead of before the conditions.
-    void rewrite() {
+    public void rewrite() {
         if (select.node().has("sample") || select.from().kind() == RelationNode.Kind.EMPTY) {
             return;
         }

@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.relation;
 
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.tree.QueryNode;
@@ -16,27 +16,27 @@ import java.util.stream.Stream;
 /// The common table expressions that a part of a statement sees.
 ///
 /// @param entries the innermost last
-record CommonTables(List<Entry> entries) {
-    static final CommonTables NONE = new CommonTables(List.of());
+public record CommonTables(List<Entry> entries) {
+    public static final CommonTables NONE = new CommonTables(List.of());
 
     /// One of `cte_map`.
     ///
     /// @param uncut a copy from before any cut
     /// @param outer those that its query sees
-    record Entry(JsonNode inTree, JsonNode uncut, CommonTables outer) {}
+    public record Entry(JsonNode inTree, JsonNode uncut, CommonTables outer) {}
 
     /// Those that a query defines itself.
-    static List<JsonNode> of(QueryNode query) {
+    public static List<JsonNode> of(QueryNode query) {
         return query.node().path("cte_map").path("map").valueStream().toList();
     }
 
-    static QueryNode query(JsonNode entry) {
+    public static QueryNode query(JsonNode entry) {
         return QueryNode.of(entry.path("value").path("query_node"));
     }
 
     /// The names, in lower case, of those in a statement that have one reader. None if two have the
     /// same name, because a query could then mean others in another place.
-    static Set<String> readOnce(QueryNode statement) {
+    public static Set<String> readOnce(QueryNode statement) {
         var entries =
                 QueryNode.within(statement.node()).stream()
                         .flatMap(each -> of(each).stream())
@@ -55,17 +55,17 @@ record CommonTables(List<Entry> entries) {
     }
 
     /// In lower case.
-    static String name(JsonNode entry) {
+    public static String name(JsonNode entry) {
         return TableReference.lower(entry.path("key").asString(""));
     }
 
-    CommonTables with(JsonNode entry) {
+    public CommonTables with(JsonNode entry) {
         var more = new Entry(entry, entry.deepCopy(), this);
         return new CommonTables(Stream.concat(entries.stream(), Stream.of(more)).toList());
     }
 
     /// The entry that a table's name means, as it was before any cut.
-    Optional<JsonNode> find(RelationNode table) {
+    public Optional<JsonNode> find(RelationNode table) {
         return entries.reversed().stream()
                 .map(Entry::uncut)
                 .filter(entry -> means(table, entry))
@@ -73,12 +73,12 @@ record CommonTables(List<Entry> entries) {
     }
 
     /// Whether something in a part of a tree may read an entry.
-    static boolean isRead(JsonNode entry, JsonNode part) {
+    public static boolean isRead(JsonNode entry, JsonNode part) {
         return RelationNode.tablesWithin(part).stream().anyMatch(table -> means(table, entry));
     }
 
     /// Those that something in a part of a tree may read.
-    List<Entry> readBy(JsonNode part) {
+    public List<Entry> readBy(JsonNode part) {
         return entries.stream().filter(entry -> isRead(entry.inTree(), part)).toList();
     }
 
@@ -93,7 +93,7 @@ record CommonTables(List<Entry> entries) {
     }
 
     /// The same, with these as they are now.
-    QueryNode aroundCut(QueryNode query) {
+    public QueryNode aroundCut(QueryNode query) {
         return around(query, Entry::inTree);
     }
 

@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.relation;
 
 import terrane.query.sql.tree.RelationNode;
 
@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Questions about the joins of a FROM clause.
-final class JoinTree {
+public final class JoinTree {
     private JoinTree() {}
 
     /// The type of a join that does nothing but pair rows by a condition; empty for any other.
@@ -21,14 +21,14 @@ final class JoinTree {
 
     /// The relations of which each row of the clause has a row, and whose other rows have no effect
     /// on it. From the left.
-    static List<RelationNode> kept(RelationNode from) {
+    public static List<RelationNode> kept(RelationNode from) {
         return from.kind() == RelationNode.Kind.JOIN
                 ? keptSides(from).stream().flatMap(side -> kept(side).stream()).toList()
                 : List.of(from);
     }
 
     /// The joins on the way down to a relation; none unless it is [#kept].
-    static List<RelationNode> above(RelationNode leaf, RelationNode from) {
+    public static List<RelationNode> above(RelationNode leaf, RelationNode from) {
         return from.withParts()
                 .filter(part -> part.kind() == RelationNode.Kind.JOIN && isKept(leaf, part))
                 .filter(_ -> isKept(leaf, from))
@@ -36,7 +36,7 @@ final class JoinTree {
     }
 
     /// The outer join that fills a relation with nulls, if nothing else in the clause does.
-    static Optional<RelationNode> filling(RelationNode leaf, RelationNode from) {
+    public static Optional<RelationNode> filling(RelationNode leaf, RelationNode from) {
         if (from.kind() != RelationNode.Kind.JOIN) {
             return Optional.empty();
         }
@@ -53,7 +53,8 @@ final class JoinTree {
 
     /// Whether a name may mean the key of a join by USING or NATURAL in which a relation has no
     /// part, although that has such a column too.
-    static boolean mayBeKeyOfOthers(List<String> name, RelationNode leaf, RelationNode from) {
+    public static boolean mayBeKeyOfOthers(
+            List<String> name, RelationNode leaf, RelationNode from) {
         if (name.size() != 1 || from.kind() != RelationNode.Kind.JOIN) {
             return false;
         }
@@ -67,11 +68,11 @@ final class JoinTree {
                 || mayBeKeyOfOthers(name, leaf, isLeft ? from.left() : from.right());
     }
 
-    static boolean hasKey(RelationNode join, String name) {
+    public static boolean hasKey(RelationNode join, String name) {
         return join.usingColumns().stream().anyMatch(name::equalsIgnoreCase);
     }
 
-    static boolean isKept(RelationNode leaf, RelationNode from) {
+    public static boolean isKept(RelationNode leaf, RelationNode from) {
         return kept(from).stream().anyMatch(leaf::isAt);
     }
 
@@ -87,7 +88,7 @@ final class JoinTree {
     }
 
     /// The sides whose rows have no effect unless they meet the join's condition with some row.
-    static List<RelationNode> sidesThatNeedPartners(RelationNode join) {
+    public static List<RelationNode> sidesThatNeedPartners(RelationNode join) {
         return switch (plainType(join)) {
             case "INNER", "SEMI" -> List.of(join.left(), join.right());
             case "LEFT", "ANTI" -> List.of(join.right());

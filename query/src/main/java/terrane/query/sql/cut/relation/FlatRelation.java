@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.relation;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /// @param name by which a query speaks of this relation
 /// @param columns resolved, by their names in lower case
 /// @param layers the SELECTs between the table and this relation, the innermost first
-record FlatRelation(
+public record FlatRelation(
         TableScan scan,
         RelationNode mention,
         String name,
@@ -46,11 +46,11 @@ record FlatRelation(
     /// One that every row must meet.
     ///
     /// @param written in the tree
-    record Condition(Expr written, Expr resolved) {}
+    public record Condition(Expr written, Expr resolved) {}
 
     /// @param scans by their relations
     /// @return empty if the relation does more than that
-    static Optional<FlatRelation> of(
+    public static Optional<FlatRelation> of(
             RelationNode relation, Map<String, TableScan> scans, Binder binder) {
         if (relation.node().has("sample") || !relation.columnNames().isEmpty()) {
             return Optional.empty();
@@ -73,7 +73,7 @@ record FlatRelation(
     /// One in the FROM clause of a SELECT.
     ///
     /// @return empty also if a name in the SELECT only seems to mean one of its columns
-    static Optional<FlatRelation> within(
+    public static Optional<FlatRelation> within(
             QueryNode select, RelationNode leaf, Map<String, TableScan> scans, Binder binder) {
         return of(leaf, scans, binder)
                 .filter(flat ->
@@ -88,7 +88,7 @@ record FlatRelation(
                                                         TableReference.lower(name.getFirst()))));
     }
 
-    static Optional<TableScan> scanOf(RelationNode table, Map<String, TableScan> scans) {
+    public static Optional<TableScan> scanOf(RelationNode table, Map<String, TableScan> scans) {
         return Optional.ofNullable(
                 table.path().size() == 3 ? scans.get(table.path().getLast()) : null);
     }
@@ -106,7 +106,7 @@ record FlatRelation(
     }
 
     /// Whether a relation has the same rows whenever it is read from the same pieces.
-    static boolean isRepeatable(RelationNode relation, FunctionKinds functions) {
+    public static boolean isRepeatable(RelationNode relation, FunctionKinds functions) {
         if (relation.node().has("sample")) {
             return false;
         }
@@ -130,7 +130,7 @@ record FlatRelation(
     }
 
     /// Whether a query only filters and projects.
-    static boolean isPlain(QueryNode query, FunctionKinds functions) {
+    public static boolean isPlain(QueryNode query, FunctionKinds functions) {
         return query.kind() == QueryNode.Kind.SELECT_NODE
                 && query.commonTables().isEmpty()
                 && !query.hasGroups()
@@ -168,14 +168,14 @@ record FlatRelation(
 
     /// @param select reads this relation; a name that is no column may be the alias of an item
     /// @return a copy
-    Expr resolve(Expr expression, QueryNode select) {
+    public Expr resolve(Expr expression, QueryNode select) {
         return resolve(expression, select, new int[] {PARTS_MAX}, 0);
     }
 
     /// As [#resolve], but aliases stay foreign names.
     ///
     /// @return empty if that would fail
-    Optional<Expr> resolveColumns(Expr expression) {
+    public Optional<Expr> resolveColumns(Expr expression) {
         try {
             return Optional.of(
                     resolve(expression, QueryNode.select(List.of(), RelationNode.none())));
@@ -185,7 +185,7 @@ record FlatRelation(
     }
 
     /// The column of the table that an expression over this relation is.
-    Optional<Column> storedAt(Expr written) {
+    public Optional<Column> storedAt(Expr written) {
         return resolveColumns(written).flatMap(this::stored);
     }
 
@@ -216,7 +216,7 @@ record FlatRelation(
     }
 
     /// The resolved column of this relation that a name means.
-    Optional<Expr> column(Expr reference) {
+    public Optional<Expr> column(Expr reference) {
         var path = reference.path().stream().map(TableReference::lower).toList();
         String own = TableReference.lower(name);
         if (path.size() == 2
@@ -237,7 +237,7 @@ record FlatRelation(
     }
 
     /// The column of the table that a part of a resolved expression is.
-    Optional<Column> stored(Expr part) {
+    public Optional<Column> stored(Expr part) {
         return part.is(Kind.COLUMN_REF)
                         && part.path().size() == 2
                         && part.path().getFirst().equals(TABLE)
@@ -246,26 +246,26 @@ record FlatRelation(
     }
 
     /// The columns of the table that a resolved expression reads.
-    List<Column> storedIn(Expr expression) {
+    public List<Column> storedIn(Expr expression) {
         return Trees.parts(expression).flatMap(part -> stored(part).stream()).distinct().toList();
     }
 
     /// Whether a resolved expression names something of another relation.
-    boolean hasForeignName(Expr expression) {
+    public boolean hasForeignName(Expr expression) {
         return Trees.parts(expression)
                 .anyMatch(part ->
                         part.is(Kind.COLUMN_REF) && stored(part).isEmpty() && !Trees.isClock(part));
     }
 
     /// Whether it means the same wherever it stands.
-    boolean isClosed() {
+    public boolean isClosed() {
         return Stream.concat(
                         columns.values().stream(), conditions.stream().map(Condition::resolved))
                 .noneMatch(this::hasForeignName);
     }
 
     /// Makes a column that the table's relation gets a column of this one too.
-    void passOn(String column) {
+    public void passOn(String column) {
         for (var layer : layers) {
             if (layer.items().stream().noneMatch(Expr::isPlainStar)) {
                 layer.addItem(Expr.column(List.of(column)));

@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.relation;
 
 import terrane.core.scan.LabelTerms;
 import terrane.core.scan.Predicate;
@@ -11,11 +11,11 @@ import java.util.Optional;
 
 /// Finds the labels of a logical table in resolved expressions, where each is a field of one tag's
 /// JSON. The index of series knows them as it knows tags.
-final class LabelReads {
+public final class LabelReads {
     private LabelReads() {}
 
     /// The label that an expression is.
-    static Optional<String> name(Expr resolved, FlatRelation relation) {
+    public static Optional<String> name(Expr resolved, FlatRelation relation) {
         boolean isOfLabels =
                 relation.scan().table().isPhysical()
                         && resolved.function().equals("json_extract_string")
@@ -31,7 +31,7 @@ final class LabelReads {
     }
 
     /// The labels in an expression, each once.
-    static List<Expr> within(Expr resolved, FlatRelation relation) {
+    public static List<Expr> within(Expr resolved, FlatRelation relation) {
         return Trees.parts(resolved)
                 .filter(part -> name(part, relation).isPresent())
                 .map(Trees::copy)
@@ -40,7 +40,7 @@ final class LabelReads {
     }
 
     /// What the index can do for `label = 'text'` and `label IN ('text', …)`.
-    static Optional<Predicate> listed(Expr resolved, FlatRelation relation) {
+    public static Optional<Predicate> listed(Expr resolved, FlatRelation relation) {
         boolean isEquality = resolved.is(Kind.COMPARISON) && resolved.isForm("COMPARE_EQUAL");
         if (!isEquality && !resolved.isForm("COMPARE_IN")) {
             return Optional.empty();

@@ -1,7 +1,9 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.subquery;
 
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.cut.relation.Projection;
+import terrane.query.sql.cut.relation.RemainingNames;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
@@ -11,11 +13,11 @@ import java.util.ArrayList;
 import java.util.Map;
 
 /// Writes the stars of subqueries and views out, without the columns that nothing names.
-final class UnusedColumns {
+public final class UnusedColumns {
     private UnusedColumns() {}
 
     /// For the subqueries in the FROM clause of a SELECT.
-    static void remove(QueryNode select, Map<String, TableScan> scans, Binder binder) {
+    public static void remove(QueryNode select, Map<String, TableScan> scans, Binder binder) {
         for (var leaf : select.from().withParts().toList()) {
             if (leaf.kind() != RelationNode.Kind.SUBQUERY
                     || leaf.query().kind() != QueryNode.Kind.SELECT_NODE) {
