@@ -63,3 +63,20 @@ methods: PUSHDOWN
 SELECT count(*), max(a) FROM (SELECT a FROM once JOIN (SELECT 'h' || range AS h FROM range(20)) ON host = h ORDER BY a LIMIT 100000);
 methods: PUSHDOWN
 | 100000 | 249969 |
+
+-- A first try with the first rows: enough of them pass, none does, and just one too few.
+SELECT a FROM once WHERE a::VARCHAR ~ '7$' ORDER BY ts DESC, a LIMIT 2;
+methods: PUSHDOWN
+| 399957 |
+| 399967 |
+
+SELECT a FROM once WHERE a::VARCHAR ~ '^7$' ORDER BY ts DESC, a LIMIT 2;
+| 7 |
+
+SELECT a FROM once WHERE a < 200000 AND a::VARCHAR ~ '^(2047|2048|150000)$' ORDER BY a LIMIT 1 OFFSET 1;
+methods: PUSHDOWN
+| 2048 |
+
+SELECT a FROM once JOIN (VALUES (3), (9000), (399999)) AS v(n) ON a = n ORDER BY host DESC, a LIMIT 2;
+| 399999 |
+| 3 |

@@ -146,6 +146,11 @@ public final class ExplainExecutor {
             var spec = piece.request().rows();
             addScan(piece.table(), spec.times(), spec.predicates(), rows);
         }
+        select.guess()
+                .map(guess ->
+                        "the first %d rows of %s"
+                                .formatted(guess.shape().count(), guess.relation()))
+                .ifPresent(text -> rows.add(List.of("first try", text)));
         for (var shared : select.shared()) {
             rows.add(List.of("shared result", shared.relation() + ": " + shared.query().sql()));
         }

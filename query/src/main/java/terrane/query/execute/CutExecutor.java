@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// Runs a [CutSelect]: has its pieces computed, and runs the rest in DuckDB.
@@ -27,8 +28,11 @@ public final class CutExecutor {
     public void execute(CutSelect select, PieceSource source, Duration atMost, RowSink sink)
             throws InterruptedException {
         try (var session = database.serialSession(database.clock().nanosAfter(atMost))) {
-            var relations = new PieceRelations();
-            prepare(select, session, source, relations);
+            var guessed = guess(select, session, source);
+            var relations =
+                    guessed.isPresent()
+                            ? guessed.get()
+                            : prepare(select.pieces(), select.shared(), session, source);
             String rest = relations.apply(select.sql());
             // DuckDB computes the whole result before the sink gets a row.
             var _ =
@@ -39,12 +43,40 @@ public final class CutExecutor {
         }
     }
 
+    /// @return empty if there is no guess, or it was wrong
+    private static Optional<PieceRelations> guess(
+            CutSelect select, DuckSession session, PieceSource source) throws InterruptedException {
+        if (select.guess().isEmpty()) {
+            return Optional.empty();
+        }
+        var guess = select.guess().get();
+        var pieces = select.pieces().stream().map(guess::apply).toList();
+        var relations = prepare(pieces, select.shared(), session, source);
+        String check = relations.apply(guess.check());
+        boolean isRight =
+                session.run(() -> {
+                    try (var statement = session.statement();
+                            var rows = statement.executeQuery(check)) {
+                        return rows.next() && rows.getBoolean(1);
+                    }
+                });
+        if (!isRight && !guess.hasSecondTry()) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED, "too few of its first rows meet a condition of DuckDB");
+        }
+        return Optional.of(relations).filter(_ -> isRight);
+    }
+
     /// Makes all relations. Each round asks for the pieces whose constants can be computed by then.
-    private static void prepare(
-            CutSelect select, DuckSession session, PieceSource source, PieceRelations relations)
+    private static PieceRelations prepare(
+            List<CutSelect.Piece> allPieces,
+            List<CutSelect.Shared> allShared,
+            DuckSession session,
+            PieceSource source)
             throws InterruptedException {
-        var pieces = new ArrayList<>(select.pieces());
-        var shared = new ArrayList<>(select.shared());
+        var relations = new PieceRelations();
+        var pieces = new ArrayList<>(allPieces);
+        var shared = new ArrayList<>(allShared);
         var done = new HashSet<String>();
         while (!pieces.isEmpty() || !shared.isEmpty()) {
             var next = shared.stream().filter(each -> isReady(each.query(), done)).findFirst();
@@ -68,6 +100,7 @@ public final class CutExecutor {
             ready.forEach(piece -> done.add(piece.relation()));
             pieces.removeIf(piece -> done.contains(piece.relation()));
         }
+        return relations;
     }
 
     private static boolean isReady(CutSelect.Query query, Set<String> done) {
@@ -82,7 +115,8 @@ public final class CutExecutor {
         var _ =
                 session.run(() -> {
                     session.execute(
-                            "CREATE TEMP TABLE %s AS %s".formatted(shared.relation(), query));
+                            "CREATE OR REPLACE TEMP TABLE %s AS %s"
+                                    .formatted(shared.relation(), query));
                     return true;
                 });
     }

@@ -9,6 +9,7 @@ import terrane.duckdb.function.PartialFunctions;
 
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
@@ -16,7 +17,8 @@ import java.util.Set;
 ///
 /// @param sql what is left for DuckDB, over the relations of the pieces
 /// @param shared results that are computed once, for several readers
-public record CutSelect(String sql, List<Piece> pieces, List<Shared> shared) {
+public record CutSelect(
+        String sql, List<Piece> pieces, List<Shared> shared, Optional<Guess> guess) {
     public CutSelect {
         pieces = List.copyOf(pieces);
         shared = List.copyOf(shared);
@@ -29,6 +31,16 @@ public record CutSelect(String sql, List<Piece> pieces, List<Shared> shared) {
                 .anyMatch(given ->
                         !given.query().needs().isEmpty()
                                 || !(given.meaning() instanceof Meaning.Scalar));
+    }
+
+    /// A first try, in which one piece has only its first rows.
+    ///
+    /// @param check gives true if these were enough
+    /// @param hasSecondTry if not, the piece would be its whole table, and another method answers
+    public record Guess(String relation, Shape.Top shape, String check, boolean hasSecondTry) {
+        public Piece apply(Piece piece) {
+            return piece.relation().equals(relation) ? piece.as(shape) : piece;
+        }
     }
 
     /// One that DuckDB runs before the rest.
@@ -62,13 +74,13 @@ public record CutSelect(String sql, List<Piece> pieces, List<Shared> shared) {
         /// Itself, unless it asks for first rows.
         public Piece withAllRows() {
             return switch (request.shape()) {
-                case Shape.Top _, Shape.TopOfGroups _ ->
-                        with(
-                                new PieceRequest(
-                                        request.rows(), request.filters(), new Shape.Filtered()),
-                                givens);
+                case Shape.Top _, Shape.TopOfGroups _ -> as(new Shape.Filtered());
                 case Shape.Grouped _, Shape.Filtered _ -> this;
             };
+        }
+
+        private Piece as(Shape shape) {
+            return with(new PieceRequest(request.rows(), request.filters(), shape), givens);
         }
 
         public Piece with(PieceRequest other, List<ConstantQuery> constants) {

@@ -83,7 +83,11 @@ class SerialSessionTest {
                         };
 
         new CutExecutor(database)
-                .execute(new CutSelect(LARGE, List.of(), List.of()), none, TIMEOUT, result);
+                .execute(
+                        new CutSelect(LARGE, List.of(), List.of(), Optional.empty()),
+                        none,
+                        TIMEOUT,
+                        result);
 
         assertThat(result.rowCount()).isEqualTo(1);
     }

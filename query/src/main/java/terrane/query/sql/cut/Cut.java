@@ -6,6 +6,7 @@ import terrane.query.plan.TableScan;
 import terrane.query.sql.tree.RelationNode;
 
 import java.util.List;
+import java.util.Optional;
 
 /// A piece that has been found, with the changes that the tree needs for it.
 ///
@@ -18,4 +19,5 @@ record Cut(
         List<ColumnType> partTypes,
         List<ScanConstants.Late> late,
         List<Runnable> changes,
-        String reason) {}
+        String reason,
+        Optional<TopGuess> guess) {}

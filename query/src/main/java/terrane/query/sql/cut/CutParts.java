@@ -7,18 +7,20 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.TimeRange;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.CutSelect.ConstantQuery;
+import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.cut.join.JoinFilter;
 import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.RemainingNames;
-import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
 import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -61,12 +63,9 @@ final class CutParts {
 
     /// @param root is changed
     /// @throws terrane.query.plan.OtherQueryException if no piece would be smaller than its table
-    CutSelect assemble(QueryNode root, FunctionKinds functions, Function<QueryNode, String> print) {
+    CutSelect assemble(QueryNode root, Binder binder, Function<QueryNode, String> print) {
+        var functions = binder.functions();
         unless(!found.isEmpty(), "it reads no table");
-        unless(
-                !filters.isEmpty()
-                        || found.stream().anyMatch(each -> isSelective(each.cut().request())),
-                found.getFirst().cut().reason());
         var shared = new SharedResults();
         for (var each : found) {
             each.constants()
@@ -76,10 +75,47 @@ final class CutParts {
                 .filter(each -> !FlatRelation.isRepeatable(each.partner(), functions))
                 .forEach(each -> shared.share(each.partner(), each.visible()));
         Function<QueryNode, CutSelect.Query> printer = query -> printed(query, print);
+        boolean isSelective =
+                !filters.isEmpty()
+                        || found.stream().anyMatch(each -> isSelective(each.cut().request()));
+        // A try would fetch the other tables whole.
+        var guess =
+                isSelective || found.size() == 1
+                        ? guess(root, binder, printer, isSelective)
+                        : Optional.<CutSelect.Guess>empty();
+        unless(isSelective || guess.isPresent(), found.getFirst().cut().reason());
         var results = shared.all(printer);
         var pieces = found.stream().map(each -> piece(each, printer)).toList();
         String rest = printer.apply(root).sql();
-        return new CutSelect(rest, pieces.stream().map(remaining::narrow).toList(), results);
+        return new CutSelect(rest, pieces.stream().map(remaining::narrow).toList(), results, guess);
+    }
+
+    /// That for the largest table of the outermost SELECT.
+    private Optional<CutSelect.Guess> guess(
+            QueryNode root,
+            Binder binder,
+            Function<QueryNode, CutSelect.Query> printer,
+            boolean hasSecondTry) {
+        var largest =
+                found.stream()
+                        .filter(each ->
+                                each.cut()
+                                        .guess()
+                                        .filter(guess -> guess.select().isAt(root))
+                                        .isPresent())
+                        .max(
+                                Comparator.comparingInt(each ->
+                                        each.cut().scan().table().schema().columns().size()));
+        return largest.flatMap(piece -> {
+            var guess = piece.cut().guess().orElseThrow();
+            return guess.check(piece.cut().mention(), binder)
+                    .map(check ->
+                            new CutSelect.Guess(
+                                    piece.relation(),
+                                    guess.shape(),
+                                    printer.apply(check).sql(),
+                                    hasSecondTry));
+        });
     }
 
     private static boolean isSelective(PieceRequest request) {

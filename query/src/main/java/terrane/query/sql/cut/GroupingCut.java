@@ -97,7 +97,8 @@ final class GroupingCut {
                 changes,
                 filter.reason()
                         .map(reason -> "DuckDB tests a condition for each group: " + reason)
-                        .orElse("DuckDB combines its groups"));
+                        .orElse("DuckDB combines its groups"),
+                Optional.empty());
     }
 
     private void cutGroups() {

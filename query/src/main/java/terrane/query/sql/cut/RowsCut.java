@@ -18,6 +18,7 @@ import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ final class RowsCut {
     private final QueryNode select;
     private final CutScope scope;
     private final RowExprBuilder builder;
+    private Optional<TopGuess> guess = Optional.empty();
 
     RowsCut(SelectSource source, CutScope scope) {
         this.source = source;
@@ -61,7 +63,8 @@ final class RowsCut {
                 List.of(),
                 builder.lateConstants(),
                 filter.changes(),
-                top.isPresent() ? "DuckDB takes the first of these rows" : reasons.getFirst());
+                top.isPresent() ? "DuckDB takes the first of these rows" : reasons.getFirst(),
+                guess);
     }
 
     /// For a mention that stands in no [SelectSource].
@@ -76,7 +79,8 @@ final class RowsCut {
                 List.of(),
                 List.of(),
                 List.of(),
-                "a join or a sample needs its rows");
+                "a join or a sample needs its rows",
+                Optional.empty());
     }
 
     private static List<Integer> columnIds(TableScan scan) {
@@ -120,18 +124,39 @@ final class RowsCut {
         }
         var count = Trees.rowLimit(select);
         unless(count.isPresent(), "it needs all of its rows");
+        if (!isEachKept(conditions) && count.orElseThrow() <= TopGuess.NEEDED_MAX) {
+            guess = guess(keys, count.orElseThrow().intValue());
+        }
         return ofGroups(deciding(conditions), keys, count.orElseThrow());
+    }
+
+    /// @return empty if a key has a constant that would be computed twice
+    private Optional<TopGuess> guess(List<SortKey> keys, int needed) {
+        var orders = new ArrayList<JsonNode>();
+        for (var modifier : Trees.modifier(select, "ORDER_MODIFIER").stream().toList()) {
+            for (var order : modifier.path("orders")) {
+                var value = source.relation().written(named(Expr.of(order.path("expression"))));
+                if (!Trees.isFixed(value, scope.functions())) {
+                    return Optional.empty();
+                }
+                orders.add(((ObjectNode) order.deepCopy()).set("expression", value.node()));
+            }
+        }
+        return Optional.of(new TopGuess(select, keys, orders, needed));
+    }
+
+    /// Whether each row that the scan lets pass is in the result.
+    private boolean isEachKept(List<Expr> conditions) {
+        return conditions.isEmpty()
+                && JoinTree.above(source.leaf(), select.from()).stream()
+                        .allMatch(join -> join.joinType().matches("LEFT|RIGHT"));
     }
 
     /// The resolved expressions that decide how often a row is in the result. Rows that agree in
     /// them share that fate, so the first of each such group are enough.
     private List<Expr> deciding(List<Expr> conditions) {
-        boolean isEachKept =
-                conditions.isEmpty()
-                        && JoinTree.above(source.leaf(), select.from()).stream()
-                                .allMatch(join -> join.joinType().matches("LEFT|RIGHT"));
         var all =
-                isEachKept
+                isEachKept(conditions)
                         ? List.<Expr>of()
                         : Stream.concat(conditions.stream(), source.joinKeys(scope).stream())
                                 .toList();

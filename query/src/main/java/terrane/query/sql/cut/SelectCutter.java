@@ -83,7 +83,7 @@ public final class SelectCutter {
         inline(root.node(), CommonTables.NONE, tree);
         readOnce = CommonTables.readOnce(root);
         cutQuery(root, new CutScope(binder, CommonTables.NONE, this::typeAlone, now));
-        return parts.assemble(root, binder.functions(), this::print);
+        return parts.assemble(root, binder, this::print);
     }
 
     private static boolean hasJoin(QueryNode root) {

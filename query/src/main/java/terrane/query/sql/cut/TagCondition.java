@@ -67,27 +67,15 @@ record TagCondition(List<Column> tags, Expr resolved, FlatRelation relation) {
     ///
     /// @param others resolved conditions of the same rows, which spare the scan some series
     QueryNode passing(Column tag, List<Expr> others) {
-        return passing(named(tag), others);
+        return passing(Expr.column(List.of(FlatRelation.OWN, tag.name())), others);
     }
 
     /// The same for one of the [#labels].
     QueryNode passing(Expr value, List<Expr> others) {
         var conditions =
-                Stream.concat(Stream.of(resolved), others.stream()).map(this::written).toList();
+                Stream.concat(Stream.of(resolved), others.stream()).map(relation::written).toList();
         var table = RelationNode.of(relation.mention().node().deepCopy());
-        table.nameAs("__tags");
-        return Trees.distinct(Trees.select(List.of(written(value)), table, conditions));
-    }
-
-    private Expr written(Expr expression) {
-        var copy = Trees.copy(expression);
-        for (var part : Trees.parts(copy).toList()) {
-            relation.stored(part).ifPresent(column -> part.become(named(column)));
-        }
-        return copy;
-    }
-
-    private static Expr named(Column column) {
-        return Expr.column(List.of("__tags", column.name()));
+        table.nameAs(FlatRelation.OWN);
+        return Trees.distinct(Trees.select(List.of(relation.written(value)), table, conditions));
     }
 }

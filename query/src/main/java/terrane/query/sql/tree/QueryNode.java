@@ -78,6 +78,11 @@ public record QueryNode(ObjectNode node) {
         }
     }
 
+    /// Whether both stand in the same place of the tree.
+    public boolean isAt(QueryNode other) {
+        return TreeNotes.isSame(node, other.node);
+    }
+
     public QueryNode copy() {
         return of(node.deepCopy());
     }

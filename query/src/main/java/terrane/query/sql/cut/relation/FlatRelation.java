@@ -38,6 +38,9 @@ public record FlatRelation(
         SequencedMap<String, Expr> columns,
         List<Condition> conditions,
         List<QueryNode> layers) {
+    /// The name of the table in [#written].
+    public static final String OWN = "__own";
+
     private static final String TABLE = "__table";
 
     /// Aliases that use others twice would otherwise grow without bounds.
@@ -243,6 +246,15 @@ public record FlatRelation(
                         && part.path().getFirst().equals(TABLE)
                 ? scan.table().schema().column(Integer.parseInt(part.path().getLast()))
                 : Optional.empty();
+    }
+
+    /// A resolved expression as SQL over the table itself, under the name [#OWN].
+    public Expr written(Expr resolved) {
+        var copy = Trees.copy(resolved);
+        for (var part : Trees.parts(copy).toList()) {
+            stored(part).ifPresent(column -> part.become(Expr.column(List.of(OWN, column.name()))));
+        }
+        return copy;
     }
 
     /// The columns of the table that a resolved expression reads.

@@ -211,6 +211,12 @@ public final class Trees {
                 .findFirst();
     }
 
+    /// @param query has none yet
+    public static void limit(QueryNode query, long count) {
+        var limit = query.node().withArray("modifiers").addObject().put("type", "LIMIT_MODIFIER");
+        limit.set("limit", Expr.ofInteger(count).node());
+    }
+
     /// How many rows LIMIT and OFFSET need together, if both are numbers.
     public static Optional<Long> rowLimit(QueryNode select) {
         return modifier(select, "LIMIT_MODIFIER")

@@ -85,7 +85,7 @@ public final class InnerOrder {
         }
         var query = select.from().query();
         if (!select.isOrdered() && modifiers(query).equals(List.of("ORDER_MODIFIER"))) {
-            limit(query, count.get());
+            Trees.limit(query, count.get());
         } else if (isUnionOfAll(query)) {
             var inner = new InnerConditions(select, scans, scope);
             var branches = inner.branches(select.from());
@@ -93,7 +93,7 @@ public final class InnerOrder {
                 if (modifiers(branch.select()).isEmpty()
                         && order(
                                 branch, key -> inner.below(key, select.from(), branch, branches))) {
-                    limit(branch.select(), count.get());
+                    Trees.limit(branch.select(), count.get());
                 }
             }
         }
@@ -116,11 +116,6 @@ public final class InnerOrder {
         }
         order.ifPresent(branch.select().node().withArray("modifiers")::add);
         return true;
-    }
-
-    private static void limit(QueryNode query, long count) {
-        var limit = query.node().withArray("modifiers").addObject().put("type", "LIMIT_MODIFIER");
-        limit.set("limit", Expr.ofInteger(count).node());
     }
 
     private static boolean isUnionOfAll(QueryNode query) {
