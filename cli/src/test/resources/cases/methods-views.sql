@@ -80,3 +80,8 @@ SELECT count(*) FROM (SELECT DISTINCT * EXCLUDE (ts, v) FROM t WHERE v > 0) AS s
 
 SELECT #4 FROM (SELECT * FROM t WHERE v = 5) AS s;
 | x |
+
+-- A common table expression is computed once, also for a correlated reader.
+WITH r AS (SELECT random() AS x) SELECT count(DISTINCT x) FROM t, LATERAL (SELECT x FROM r WHERE t.v > 0) WHERE v < 99;
+methods: PUSHDOWN
+| 1 |

@@ -129,6 +129,7 @@ public final class SelectCutter {
                                 .count()
                         == 1
                 && QueryNode.within(query.node()).size() == 1
+                && !Trees.isVolatile(query.node(), binder.functions())
                 && FlatRelation.of(query.from(), scans, binder)
                         .filter(table ->
                                 query.items().stream()
@@ -212,13 +213,15 @@ public final class SelectCutter {
         order.passLimit();
     }
 
-    /// Puts a common table expression in the place of its only reader.
+    /// Puts a common table expression in the place of its only reader. Within a correlated
+    /// subquery, DuckDB would call a volatile function again for each row.
     private void inlineSingle(RelationNode reader, CutScope scope) {
         scope.commonTables()
                 .find(reader)
                 .filter(entry -> !entry.path("value").has("aliases"))
                 .filter(entry -> readOnce.contains(CommonTables.name(entry)))
                 .map(entry -> CommonTables.query(entry).copy())
+                .filter(query -> !Trees.isVolatile(query.node(), binder.functions()))
                 .filter(query -> scope.typeAlone(query).isPresent())
                 .ifPresent(reader::become);
     }

@@ -320,7 +320,7 @@ public final class PlainEngine implements RegionEngine {
     }
 
     @Override
-    public List<ScanPart> compute(PieceRequest request, RegionSources region) {
+    public PieceParts piece(PieceRequest request, RegionSources region) {
         throw new IllegalStateException("the simulation scans regions and computes no pieces");
     }
 

@@ -147,6 +147,17 @@ public final class Trees {
         return parts(expression).allMatch(part -> isPure(part, functions) && !isClock(part));
     }
 
+    /// Whether a query may have another result each time that it runs over the same rows, apart
+    /// from ties.
+    public static boolean isVolatile(JsonNode part, FunctionKinds functions) {
+        boolean isCall = part.path("class").asString("").equals(Kind.FUNCTION.name());
+        return part.has("sample")
+                || (isCall
+                        && !isPure(Expr.of(part), functions)
+                        && !isAggregate(Expr.of(part), functions))
+                || part.valueStream().anyMatch(child -> isVolatile(child, functions));
+    }
+
     /// Whether it is `x IN (SELECT …)`.
     public static boolean isInSubquery(Expr condition) {
         return condition.is(Kind.SUBQUERY)
