@@ -85,3 +85,13 @@ SELECT #4 FROM (SELECT * FROM t WHERE v = 5) AS s;
 WITH r AS (SELECT random() AS x) SELECT count(DISTINCT x) FROM t, LATERAL (SELECT x FROM r WHERE t.v > 0) WHERE v < 99;
 methods: PUSHDOWN
 | 1 |
+
+-- A wrong name is an error, also in a part that has no effect.
+SELECT count(*) FROM t AS o WHERE EXISTS (SELECT nope FROM t WHERE v = o.v + 1);
+error: "nope" not found
+
+SELECT count(*) FROM (SELECT * FROM t WHERE v > 1 ORDER BY nope);
+error: "nope" not found
+
+SELECT max(v) FROM (SELECT * EXCLUDE (nope) FROM t);
+error: nope

@@ -78,18 +78,18 @@ public final class SelectCutter {
         unless(!QueryNode.hasParameters(tree), "it has parameters");
         unless(tree.findValue("cte_name") == null, "it is recursive");
         var root = QueryNode.root(tree);
-        // A name of two relations is a mistake, which would vanish with its condition.
-        unless(!hasJoin(root) || typeAlone(root.copy()).isPresent(), "DuckDB refuses it");
+        // A mistake, such as a name of two relations, could vanish with a part that is removed.
+        unless(hasOneRelation(root) || typeAlone(root.copy()).isPresent(), "DuckDB refuses it");
         inline(root.node(), CommonTables.NONE, tree);
         readOnce = CommonTables.readOnce(root);
         cutQuery(root, new CutScope(binder, CommonTables.NONE, this::typeAlone, now));
         return parts.assemble(root, binder, this::print);
     }
 
-    private static boolean hasJoin(QueryNode root) {
-        return QueryNode.within(root.node()).stream()
-                .filter(query -> query.kind() == QueryNode.Kind.SELECT_NODE)
-                .anyMatch(query -> query.from().kind() == RelationNode.Kind.JOIN);
+    /// Whether it has neither a subquery nor a join.
+    private static boolean hasOneRelation(QueryNode root) {
+        return QueryNode.within(root.node()).size() == 1
+                && root.from().kind() != RelationNode.Kind.JOIN;
     }
 
     /// Puts common table expressions where they are read, if the SELECT there can narrow their
