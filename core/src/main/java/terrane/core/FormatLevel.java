@@ -35,8 +35,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// table is new, a partition of the WAL.
     public static final FormatLevel BATCHES = new FormatLevel(9);
 
+    /// Lets regions apply functions of values, and choose the samples of `topk`.
+    public static final FormatLevel TOP_SAMPLES = new FormatLevel(10);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = BATCHES;
+    public static final FormatLevel CURRENT = TOP_SAMPLES;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

@@ -36,6 +36,10 @@ public final class MemoryLimiter {
         return used.get();
     }
 
+    public long limitBytes() {
+        return limitBytes;
+    }
+
     /// How many requests wait for memory.
     public int waitingCount() {
         lock.lock();

@@ -30,6 +30,17 @@ public interface SampleSink {
         return false;
     }
 
+    /// For how many series all sinks of a scan have memory between [#open] and [#end]. A scan of
+    /// more series reads them in turns, each with new sinks.
+    default long openSeriesMax() {
+        return Long.MAX_VALUE;
+    }
+
+    /// Whether [#open] will want no more series, nor take note of any.
+    default boolean isFull() {
+        return false;
+    }
+
     /// Is called once for each series that is wanted, and maybe again for others. The series may
     /// have no samples of the times in question.
     ///

@@ -1,5 +1,6 @@
 package terrane.datanode.warmup;
 
+import terrane.core.FormatLevel;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchCodec;
@@ -109,7 +110,7 @@ final class MetricWarmUp implements MetricStore {
     }
 
     @Override
-    public boolean takesOperations(List<LabelMatcher> matchers) {
+    public boolean computes(List<LabelMatcher> matchers, FormatLevel level) {
         return true;
     }
 

@@ -37,7 +37,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -127,7 +129,10 @@ public final class AggregateScanner implements AutoCloseable {
             Callable<List<SeriesShare>> begin =
                     () -> {
                         slices.addAll(slices(groups, region, selector));
-                        var shares = SeriesShare.divide(series, slices, threads, selector);
+                        selector.keep(slices);
+                        var shares =
+                                SeriesShare.divide(
+                                        series, slices, threads, first.openSeriesMax(), selector);
                         if (shares.size() > 1) {
                             return shares;
                         }
@@ -143,16 +148,27 @@ public final class AggregateScanner implements AutoCloseable {
                         region.rowsRead().add(scan.run(slices));
                         return List.of();
                     };
-            var scans = new ArrayList<Callable<Long>>();
+            var scans = new ConcurrentLinkedQueue<SampleScan>();
             for (var share : runAll(List.of(begin)).getFirst()) {
                 var sink = scans.isEmpty() ? first : sinks.get();
-                var scan = new SampleScan(request, region.schema(), share, selector, sink, files);
-                scans.add(() -> scan.run(slices));
+                scans.add(new SampleScan(request, region.schema(), share, selector, sink, files));
             }
-            runAll(scans).forEach(region.rowsRead()::add);
+            Callable<Long> work = () -> runEach(scans, slices);
+            runAll(Collections.nCopies(Math.min(threads, scans.size()), work))
+                    .forEach(region.rowsRead()::add);
         } finally {
             places.release();
         }
+    }
+
+    /// @return the number of rows read
+    private static long runEach(Queue<SampleScan> scans, List<SeriesSlice> slices)
+            throws IOException {
+        long rows = 0;
+        for (var scan = scans.poll(); scan != null; scan = scans.poll()) {
+            rows += scan.run(slices);
+        }
+        return rows;
     }
 
     /// The slices of a scan of samples. The fewer series it wants, the longer they are.

@@ -102,7 +102,7 @@ final class OpenSlice implements Closeable {
             for (var memtable : slice.memtables()) {
                 opened.add(memtable, slice, series, files.pages());
             }
-            opened.match();
+            opened.match(series);
             return opened;
         } catch (IOException | RuntimeException e) {
             opened.close();
@@ -310,7 +310,7 @@ final class OpenSlice implements Closeable {
         }
     }
 
-    private void match() {
+    private void match(WantedSeries all) {
         if (sources.size() <= 1) {
             seriesCount = sources.isEmpty() ? 0 : sources.getFirst().series().count();
             return;
@@ -324,7 +324,7 @@ final class OpenSlice implements Closeable {
             Arrays.fill(numbers, same);
             return;
         }
-        var matcher = new SeriesMatcher(request.schema().tags());
+        var matcher = all.commonNumbers(request.schema().tags());
         var common = new ArrayList<int[]>();
         var numbersOf = new IdentityHashMap<SeriesTable.View, int[]>();
         for (int i = 0; i < sources.size(); i++) {

@@ -1,14 +1,17 @@
 package terrane.engine.series;
 
-import terrane.core.bytes.ByteWriter;
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.cardinality.KeyNumbers;
 import terrane.core.histogram.HistogramCodec;
 import terrane.core.rows.ColumnValues;
-import terrane.core.rows.Dictionary;
 import terrane.core.rows.TagBytes;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
+import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
+import terrane.engine.index.SeriesKeys;
 import terrane.engine.memtable.SeriesTable;
 
 import java.io.IOException;
@@ -37,7 +40,7 @@ public final class SampleScan {
     private final ChosenSeries chosen;
 
     /// The tags of the series that the sink has wanted, and its number for each.
-    private final Dictionary keys = new Dictionary();
+    private final SeriesKeys keys;
 
     private int[] numbers = new int[64];
 
@@ -57,6 +60,7 @@ public final class SampleScan {
         this.share = share;
         this.request = SeriesRequest.of(rows, schema);
         this.tagIds = rows.columnIds().stream().filter(id -> request.place(id) < 0).toList();
+        this.keys = new SeriesKeys(tagIds.size());
         this.sink = sink;
         this.files = files;
         this.chosen = new ChosenSeries(selector);
@@ -70,6 +74,9 @@ public final class SampleScan {
             noteDeletes(slices);
         }
         for (var slice : slices) {
+            if (sink.isFull()) {
+                break;
+            }
             if (request.columns().size() == 1) {
                 list(slice);
             } else {
@@ -203,6 +210,8 @@ public final class SampleScan {
     }
 
     /// Asks the sink, unless it has wanted the same series in another source.
+    ///
+    /// @return the key of the series, which is the same in all sources; or [SampleSink#UNWANTED]
     private int open(List<Optional<SeriesTable.TagView>> tags, int series) {
         if (request.columns().size() == 1) { // a listing, which wants no samples
             boolean isRead = !mayBeDeleted.isEmpty() && mayBeDeleted.get(hash(tags, series));
@@ -211,22 +220,25 @@ public final class SampleScan {
         if (sink.remembersSeries()) {
             return sink.open(texts(tags, series));
         }
-        var key = new ByteWriter(128);
-        for (var tag : tags) {
-            key.optional(value(tag, series), ByteWriter::bytes);
+        byte[] @Nullable [] key = new byte[tags.size()][];
+        for (int i = 0; i < key.length; i++) {
+            var tag = tags.get(i).orElse(null);
+            int code = tag == null ? 0 : tag.codes()[series];
+            key[i] = tag == null || code == 0 ? null : tag.values()[code - 1];
         }
-        byte[] bytes = key.toBytes();
-        int known = keys.find(bytes);
+        int hash = SeriesKeys.hash(key);
+        int known = keys.find(key, hash);
         if (known >= 0) {
-            return numbers[known];
+            return known;
         }
         int number = sink.open(texts(tags, series));
-        if (number != SampleSink.UNWANTED) {
-            int code = keys.code(bytes, 0, bytes.length);
-            numbers = code < numbers.length ? numbers : Arrays.copyOf(numbers, 2 * code);
-            numbers[code] = number;
+        if (number == SampleSink.UNWANTED) {
+            return number;
         }
-        return number;
+        int added = keys.add(key, hash);
+        numbers = added < numbers.length ? numbers : Arrays.copyOf(numbers, 2 * added);
+        numbers[added] = number;
+        return added;
     }
 
     private static List<String> texts(List<Optional<SeriesTable.TagView>> tags, int series) {
@@ -256,8 +268,8 @@ public final class SampleScan {
     }
 
     /// @param own numbers of series in a source, ascending
-    /// @param ofSink the sink's number for each
-    private record Numbers(int[] own, int[] ofSink) {}
+    /// @param keys the key of each
+    private record Numbers(int[] own, int[] keys) {}
 
     /// The series that meet the conditions, and that the sink wants.
     private final class ChosenSeries extends WantedSeries {
@@ -283,17 +295,47 @@ public final class SampleScan {
             share.narrow(series, wanted);
             var tags = tagIds.stream().map(series::tag).toList();
             int[] own = wanted.stream().toArray();
-            int[] ofSink = new int[own.length];
+            int[] found = new int[own.length];
             for (int i = 0; i < own.length; i++) {
-                ofSink[i] = open(tags, own[i]);
-                wanted.set(own[i], ofSink[i] != SampleSink.UNWANTED);
+                found[i] = sink.isFull() ? SampleSink.UNWANTED : open(tags, own[i]);
+                wanted.set(own[i], found[i] != SampleSink.UNWANTED);
             }
-            return new Numbers(own, ofSink);
+            return new Numbers(own, found);
         }
 
         int number(SeriesRun run) {
             var found = Objects.requireNonNull(known.get(run.series()));
-            return found.ofSink()[Arrays.binarySearch(found.own(), run.number())];
+            int key = found.keys()[Arrays.binarySearch(found.own(), run.number())];
+            return sink.remembersSeries() ? key : numbers[key];
+        }
+
+        /// The keys have told the series apart already.
+        @Override
+        CommonNumbers commonNumbers(List<Column> tags) {
+            if (request.columns().size() == 1 || tags.size() != tagIds.size()) {
+                return super.commonNumbers(tags);
+            }
+            return new CommonNumbers() {
+                private final KeyNumbers inSlice = new KeyNumbers();
+
+                @Override
+                public int[] numbers(SeriesTable.View series, BitSet wanted) {
+                    var found = Objects.requireNonNull(known.get(series));
+                    int[] common = new int[series.count()];
+                    Arrays.fill(common, -1);
+                    for (int i = 0; i < found.own().length; i++) {
+                        if (found.keys()[i] != SampleSink.UNWANTED) {
+                            common[found.own()[i]] = inSlice.number(found.keys()[i]);
+                        }
+                    }
+                    return common;
+                }
+
+                @Override
+                public int count() {
+                    return inSlice.size();
+                }
+            };
         }
     }
 }

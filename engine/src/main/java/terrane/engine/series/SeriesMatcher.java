@@ -12,7 +12,7 @@ import java.util.List;
 
 /// Gives the series of several sources common numbers: series with the same values of some tags get
 /// the same one. Each distinct value is looked up once for each source.
-final class SeriesMatcher {
+final class SeriesMatcher implements WantedSeries.CommonNumbers {
     private final List<Column> tags;
     private final Dictionary[] values;
 
@@ -25,8 +25,8 @@ final class SeriesMatcher {
         Arrays.setAll(values, _ -> new Dictionary());
     }
 
-    /// An upper bound of the numbers so far.
-    int count() {
+    @Override
+    public int count() {
         return tags.size() == 1 ? values[0].size() + 1 : groups.size();
     }
 
@@ -45,8 +45,8 @@ final class SeriesMatcher {
         return code == 0 ? null : values[tag].shared()[code - 1];
     }
 
-    /// @return for each series its common number; -1 if it is not wanted
-    int[] numbers(SeriesTable.View series, BitSet wanted) {
+    @Override
+    public int[] numbers(SeriesTable.View series, BitSet wanted) {
         int[][] codes = new int[tags.size()][];
         for (int tag = 0; tag < codes.length; tag++) {
             codes[tag] = codes(series, wanted, tag);

@@ -54,6 +54,7 @@ public final class SeriesSelector {
     private final LinkedHashMap<Object, Recent> recent = new LinkedHashMap<>(16, 0.75f, true);
 
     private long recentBytes;
+    private volatile int recentMin = 1;
 
     /// Some series that are in memory.
     ///
@@ -80,6 +81,15 @@ public final class SeriesSelector {
     public static SeriesSelector of(SeriesRequest request, FileCaches files) {
         return new SeriesSelector(
                 request.schema(), request.tagConditions(), SeriesChoice.ALL, files);
+    }
+
+    /// Keeps the selections of one slice however large they are, because a scan has them open
+    /// together and opens them again.
+    public void keep(List<SeriesSlice> slices) {
+        recentMin =
+                slices.stream()
+                        .mapToInt(slice -> slice.files().size() + slice.memtables().size())
+                        .reduce(1, Math::max);
     }
 
     TableSchema schema() {
@@ -240,7 +250,7 @@ public final class SeriesSelector {
         try {
             var before = recent.put(source, new Recent(selection, bytes));
             recentBytes += bytes - (before == null ? 0 : before.sizeBytes());
-            while (recentBytes > RECENT_BYTES_MAX && recent.size() > 1) {
+            while (recentBytes > RECENT_BYTES_MAX && recent.size() > recentMin) {
                 recentBytes -= recent.pollFirstEntry().getValue().sizeBytes();
             }
         } finally {

@@ -13,14 +13,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The series that one thread of a scan reads: a range of their tags. So a series belongs to the
-/// same thread in every file and memtable, and the threads read different pages of a file.
+/// The series that one thread of a scan reads at a time: a range of their tags. So a series belongs
+/// to the same thread in every file and memtable, and the threads read different pages of a file.
 public final class SeriesShare {
     /// With fewer series for each, another thread takes longer to start than it saves.
     private static final int SERIES_MIN = 128;
 
     /// So many series are sorted to find the bounds.
-    private static final int SAMPLES = 64;
+    private static final int SAMPLES = 256;
+
+    // What the value of the first tag says of a series.
+    private static final byte UNKNOWN = 0;
+    private static final byte INSIDE = 1;
+    private static final byte OUTSIDE = 2;
 
     private static final byte[] NULL = new byte[0];
     private static final Comparator<byte[][]> ORDER =
@@ -38,9 +43,14 @@ public final class SeriesShare {
 
     /// Judges by the series of the oldest source.
     ///
-    /// @return up to `countMax` shares, which have each series once
+    /// @param openSeriesMax beyond so many series there are more shares than threads
+    /// @return shares that have each series once
     public static List<SeriesShare> divide(
-            SeriesRequest request, List<SeriesSlice> slices, int countMax, SeriesSelector selector)
+            SeriesRequest request,
+            List<SeriesSlice> slices,
+            int threads,
+            long openSeriesMax,
+            SeriesSelector selector)
             throws IOException {
         var tags = request.schema().tags();
         var keys = new ArrayList<byte[][]>();
@@ -57,7 +67,8 @@ public final class SeriesShare {
                 var series = selector.series(slice.memtables().getFirst());
                 seriesCount = sample(tags, series, wanted.of(series), keys);
             }
-            count = Math.clamp(seriesCount / SERIES_MIN, 1, countMax);
+            long rounds = Math.max(1, Math.ceilDiv(seriesCount, openSeriesMax));
+            count = Math.clamp(seriesCount / SERIES_MIN, 1, Math.toIntExact(rounds * threads));
         }
         keys.sort(ORDER);
         var shares = new ArrayList<SeriesShare>();
@@ -106,12 +117,29 @@ public final class SeriesShare {
             return;
         }
         var views = views(tags, series);
+        var first = views.getFirst().orElse(null);
+        // Mostly the first tag decides, so each of its values is compared once.
+        byte[] verdicts = new byte[first == null ? 1 : first.valueCount() + 1];
         for (int i = wanted.nextSetBit(0); i >= 0; i = wanted.nextSetBit(i + 1)) {
-            byte[][] key = key(views, i);
-            wanted.set(
-                    i,
-                    (from == null || ORDER.compare(key, from) >= 0)
-                            && (before == null || ORDER.compare(key, before) < 0));
+            int code = first == null ? 0 : first.codes()[i];
+            if (verdicts[code] == INSIDE) {
+                continue;
+            }
+            boolean isInside = false;
+            if (verdicts[code] == UNKNOWN) {
+                byte[][] key = key(views, i);
+                isInside =
+                        (from == null || ORDER.compare(key, from) >= 0)
+                                && (before == null || ORDER.compare(key, before) < 0);
+                if (!beginsAlike(key, from) && !beginsAlike(key, before)) {
+                    verdicts[code] = isInside ? INSIDE : OUTSIDE;
+                }
+            }
+            wanted.set(i, isInside);
         }
+    }
+
+    private static boolean beginsAlike(byte[][] key, byte @Nullable [][] bound) {
+        return bound != null && Arrays.equals(key[0], bound[0]);
     }
 }

@@ -2,9 +2,11 @@ package terrane.engine.series;
 
 import terrane.core.rows.ShareFilter;
 import terrane.core.scan.Predicate;
+import terrane.core.table.Column;
 import terrane.engine.memtable.SeriesTable;
 
 import java.util.BitSet;
+import java.util.List;
 import java.util.WeakHashMap;
 
 /// The series of each source that meet all conditions on tags. They are found once for a source,
@@ -25,6 +27,19 @@ public class WantedSeries {
     /// @return stays this object's
     public BitSet of(SeriesTable.View series) {
         return known.computeIfAbsent(series, this::find);
+    }
+
+    /// Gives the wanted series of the sources of one slice common numbers.
+    interface CommonNumbers {
+        /// @return for each series its common number; -1 if it is not wanted
+        int[] numbers(SeriesTable.View series, BitSet wanted);
+
+        /// An upper bound of the numbers so far.
+        int count();
+    }
+
+    CommonNumbers commonNumbers(List<Column> tags) {
+        return new SeriesMatcher(tags);
     }
 
     /// Whether dashboards read these series again and again, so that their pages should be cached

@@ -33,11 +33,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Flushes in the middle of scrapes, as a region of metrics does, so that neighbouring files
 /// overlap. Some samples come again much later, with other values.
 class SampleScanTest {
     private static final int HOSTS = 20;
+    private static final int OPEN_SERIES_MAX = 2_000;
     private static final int SCRAPES = 200;
     private static final long INTERVAL = 15_000;
     private static final ColumnType TIME = ColumnType.TIMESTAMP_MILLISECOND;
@@ -56,6 +58,8 @@ class SampleScanTest {
     private final List<SourceFile> files = new ArrayList<>();
     private Memtable memtable = new Memtable(SCHEMA);
     private long offset;
+    private final AtomicInteger open = new AtomicInteger();
+    private final AtomicInteger mostOpen = new AtomicInteger();
 
     @Test
     void eachSampleComesOnceInOrderOfTimeAndWithItsLatestValue() throws Exception {
@@ -79,6 +83,23 @@ class SampleScanTest {
                 check(scanner, region, new TimeRange(from, from + (i + 1) * 9L * INTERVAL));
             }
         }
+    }
+
+    @Test
+    void moreSeriesThanTheSinksHaveRoomForAreReadInTurns() throws Exception {
+        for (int scrape = 0; scrape < 3; scrape++) {
+            for (int host = scrape; host < 8_000; host += 1 + scrape) {
+                write(host, scrape);
+            }
+            if (scrape < 2) {
+                flush();
+            }
+        }
+        var region = new RegionEngine.RegionSources(SCHEMA, files, List.of(memtable.snapshot()));
+        try (var scanner = new AggregateScanner(new FileCaches())) {
+            check(scanner, region, TimeRange.ALL);
+        }
+        assertThat(mostOpen.get()).isLessThan(2 * OPEN_SERIES_MAX);
     }
 
     private void write(int host, int scrape) {
@@ -120,7 +141,7 @@ class SampleScanTest {
                                 samples.subMap(times.from(), true, times.to(), true).entrySet()));
     }
 
-    private static final class Collector implements SampleSink {
+    private final class Collector implements SampleSink {
         private final Map<String, List<Map.Entry<Long, Double>>> byHost;
         private final List<List<Map.Entry<Long, Double>>> byNumber = new ArrayList<>();
 
@@ -129,7 +150,13 @@ class SampleScanTest {
         }
 
         @Override
+        public long openSeriesMax() {
+            return OPEN_SERIES_MAX;
+        }
+
+        @Override
         public int open(List<String> tags) {
+            mostOpen.accumulateAndGet(open.incrementAndGet(), Math::max);
             byNumber.add(new ArrayList<>());
             assertThat(byHost.put(tags.getFirst(), byNumber.getLast())).isNull();
             return byNumber.size() - 1;
@@ -148,6 +175,8 @@ class SampleScanTest {
         }
 
         @Override
-        public void end() {}
+        public void end() {
+            open.addAndGet(-byNumber.size());
+        }
     }
 }

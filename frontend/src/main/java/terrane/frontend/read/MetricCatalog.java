@@ -19,6 +19,7 @@ import terrane.query.promql.Fragment;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
+import terrane.query.promql.select.MatcherPushdown;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -208,10 +209,10 @@ public record MetricCatalog(TableLookup tables, String schema) {
                 tags.stream()
                         .filter(tag -> tag.type() == ColumnType.STRING)
                         .flatMap(tag ->
-                                value(matchers, Set.of(tag.name()))
-                                        .filter(text -> !text.isEmpty())
-                                        .map(text -> isOneOf(tag.id(), List.of(text)))
-                                        .stream())
+                                matchers.stream()
+                                        .filter(each -> each.name().equals(tag.name()))
+                                        .flatMap(each -> listed(each).stream())
+                                        .map(texts -> isOneOf(tag.id(), texts)))
                         .toList();
         var fields = fields(table, matchers);
         var targets = new ArrayList<Target>();
@@ -233,6 +234,15 @@ public record MetricCatalog(TableLookup tables, String schema) {
                             conditions));
         }
         return targets;
+    }
+
+    /// The values that a matcher accepts, if it names them and none is empty.
+    private static Optional<List<String>> listed(LabelMatcher matcher) {
+        var texts =
+                matcher.isRegex()
+                        ? MatcherPushdown.alternatives(matcher.value())
+                        : Optional.of(List.of(matcher.value()));
+        return texts.filter(all -> !matcher.isNegated() && !all.contains(""));
     }
 
     private static Predicate isOneOf(int column, Collection<String> texts) {

@@ -109,7 +109,7 @@ public final class RegionMetricStore implements MetricStore {
             return Stream.empty();
         }
         boolean hasHistograms =
-                !(task instanceof Fragment.Count)
+                !(task instanceof Fragment.Count || task instanceof Fragment.Top)
                         && task.operations().isEmpty()
                         && MetricTables.hasHistograms(target.table())
                         && hasHistograms(matchers);
@@ -124,9 +124,10 @@ public final class RegionMetricStore implements MetricStore {
     }
 
     @Override
-    public boolean takesOperations(List<LabelMatcher> matchers) throws InterruptedException {
+    public boolean computes(List<LabelMatcher> matchers, FormatLevel level)
+            throws InterruptedException {
         refreshIfUnknown(matchers);
-        return !hasHistograms(matchers) && sources.level().hasIfAvailable(FormatLevel.OPERATIONS);
+        return !hasHistograms(matchers) && sources.level().hasIfAvailable(level);
     }
 
     private void refreshIfUnknown(List<LabelMatcher> matchers) throws InterruptedException {

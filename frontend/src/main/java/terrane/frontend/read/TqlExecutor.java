@@ -4,6 +4,7 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.ipc.ArrowStreamWriter;
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.FormatLevel;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
@@ -42,7 +43,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -114,7 +114,7 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
                         steps,
                         count == 4 ? millis(bounds, 3) : Evaluator.LOOKBACK_MILLIS,
                         memory,
-                        Comparator.reverseOrder());
+                        /* prefersLastLabels= */ true);
         var expression = PromParser.parse(query.promql(), times, steps.interval());
         return expression instanceof PromExpr.Text(var text)
                 ? new Result(steps, evaluator.evaluate(new PromExpr.Constant(0)), Optional.of(text))
@@ -194,8 +194,14 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
         }
 
         @Override
-        public boolean takesOperations(List<LabelMatcher> matchers) throws InterruptedException {
-            return store.takesOperations(matchers);
+        public boolean computes(List<LabelMatcher> matchers, FormatLevel level)
+                throws InterruptedException {
+            return store.computes(matchers, level);
+        }
+
+        @Override
+        public boolean isDryRun() {
+            return !statement.isAnalyzed();
         }
 
         private String describe(RegionMetricStore.RegionRead read) throws InterruptedException {

@@ -2,6 +2,7 @@ package terrane.query.promql;
 
 import static terrane.core.scan.SampleSink.ABSENT;
 
+import terrane.core.FormatLevel;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.TimeRange;
 import terrane.query.promql.Buckets.Statistic;
@@ -19,7 +20,10 @@ import terrane.query.promql.PromExpr.Text;
 import terrane.query.promql.PromExpr.ValueType;
 import terrane.query.promql.histogram.HistogramStatistics;
 import terrane.query.promql.histogram.PromAnnotations;
+import terrane.query.promql.scalar.FunctionOperation;
 import terrane.query.promql.scalar.ScalarOperation;
+import terrane.query.promql.scalar.ValueOperation;
+import terrane.query.promql.select.JoinNarrowing;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,25 +45,29 @@ public final class Evaluator {
     /// A month of seconds.
     private static final int SUBQUERY_STEPS_MAX = 3_000_000;
 
+    /// Of more, each region would send about all that it has.
+    private static final int TOP_SAMPLES_MAX = 10_000;
+
     private final MetricStore store;
     private final Steps steps;
     private final long lookback;
     private final QueryMemory memory;
-    private final Comparator<Labels> topTies;
+    private final boolean prefersLastLabels;
     private final PromAnnotations annotations;
 
     public Evaluator(MetricStore store, Steps steps, long lookback, QueryMemory memory) {
-        this(store, steps, lookback, memory, Comparator.naturalOrder());
+        this(store, steps, lookback, memory, false);
     }
 
-    /// @param topTies of series with equal values, `topk` keeps the first in this order
+    /// @param prefersLastLabels of series with equal values, `topk` keeps those whose labels come
+    ///   last
     public Evaluator(
             MetricStore store,
             Steps steps,
             long lookback,
             QueryMemory memory,
-            Comparator<Labels> topTies) {
-        this(store, steps, lookback, memory, topTies, new PromAnnotations());
+            boolean prefersLastLabels) {
+        this(store, steps, lookback, memory, prefersLastLabels, new PromAnnotations());
     }
 
     private Evaluator(
@@ -67,10 +75,10 @@ public final class Evaluator {
             Steps steps,
             long lookback,
             QueryMemory memory,
-            Comparator<Labels> topTies,
+            boolean prefersLastLabels,
             PromAnnotations annotations) {
         this.annotations = annotations;
-        this.topTies = topTies;
+        this.prefersLastLabels = prefersLastLabels;
         this.store = store;
         this.steps = steps;
         this.lookback = lookback;
@@ -168,10 +176,6 @@ public final class Evaluator {
         return List.of(series);
     }
 
-    private static List<StepSeries> map(List<StepSeries> all, StepSeries.Mapping mapping) {
-        return all.stream().map(series -> series.map(true, mapping)).toList();
-    }
-
     private static StepSeries negate(StepSeries series) {
         series.map(true, (value, _) -> -value);
         series.replaceHistograms(histogram -> histogram.times(-1));
@@ -179,8 +183,8 @@ public final class Evaluator {
     }
 
     /// A function over a selector, and the operations on its result.
-    private record Pushdown(Selection selection, Rollup rollup, List<ScalarOperation> operations) {
-        Pushdown with(ScalarOperation next) {
+    private record Pushdown(Selection selection, Rollup rollup, List<ValueOperation> operations) {
+        Pushdown with(ValueOperation next) {
             var all = new ArrayList<>(operations);
             all.add(next);
             return new Pushdown(selection, rollup, all);
@@ -188,7 +192,7 @@ public final class Evaluator {
 
         boolean isNameDropped() {
             return rollup.function().isNameDropped()
-                    || !operations.stream().allMatch(ScalarOperation::isFilter);
+                    || !operations.stream().allMatch(ValueOperation::isFilter);
         }
     }
 
@@ -198,6 +202,8 @@ public final class Evaluator {
             case Selection selection -> Optional.of(selection);
             case Call call when function(call).isPresent() ->
                     operand(call).filter(Selection.class::isInstance).map(Selection.class::cast);
+            case Call call when FunctionOperation.exists(call.function()) ->
+                    operand(call).flatMap(Evaluator::selection);
             case Binary binary when binary.operator().hasValue() ->
                     binary.left().type() == ValueType.SCALAR
                             ? selection(binary.right())
@@ -217,11 +223,25 @@ public final class Evaluator {
 
     private Optional<Pushdown> pushdown(PromExpr expression) throws InterruptedException {
         var selection = selection(expression).orElse(null);
-        return selection == null
-                        || (expression instanceof Binary
-                                && !store.takesOperations(selection.matchers()))
-                ? Optional.empty()
-                : Optional.of(pushdown(expression, selection));
+        if (selection == null) {
+            return Optional.empty();
+        }
+        var level = level(expression);
+        return level.isEmpty() || store.computes(selection.matchers(), level.get())
+                ? Optional.of(pushdown(expression, selection))
+                : Optional.empty();
+    }
+
+    /// The format level that the operations of an expression with a [#selection] need; empty if it
+    /// has none.
+    private static Optional<FormatLevel> level(PromExpr expression) {
+        if (expression instanceof Binary binary) {
+            var operand = binary.left().type() == ValueType.SCALAR ? binary.right() : binary.left();
+            return Optional.of(level(operand).orElse(FormatLevel.OPERATIONS));
+        }
+        return expression instanceof Call call && function(call).isEmpty()
+                ? Optional.of(FormatLevel.TOP_SAMPLES)
+                : Optional.empty();
     }
 
     private Pushdown pushdown(PromExpr expression, Selection selection)
@@ -231,6 +251,10 @@ public final class Evaluator {
             double[] scalar = scalar(isLeftScalar ? binary.left() : binary.right());
             return pushdown(isLeftScalar ? binary.right() : binary.left(), selection)
                     .with(ScalarOperation.of(binary, isLeftScalar, scalar));
+        }
+        if (expression instanceof Call call && function(call).isEmpty()) {
+            return pushdown(operand(call).orElseThrow(), selection)
+                    .with(new FunctionOperation(call.function(), scalars(call.arguments())));
         }
         return expression instanceof Call call
                 ? pushdown(function(call).orElseThrow(), selection, scalars(call.arguments()))
@@ -289,8 +313,12 @@ public final class Evaluator {
     }
 
     private List<StepSeries> select(Pushdown part) throws InterruptedException {
+        return select(part, new Fragment.Values(part.rollup(), part.operations()));
+    }
+
+    private List<StepSeries> select(Pushdown part, Fragment.Task task) throws InterruptedException {
         boolean isNameDropped = part.isNameDropped();
-        return read(part.selection(), new Fragment.Values(part.rollup(), part.operations()))
+        return read(part.selection(), task)
                 .map(series ->
                         new StepSeries(
                                 series.labels(),
@@ -316,7 +344,7 @@ public final class Evaluator {
                 new Steps(first * subquery.step(), subquery.step(), (int) count),
                 lookback,
                 memory,
-                topTies,
+                prefersLastLabels,
                 annotations);
     }
 
@@ -369,16 +397,9 @@ public final class Evaluator {
         var parameter = aggregation.arguments().getFirst();
         var local = new Aggregations(aggregation.grouping(), steps.count(), memory, annotations);
         return switch (aggregation.operator()) {
-            case "topk" ->
-                    local.first(
-                            scalar(parameter), -1, topTies, local.floats("topk", vector(operand)));
-            case "bottomk" ->
-                    local.first(
-                            scalar(parameter),
-                            1,
-                            Labels::compareTo,
-                            local.floats("bottomk", vector(operand)));
-            case "limitk" -> local.first(scalar(parameter), 0, Labels::compareTo, vector(operand));
+            case "topk" -> first(aggregation, -1, prefersLastLabels, local);
+            case "bottomk" -> first(aggregation, 1, false, local);
+            case "limitk" -> first(aggregation, 0, false, local);
             case "limit_ratio" -> Aggregations.share(scalar(parameter), vector(operand));
             case "quantile" -> local.quantile(scalar(parameter), vector(operand));
             case "count_values" -> local.countValues(((Text) parameter).value(), vector(operand));
@@ -390,6 +411,39 @@ public final class Evaluator {
                         : local.accumulate(accumulator, vector(operand));
             }
         };
+    }
+
+    /// Has the regions leave out what `topk` and its kin cannot keep.
+    ///
+    /// @param sign see [Fragment.Top]
+    private List<StepSeries> first(
+            Aggregation aggregation, int sign, boolean prefersLast, Aggregations local)
+            throws InterruptedException {
+        double[] counts = scalar(aggregation.arguments().getFirst());
+        var operand = aggregation.arguments().getLast();
+        double most = Arrays.stream(counts).max().orElseThrow();
+        var selection = selection(operand).filter(_ -> most >= 1 && most <= TOP_SAMPLES_MAX);
+        List<StepSeries> all;
+        if (selection.isPresent()
+                && store.computes(selection.get().matchers(), FormatLevel.TOP_SAMPLES)) {
+            var part = pushdown(operand, selection.get());
+            var grouping = aggregation.grouping();
+            var task =
+                    new Fragment.Top(
+                            part.rollup(),
+                            part.operations(),
+                            grouping,
+                            (int) most,
+                            sign,
+                            prefersLast);
+            all = select(part, task).stream().filter(StepSeries::hasSamples).toList();
+        } else {
+            all = vector(operand);
+        }
+        Comparator<Labels> ties =
+                prefersLast ? Comparator.reverseOrder() : Comparator.naturalOrder();
+        return local.first(
+                counts, sign, ties, sign == 0 ? all : local.floats(aggregation.operator(), all));
     }
 
     private List<StepSeries> mergeGroups(Pushdown part, Accumulator accumulator, Grouping grouping)
@@ -418,16 +472,23 @@ public final class Evaluator {
         if (part.isPresent()) {
             return select(part.get());
         }
-        var left = vector(binary.left());
-        var right = vector(binary.right());
         var match = new VectorMatch(binary, steps.count(), memory, annotations);
         boolean isLeftScalar = binary.left().type() == ValueType.SCALAR;
         if (!isLeftScalar && binary.right().type() != ValueType.SCALAR) {
-            return match.apply(left, right);
+            var sides = new JoinNarrowing(binary);
+            var first = vector(sides.first());
+            var second = vector(store.isDryRun() ? sides.second() : sides.second(labels(first)));
+            return sides.isLeftFirst() ? match.apply(first, second) : match.apply(second, first);
         }
+        var left = vector(binary.left());
+        var right = vector(binary.right());
         var scalar = (isLeftScalar ? left : right).getFirst();
         return (isLeftScalar ? right : left)
                 .stream().map(series -> match.apply(series, scalar, isLeftScalar)).toList();
+    }
+
+    private static List<Labels> labels(List<StepSeries> all) {
+        return all.stream().map(StepSeries::labels).toList();
     }
 
     private List<StepSeries> call(Call call) throws InterruptedException {
@@ -436,8 +497,10 @@ public final class Evaluator {
             return select(part.get());
         }
         if (call.function().equals("absent_over_time")) {
-            return absent(
-                    call, vector(new Call("present_over_time", call.arguments(), call.type())));
+            return absent(call, new Call("present_over_time", call.arguments(), call.type()));
+        }
+        if (call.function().equals("absent")) {
+            return absent(call, call.arguments().getFirst());
         }
         var operand = operand(call);
         if (operand.orElse(null) instanceof Subquery subquery) {
@@ -453,7 +516,6 @@ public final class Evaluator {
                         .map(text -> ((Text) text).value())
                         .toList();
         return switch (call.function()) {
-            case "absent" -> absent(call, series);
             case "sort" -> sort(series, 1);
             case "sort_desc" -> sort(series, -1);
             case "sort_by_label" -> LabelFunctions.sort(series, texts);
@@ -464,14 +526,12 @@ public final class Evaluator {
                     quantiles(series, texts.getFirst(), scalars(call.arguments()));
             case "info" -> {
                 var join = new InfoJoin(call);
-                yield join.apply(
-                        series,
-                        select(
-                                pushdown(
-                                        RollupFunction.SAMPLE_TIME,
-                                        join.selection(operand.orElseThrow()),
-                                        List.of())),
-                        memory);
+                PromExpr infos = join.selection(operand.orElseThrow());
+                if (!store.isDryRun()) {
+                    infos = JoinNarrowing.narrow(infos, InfoJoin.IDENTIFYING, labels(series));
+                }
+                var times = pushdown(RollupFunction.SAMPLE_TIME, (Selection) infos, List.of());
+                yield join.apply(series, select(times), memory);
             }
             default -> compute(call.function(), series, scalars(call.arguments()));
         };
@@ -501,18 +561,6 @@ public final class Evaluator {
             case "min_of" -> generate(step -> Math.min(first[step], last[step]));
             case "max_of" -> generate(step -> Math.max(first[step], last[step]));
             case "timestamp" -> series.stream().map(this::timestamps).toList();
-            case "clamp" ->
-                    map(
-                            series,
-                            (value, step) -> ValueFunctions.clamp(value, first[step], last[step]));
-            case "clamp_min" -> map(series, (value, step) -> Math.max(value, first[step]));
-            case "clamp_max" -> map(series, (value, step) -> Math.min(value, first[step]));
-            case "round" ->
-                    map(
-                            series,
-                            (value, step) ->
-                                    ValueFunctions.round(
-                                            value, scalars.isEmpty() ? 1 : first[step]));
             case "histogram_quantile" -> buckets(series, new Statistic.Quantile(first, _ -> true));
             case "histogram_fraction" -> buckets(series, new Statistic.Fraction(first, last));
             default -> {
@@ -520,11 +568,11 @@ public final class Evaluator {
                 if (statistic.isPresent()) {
                     yield series.stream().map(each -> each.measure(statistic.get())).toList();
                 }
-                var operator =
-                        ValueFunctions.math(function)
-                                .or(() -> ValueFunctions.calendar(function))
-                                .orElseThrow();
-                yield map(series, (value, _) -> operator.applyAsDouble(value));
+                var operation = new FunctionOperation(function, scalars);
+                series.forEach(each -> operation.apply(each.values(), 0, steps.count()));
+                yield series.stream()
+                        .map(each -> new StepSeries(each.labels(), true, each.values()))
+                        .toList();
             }
         };
     }
@@ -543,8 +591,9 @@ public final class Evaluator {
         return SampleSink.isAbsent(only) ? Double.NaN : only;
     }
 
-    private List<StepSeries> absent(Call call, List<StepSeries> series) {
-        var present = VectorMatch.presence(series);
+    private List<StepSeries> absent(Call call, PromExpr series) throws InterruptedException {
+        var any = new Aggregation("group", new Grouping(false, List.of()), List.of(series));
+        var present = VectorMatch.presence(vector(any));
         return List.of(
                 new StepSeries(
                         LabelFunctions.ofAbsent(call.arguments().getFirst()),

@@ -3,7 +3,7 @@ package terrane.query.promql;
 import terrane.core.scan.TimeRange;
 import terrane.core.time.Durations;
 import terrane.query.promql.PromExpr.Grouping;
-import terrane.query.promql.scalar.ScalarOperation;
+import terrane.query.promql.scalar.ValueOperation;
 
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +37,7 @@ public record Fragment(Source source, List<LabelMatcher> matchers, Task task) {
 
         /// What is applied to the results of a function, in this order. From format level 8 on, and
         /// only for a selector without native histograms.
-        default List<ScalarOperation> operations() {
+        default List<ValueOperation> operations() {
             return List.of();
         }
 
@@ -48,6 +48,16 @@ public record Fragment(Source source, List<LabelMatcher> matchers, Task task) {
                 case Samples _ -> "samples";
                 case Count _ -> "counts of series";
                 case Values(var rollup, var operations) -> describe(rollup, operations);
+                case Top top ->
+                        "%s(%d) %s (%s) of %s"
+                                .formatted(
+                                        top.sign() == 0
+                                                ? "limitk"
+                                                : top.sign() < 0 ? "topk" : "bottomk",
+                                        top.count(),
+                                        top.grouping().isWithout() ? "without" : "by",
+                                        String.join(", ", top.grouping().labels()),
+                                        describe(top.rollup(), top.operations()));
                 case Groups groups ->
                         "%s %s (%s) of %s"
                                 .formatted(
@@ -58,7 +68,7 @@ public record Fragment(Source source, List<LabelMatcher> matchers, Task task) {
             };
         }
 
-        private static String describe(Rollup rollup, List<ScalarOperation> operations) {
+        private static String describe(Rollup rollup, List<ValueOperation> operations) {
             var text = rollup.function().label();
             if (rollup.range() != 0) {
                 text += "[" + Durations.format(Duration.ofMillis(rollup.range())) + "]";
@@ -89,7 +99,27 @@ public record Fragment(Source source, List<LabelMatcher> matchers, Task task) {
     public record Count(TimeRange times, long since) implements Task {}
 
     /// One value for each step, without times.
-    public record Values(Rollup rollup, List<ScalarOperation> operations) implements Task {
+    public record Values(Rollup rollup, List<ValueOperation> operations) implements Task {
+        @Override
+        public TimeRange times() {
+            return rollup.times();
+        }
+    }
+
+    /// As [Values], but at each step only the first samples of each group. From format level 10 on,
+    /// and only for a selector without native histograms.
+    ///
+    /// @param count how many; at least 1
+    /// @param sign -1 for the greatest, 1 for the least, 0 for any
+    /// @param prefersLastLabels which of two series with equal values comes first
+    public record Top(
+            Rollup rollup,
+            List<ValueOperation> operations,
+            Grouping grouping,
+            int count,
+            int sign,
+            boolean prefersLastLabels)
+            implements Task {
         @Override
         public TimeRange times() {
             return rollup.times();
@@ -99,7 +129,7 @@ public record Fragment(Source source, List<LabelMatcher> matchers, Task task) {
     /// The state of each group in place of values.
     public record Groups(
             Rollup rollup,
-            List<ScalarOperation> operations,
+            List<ValueOperation> operations,
             Accumulator accumulator,
             Grouping grouping)
             implements Task {

@@ -7,7 +7,9 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.TableCodec;
 import terrane.query.promql.PromExpr.Edges;
 import terrane.query.promql.PromExpr.Grouping;
+import terrane.query.promql.scalar.FunctionOperation;
 import terrane.query.promql.scalar.ScalarOperation;
+import terrane.query.promql.scalar.ValueOperation;
 
 import java.util.Arrays;
 import java.util.List;
@@ -55,12 +57,20 @@ public final class FragmentCodec {
             case Fragment.Count(var times, long since) ->
                     out.u8(5).signed(times.from()).signed(times.to()).signed(since);
             case Fragment.Values(var rollup, var operations) ->
-                    operations(rollup(out.u8(operations.isEmpty() ? 3 : 6), rollup), operations);
+                    computed(out, List.of(3, 6, 8), rollup, operations);
             case Fragment.Groups(var rollup, var operations, var accumulator, var grouping) ->
-                    operations(rollup(out.u8(operations.isEmpty() ? 4 : 7), rollup), operations)
-                            .string(accumulator.name())
-                            .bool(grouping.isWithout())
-                            .list(grouping.labels(), ByteWriter::string);
+                    grouping(
+                            computed(out, List.of(4, 7, 9), rollup, operations)
+                                    .string(accumulator.name()),
+                            grouping);
+            case Fragment.Top top ->
+                    grouping(
+                                    anyOperations(
+                                            rollup(out.u8(10), top.rollup()), top.operations()),
+                                    top.grouping())
+                            .varint(top.count())
+                            .signed(top.sign())
+                            .bool(top.prefersLastLabels());
         }
         return out.toBytes();
     }
@@ -98,6 +108,15 @@ public final class FragmentCodec {
                         var rollup = rollup(in);
                         yield groups(in, rollup, operations(in, rollup));
                     }
+                    case 8 -> {
+                        var rollup = rollup(in);
+                        yield new Fragment.Values(rollup, anyOperations(in, rollup));
+                    }
+                    case 9 -> {
+                        var rollup = rollup(in);
+                        yield groups(in, rollup, anyOperations(in, rollup));
+                    }
+                    case 10 -> top(in, rollup(in));
                     default -> throw in.corrupt("unknown task");
                 };
         in.end("fragment");
@@ -105,16 +124,71 @@ public final class FragmentCodec {
     }
 
     private static Fragment.Groups groups(
-            ByteReader in, Rollup rollup, List<ScalarOperation> operations) {
+            ByteReader in, Rollup rollup, List<ValueOperation> operations) {
         return new Fragment.Groups(
-                rollup,
-                operations,
-                named(in, Accumulator.values()),
-                new Grouping(in.bool(), in.list(ByteReader::string)));
+                rollup, operations, named(in, Accumulator.values()), grouping(in));
     }
 
-    private static ByteWriter operations(ByteWriter out, List<ScalarOperation> operations) {
-        return operations.isEmpty() ? out : out.list(operations, FragmentCodec::operation);
+    private static Fragment.Top top(ByteReader in, Rollup rollup) {
+        var operations = anyOperations(in, rollup);
+        var top =
+                new Fragment.Top(
+                        rollup,
+                        operations,
+                        grouping(in),
+                        in.varint32(),
+                        Long.signum(in.signed()),
+                        in.bool());
+        if (top.count() < 1) {
+            throw in.corrupt("number of top samples");
+        }
+        return top;
+    }
+
+    private static ByteWriter grouping(ByteWriter out, Grouping grouping) {
+        return out.bool(grouping.isWithout()).list(grouping.labels(), ByteWriter::string);
+    }
+
+    private static Grouping grouping(ByteReader in) {
+        return new Grouping(in.bool(), in.list(ByteReader::string));
+    }
+
+    /// Takes the oldest form of a task that can hold it.
+    ///
+    /// @param tasks its numbers without operations, with operators, and with functions too
+    private static ByteWriter computed(
+            ByteWriter out, List<Integer> tasks, Rollup rollup, List<ValueOperation> operations) {
+        if (operations.isEmpty()) {
+            return rollup(out.u8(tasks.get(0)), rollup);
+        }
+        return operations.stream().allMatch(ScalarOperation.class::isInstance)
+                ? rollup(out.u8(tasks.get(1)), rollup)
+                        .list(operations, (to, each) -> operation(to, (ScalarOperation) each))
+                : anyOperations(rollup(out.u8(tasks.get(2)), rollup), operations);
+    }
+
+    private static ByteWriter anyOperations(ByteWriter out, List<ValueOperation> operations) {
+        return out.list(
+                operations,
+                (to, each) -> {
+                    switch (each) {
+                        case ScalarOperation operator -> operation(to.bool(false), operator);
+                        case FunctionOperation(var name, var scalars) ->
+                                to.bool(true).string(name).list(scalars, FragmentCodec::doubles);
+                    }
+                });
+    }
+
+    private static List<ValueOperation> anyOperations(ByteReader in, Rollup rollup) {
+        return in.list(each -> each.bool() ? function(each, rollup) : operation(each, rollup));
+    }
+
+    private static ValueOperation function(ByteReader in, Rollup rollup) {
+        var function = new FunctionOperation(in.string(), in.list(FragmentCodec::doubles));
+        if (!function.isValid(rollup.ends().count())) {
+            throw in.corrupt("function of values");
+        }
+        return function;
     }
 
     private static void operation(ByteWriter out, ScalarOperation operation) {
@@ -122,16 +196,18 @@ public final class FragmentCodec {
         doubles(out.bool(operation.isLeftScalar()), operation.scalar());
     }
 
-    private static List<ScalarOperation> operations(ByteReader in, Rollup rollup) {
-        return in.list(each -> {
-            var operator = named(each, PromOperator.values());
-            var operation = new ScalarOperation(operator, each.bool(), each.bool(), doubles(each));
-            int length = operation.scalar().length;
-            if (!operator.hasValue() || (length != 1 && length != rollup.ends().count())) {
-                throw each.corrupt("operation with a scalar");
-            }
-            return operation;
-        });
+    private static List<ValueOperation> operations(ByteReader in, Rollup rollup) {
+        return in.list(each -> operation(each, rollup));
+    }
+
+    private static ValueOperation operation(ByteReader in, Rollup rollup) {
+        var operator = named(in, PromOperator.values());
+        var operation = new ScalarOperation(operator, in.bool(), in.bool(), doubles(in));
+        int length = operation.scalar().length;
+        if (!operator.hasValue() || (length != 1 && length != rollup.ends().count())) {
+            throw in.corrupt("operation with a scalar");
+        }
+        return operation;
     }
 
     private static ByteWriter rollup(ByteWriter out, Rollup rollup) {
@@ -243,6 +319,7 @@ public final class FragmentCodec {
     /// @param result has the parts before this one
     public static void receive(byte[] part, List<RawSeries> result, QueryMemory memory) {
         var in = new ByteReader(part);
+        var reader = new Labels.Reader(memory::share);
         while (in.remaining() > 0) {
             int from = in.varint32();
             int count = in.count(Double.BYTES);
@@ -251,7 +328,7 @@ public final class FragmentCodec {
                 continue;
             }
             if (from == 0) {
-                var labels = Labels.ofJson(in.string());
+                var labels = reader.read(in.string(), "");
                 int times = in.varint32();
                 int values = in.varint32();
                 memory.add(labels.sizeBytes() + 8L * times + 8L * values);

@@ -12,6 +12,7 @@ import terrane.query.promql.histogram.PromAnnotations;
 import terrane.query.promql.histogram.StepSink;
 import terrane.query.promql.scalar.OperatingSink;
 import terrane.query.promql.select.MatcherPushdown;
+import terrane.query.promql.select.TopSamples;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +33,10 @@ import java.util.stream.LongStream;
 /// have the same labels, so they are one series here.
 public final class FragmentRun implements SampleSink {
     /// About what a series takes here and in the scan, without samples and labels.
-    private static final int SERIES_BYTES = 256;
+    private static final int SERIES_BYTES = 192;
+
+    /// And with the samples of a window of some minutes, and room for other queries.
+    private static final int OPEN_SERIES_BYTES = 1_024;
 
     private final Fragment fragment;
     private final QueryMemory memory;
@@ -40,7 +44,13 @@ public final class FragmentRun implements SampleSink {
     private final PromAnnotations annotations = new PromAnnotations();
     private final Map<Labels, StepSeries> results = new LinkedHashMap<>();
     private final Map<Labels, Accumulator.Group> groups = new LinkedHashMap<>();
+    private final Map<Labels, TopSamples> tops = new LinkedHashMap<>();
+    private final Labels.Reader reader;
     private final List<SampleWindow.Progress> rollups = new ArrayList<>();
+
+    /// What the series take until [#end].
+    private long openBytes;
+
     private final List<Collected> collected = new ArrayList<>();
     private final Set<String> listed = new HashSet<>();
     private final @Nullable SampleWindow window;
@@ -83,11 +93,17 @@ public final class FragmentRun implements SampleSink {
     public FragmentRun(Fragment fragment, QueryMemory memory, ThinnedTimes thinned) {
         this.fragment = fragment;
         this.memory = memory;
+        boolean keepsLabels =
+                fragment.task() instanceof Fragment.Values
+                        || fragment.task() instanceof Fragment.Samples
+                        || fragment.task() instanceof Fragment.Top;
+        this.reader = new Labels.Reader(keepsLabels ? memory::share : text -> text);
         this.isWanted = LabelMatcher.compile(fragment.matchers());
         var rollup =
                 switch (fragment.task()) {
                     case Fragment.Values values -> values.rollup();
                     case Fragment.Groups grouped -> grouped.rollup();
+                    case Fragment.Top top -> top.rollup();
                     case Fragment.Listing _, Fragment.Samples _, Fragment.Count _ -> null;
                 };
         this.window =
@@ -118,7 +134,7 @@ public final class FragmentRun implements SampleSink {
         return switch (fragment.source()) {
             case Fragment.Source.Physical(var metrics) ->
                     Optional.ofNullable(metrics.get(tags.getFirst()))
-                            .map(name -> Labels.ofJson(tags.getLast()).with(Labels.NAME, name));
+                            .map(name -> reader.read(tags.getLast(), name));
             case Fragment.Source.Ordinary(var names, var fixed) -> {
                 var all = fixed.toMap();
                 for (int i = 0; i < names.size(); i++) {
@@ -132,6 +148,19 @@ public final class FragmentRun implements SampleSink {
     @Override
     public SeriesChoice choice() {
         return MatcherPushdown.choice(fragment);
+    }
+
+    @Override
+    public long openSeriesMax() {
+        return window == null
+                ? Long.MAX_VALUE
+                : Math.max(1, memory.limitBytes() / OPEN_SERIES_BYTES);
+    }
+
+    @Override
+    public boolean isFull() {
+        return fragment.task() instanceof Fragment.Listing listing
+                && results.size() >= listing.limit();
     }
 
     @Override
@@ -177,6 +206,13 @@ public final class FragmentRun implements SampleSink {
             case Fragment.Values(var rollup, _) ->
                     begin(labels, result(labels, rollup.ends().count()));
             case Fragment.Groups grouped -> begin(labels, group(labels, grouped));
+            case Fragment.Top top -> {
+                hold(labels.sizeBytes());
+                var group = labels.filter(top.grouping()::isKept);
+                yield begin(
+                        labels,
+                        tops.computeIfAbsent(group, _ -> new TopSamples(top, memory)).of(labels));
+            }
             case Fragment.Count _ ->
                     throw new IllegalArgumentException("a SeriesCounter counts series");
         };
@@ -195,8 +231,13 @@ public final class FragmentRun implements SampleSink {
         return value.isEmpty() || listed.contains(value);
     }
 
+    private void hold(long bytes) {
+        memory.add(bytes);
+        openBytes += bytes;
+    }
+
     private int begin(Labels labels, StepSink output) {
-        memory.add(SERIES_BYTES);
+        hold(SERIES_BYTES);
         var operations = fragment.task().operations();
         var sink = operations.isEmpty() ? output : new OperatingSink(operations, operands, output);
         rollups.add(new SampleWindow.Progress(labels.value(Labels.NAME), sink));
@@ -211,7 +252,7 @@ public final class FragmentRun implements SampleSink {
         return groups.computeIfAbsent(
                 member.filter(task.grouping()::isKept),
                 labels -> {
-                    memory.add(labels.sizeBytes());
+                    memory.add(labels.sizeBytes() + labels.textBytes());
                     return new Accumulator.Group(
                             task.accumulator(), task.rollup().ends().count(), memory, annotations);
                 });
@@ -225,6 +266,7 @@ public final class FragmentRun implements SampleSink {
             shown = Labels.of(names);
         }
         if (shown.size() > 0 && results.size() < listing.limit()) {
+            memory.add(results.containsKey(shown) ? 0 : shown.textBytes());
             result(shown, 0);
             listed.add(labels.value(listing.only()));
         }
@@ -282,6 +324,14 @@ public final class FragmentRun implements SampleSink {
         });
         if (window != null) {
             rollups.forEach(window::end);
+        }
+        // The next share of the series needs the room.
+        rollups.clear();
+        memory.add(-openBytes);
+        openBytes = 0;
+        if (fragment.task() instanceof Fragment.Top top) {
+            int steps = top.rollup().ends().count();
+            tops.values().forEach(group -> group.copyTo(labels -> result(labels, steps)));
         }
     }
 

@@ -10,13 +10,12 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// The function `info`: adds the labels of the info series that have the same job and instance.
 final class InfoJoin {
-    private static final Set<String> IDENTIFYING = Set.of("job", "instance");
+    static final List<String> IDENTIFYING = List.of("job", "instance");
 
     private final List<LabelMatcher> onName = new ArrayList<>();
     private final List<LabelMatcher> onData = new ArrayList<>();

@@ -5,9 +5,12 @@ import com.google.re2j.PatternSyntaxException;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.query.promql.select.MatcherPushdown;
 
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -26,6 +29,15 @@ public record LabelMatcher(String name, boolean isRegex, boolean isNegated, Stri
         return new LabelMatcher(name, false, false, value);
     }
 
+    /// @param values at least one
+    public static LabelMatcher oneOf(String name, Collection<String> values) {
+        if (values.size() == 1) {
+            return equal(name, values.iterator().next());
+        }
+        var quoted = values.stream().map(Pattern::quote).toList();
+        return new LabelMatcher(name, true, false, String.join("|", quoted));
+    }
+
     public boolean isEquality() {
         return !isRegex && !isNegated;
     }
@@ -34,6 +46,10 @@ public record LabelMatcher(String name, boolean isRegex, boolean isNegated, Stri
     public Predicate<String> compile() {
         if (!isRegex) {
             return text -> text.equals(value) != isNegated;
+        }
+        var listed = MatcherPushdown.alternatives(value).map(HashSet::new).orElse(null);
+        if (listed != null) {
+            return text -> listed.contains(text) != isNegated;
         }
         var pattern = regex(value);
         var known = new HashMap<String, Boolean>();

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -18,14 +19,28 @@ public final class Labels implements Comparable<Labels> {
     public static final String NAME = "__name__";
     public static final Labels EMPTY = new Labels(new String[0]);
 
+    private static final int ALL_OWN = -1;
+    private static final int TEXT_BYTES = 48;
+
+    /// Of the objects that make up a series with these labels, and of its entry in a map.
+    private static final int SERIES_BYTES = 160;
+
     /// A name, its value, the next name, and so on.
     private final String[] pairs;
 
     /// 0 until it is known. Each step of a query asks for it, and the texts lie all over the heap.
     private int sizeBytes;
 
+    /// At most what those texts take that a [Reader] has not shared; [#ALL_OWN] without a reader.
+    private final int ownBytes;
+
     private Labels(String[] pairs) {
+        this(pairs, ALL_OWN);
+    }
+
+    private Labels(String[] pairs, int ownBytes) {
         this.pairs = pairs;
+        this.ownBytes = ownBytes;
     }
 
     public static Labels of(Map<String, String> labels) {
@@ -72,6 +87,13 @@ public final class Labels implements Comparable<Labels> {
 
     /// Adds, changes or removes a label.
     public Labels with(String name, String value) {
+        return with(
+                name,
+                value,
+                ownBytes == ALL_OWN ? ALL_OWN : ownBytes + TEXT_BYTES + value.length());
+    }
+
+    private Labels with(String name, String value, int bytes) {
         int at = 0;
         while (at < pairs.length && pairs[at].compareTo(name) < 0) {
             at += 2;
@@ -84,7 +106,7 @@ public final class Labels implements Comparable<Labels> {
             changed[at] = name;
             changed[at + 1] = value;
         }
-        return new Labels(changed);
+        return new Labels(changed, bytes);
     }
 
     public Labels with(Map<String, String> more) {
@@ -103,7 +125,7 @@ public final class Labels implements Comparable<Labels> {
                 kept[count++] = pairs[i + 1];
             }
         }
-        return count == pairs.length ? this : new Labels(Arrays.copyOf(kept, count));
+        return count == pairs.length ? this : new Labels(Arrays.copyOf(kept, count), ownBytes);
     }
 
     /// Without the labels that describe the metric, which no longer hold for what is computed from
@@ -124,15 +146,15 @@ public final class Labels implements Comparable<Labels> {
 
     private static void quote(StringBuilder json, String text) {
         json.append('"');
+        int copied = 0;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c < ' ' || c == '"' || c == '\\') {
-                json.append("\\u").append(HexFormat.of().toHexDigits(c));
-            } else {
-                json.append(c);
+                json.append(text, copied, i).append("\\u").append(HexFormat.of().toHexDigits(c));
+                copied = i + 1;
             }
         }
-        json.append('"');
+        json.append(text.substring(copied)).append('"');
     }
 
     /// @param json of [#toJson], in whose texts there is no quote
@@ -144,6 +166,42 @@ public final class Labels implements Comparable<Labels> {
             from = to + 3;
         }
         return new Labels(pairs.toArray(String[]::new));
+    }
+
+    /// Reads the labels of many series as [#ofJson] does, and makes no text again that the series
+    /// before had. For one thread.
+    static final class Reader {
+        private final UnaryOperator<String> share;
+
+        /// The texts of the last series, as JSON has them and as they are.
+        private String[] written = new String[16];
+
+        private String[] texts = new String[16];
+
+        /// @param share gives the one copy of a text, and answers for its memory
+        Reader(UnaryOperator<String> share) {
+            this.share = share;
+        }
+
+        /// @param metric the name to add; empty for none
+        Labels read(String json, String metric) {
+            int count = 0;
+            for (int from = 2; from < json.length(); count++) {
+                int to = json.indexOf('"', from);
+                if (count == texts.length) {
+                    written = Arrays.copyOf(written, 2 * count);
+                    texts = Arrays.copyOf(texts, 2 * count);
+                }
+                var last = written[count];
+                if (last == null || last.length() != to - from || !json.startsWith(last, from)) {
+                    written[count] = json.substring(from, to);
+                    texts[count] = share.apply(unescape(written[count]));
+                }
+                from = to + 3;
+            }
+            var labels = new Labels(Arrays.copyOf(texts, count), 0);
+            return metric.isEmpty() ? labels : labels.with(NAME, metric, 0);
+        }
     }
 
     /// One value of [#ofJson]; empty if there is no such label.
@@ -178,13 +236,22 @@ public final class Labels implements Comparable<Labels> {
 
     /// About what they take in memory.
     public long sizeBytes() {
+        if (ownBytes != ALL_OWN) {
+            return SERIES_BYTES + 4L * pairs.length + ownBytes;
+        }
         int bytes = sizeBytes;
         if (bytes == 0) {
-            bytes = 32;
-            for (var text : pairs) {
-                bytes += 48 + text.length();
-            }
+            bytes = 32 + textBytes();
             sizeBytes = bytes;
+        }
+        return bytes;
+    }
+
+    /// What their texts take if nothing shares them.
+    int textBytes() {
+        int bytes = 0;
+        for (var text : pairs) {
+            bytes += TEXT_BYTES + text.length();
         }
         return bytes;
     }

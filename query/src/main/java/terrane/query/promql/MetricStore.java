@@ -1,5 +1,7 @@
 package terrane.query.promql;
 
+import terrane.core.FormatLevel;
+
 import java.util.List;
 
 /// Where a query finds its series.
@@ -11,8 +13,16 @@ public interface MetricStore {
     List<RawSeries> read(List<LabelMatcher> matchers, Fragment.Task task, QueryMemory memory)
             throws InterruptedException;
 
-    /// Whether a task for these series may have [Fragment.Task#operations].
-    default boolean takesOperations(List<LabelMatcher> matchers) throws InterruptedException {
+    /// Whether a task for these series may have [Fragment.Task#operations], or be a [Fragment.Top].
+    ///
+    /// @param level that of the forms which the task needs
+    default boolean computes(List<LabelMatcher> matchers, FormatLevel level)
+            throws InterruptedException {
+        return false;
+    }
+
+    /// Whether [#read] only notes what it is asked for, and finds no series.
+    default boolean isDryRun() {
         return false;
     }
 }

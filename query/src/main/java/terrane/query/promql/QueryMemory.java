@@ -8,12 +8,22 @@ import terrane.core.MemoryLimiter;
 import terrane.core.TerraneException;
 
 import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Counts what one query holds against the limit for all queries. Thread-safe.
 public final class QueryMemory implements AutoCloseable {
+    /// What a shared text takes besides its characters.
+    private static final long TEXT_BYTES = 88;
+
     private final MemoryLimiter limiter;
     private final AtomicLong heldBytes = new AtomicLong();
+
+    /// The names and values of labels. They stay until the query ends.
+    private final Map<String, String> texts = new ConcurrentHashMap<>();
+
+    private final AtomicLong textBytes = new AtomicLong();
 
     public QueryMemory(MemoryLimiter limiter) {
         this.limiter = limiter;
@@ -43,8 +53,25 @@ public final class QueryMemory implements AutoCloseable {
         heldBytes.addAndGet(bytes);
     }
 
+    /// For all queries together.
+    long limitBytes() {
+        return limiter.limitBytes();
+    }
+
+    /// Without the shared texts.
     long heldBytes() {
-        return heldBytes.get();
+        return heldBytes.get() - textBytes.get();
+    }
+
+    /// The one copy of a text that all labels of the query use.
+    String share(String text) {
+        var known = texts.putIfAbsent(text, text);
+        if (known != null) {
+            return known;
+        }
+        add(TEXT_BYTES + text.length());
+        textBytes.addAndGet(TEXT_BYTES + text.length());
+        return text;
     }
 
     /// A series without samples.

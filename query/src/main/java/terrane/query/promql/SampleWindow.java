@@ -15,7 +15,9 @@ import terrane.query.promql.thinning.ThinnedWindow;
 
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 
 /// Computes a [Rollup] while the samples of series arrive in pieces. Between its pieces, a series
@@ -27,11 +29,24 @@ final class SampleWindow {
     /// Of an entry of a sorted set.
     private static final int BREAK_BYTES = 64;
 
+    private static final Set<RollupFunction> OF_LAST =
+            EnumSet.of(
+                    RollupFunction.SAMPLE,
+                    RollupFunction.SAMPLE_TIME,
+                    RollupFunction.LAST_OVER_TIME,
+                    RollupFunction.PRESENT_OVER_TIME);
+
+    private static final long[] NO_TIMES = {};
+    private static final double[] NO_VALUES = {};
+
     private final Rollup rollup;
     private final QueryMemory memory;
     private final PromAnnotations annotations;
     private final ThinnedTimes thinned;
     private final double[] results;
+
+    /// Whether the function looks at no other sample of a window than the last.
+    private final boolean needsOnlyLast;
 
     /// The steps from this one on lie behind all thinned times.
     private final int thinnedSteps;
@@ -59,8 +74,8 @@ final class SampleWindow {
         private final String metric;
         private final StepSink output;
         private @Nullable HistogramWindow histograms;
-        private long[] times = {};
-        private double[] values = {};
+        private long[] times = NO_TIMES;
+        private double[] values = NO_VALUES;
         private int nextStep;
 
         /// In thinned times, where stale markers or histograms follow a float.
@@ -87,6 +102,7 @@ final class SampleWindow {
         this.firstSamples = new int[results.length];
         this.endSamples = new int[results.length];
         this.thinned = thinned;
+        this.needsOnlyLast = rollup.edges() == Edges.PLAIN && OF_LAST.contains(rollup.function());
         var all = rollup.times();
         this.thinnedMargin = thinned.margin(all.from() - 1, all.to());
         int steps = thinnedMargin == 0 ? 0 : results.length;
@@ -145,6 +161,9 @@ final class SampleWindow {
         select(series);
         compute(series, Long.MAX_VALUE);
         current = null;
+        memory.add(-16L * series.times.length);
+        series.times = NO_TIMES;
+        series.values = NO_VALUES;
     }
 
     private void select(Progress series) {
@@ -213,6 +232,9 @@ final class SampleWindow {
         series.nextStep = step;
         long needed = ends.time(step) - before - margin(series);
         int kept = step == results.length ? count : behind(margin(series) > 0 ? 0 : from, needed);
+        if (needsOnlyLast && margin(series) == 0 && series.histograms == null) {
+            kept = Math.max(kept, count - 1);
+        }
         if (count - kept != series.times.length) {
             memory.add(16L * (count - kept - series.times.length));
             series.times = new long[count - kept];

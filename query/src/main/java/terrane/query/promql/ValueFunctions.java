@@ -91,12 +91,12 @@ public final class ValueFunctions {
                                         : Double.NaN);
     }
 
-    static double round(double value, double nearest) {
+    public static double round(double value, double nearest) {
         double inverse = 1 / nearest;
         return Math.floor(value * inverse + 0.5) / inverse;
     }
 
-    static double clamp(double value, double min, double max) {
+    public static double clamp(double value, double min, double max) {
         return max < min ? ABSENT : Math.max(min, Math.min(max, value));
     }
 }

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import terrane.core.FormatLevel;
 import terrane.core.MemoryLimiter;
 import terrane.core.TerraneException;
 import terrane.core.histogram.HistogramBuckets;
@@ -32,8 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/// Parses and evaluates PromQL. Fragments and their results pass through their codec, as they do
-/// between a frontend and a datanode.
+/// Parses PromQL, and evaluates it over [TestRegions].
 class EvaluatorTest {
     private static final double STALE = SampleSink.ABSENT;
 
@@ -52,11 +52,12 @@ class EvaluatorTest {
                         List<LabelMatcher> matchers, Fragment.Task task, QueryMemory memory)
                         throws InterruptedException {
                     tasks.add(task);
-                    return readRegions(matchers, task, memory);
+                    return new TestRegions(stored, regionCount, pieceSamples, limiter)
+                            .read(matchers, task, memory);
                 }
 
                 @Override
-                public boolean takesOperations(List<LabelMatcher> matchers) {
+                public boolean computes(List<LabelMatcher> matchers, FormatLevel level) {
                     return hasOperations && stored.stream().noneMatch(RawSeries::hasHistograms);
                 }
             };
@@ -80,70 +81,6 @@ class EvaluatorTest {
         store("time_bucket{le='1'}", 0, 10);
         store("time_bucket{le='2.0'}", 0, 30);
         store("time_bucket{le='+Inf'}", 0, 40);
-    }
-
-    private List<RawSeries> readRegions(
-            List<LabelMatcher> matchers, Fragment.Task task, QueryMemory memory)
-            throws InterruptedException {
-        var names = new TreeMap<String, String>();
-        stored.stream()
-                .map(series -> series.labels().value(Labels.NAME))
-                .forEach(name -> names.put(name, name));
-        byte[] request =
-                FragmentCodec.encode(
-                        new Fragment(new Fragment.Source.Physical(names), matchers, task));
-        var all = new ArrayList<RawSeries>();
-        for (int region = 0; region < regionCount; region++) {
-            try (var held = new QueryMemory(limiter)) {
-                var run = new FragmentRun(FragmentCodec.decode(request), held);
-                scan(region, task.times(), run);
-                FragmentCodec.send(run.result(), part -> FragmentCodec.receive(part, all, memory));
-            }
-        }
-        return all;
-    }
-
-    /// Passes a piece of each series on, then the next piece of each, as a scan of several files.
-    private void scan(int region, TimeRange times, SampleSink sink) {
-        var numbers = new TreeMap<Integer, Integer>();
-        for (int i = region; i < stored.size(); i += regionCount) {
-            var labels = stored.get(i).labels();
-            numbers.put(
-                    i,
-                    sink.open(
-                            List.of(
-                                    labels.value(Labels.NAME),
-                                    labels.with(Labels.NAME, "").toJson())));
-        }
-        numbers.values().removeIf(number -> number == SampleSink.UNWANTED);
-        int longest = stored.stream().mapToInt(series -> series.times().length).max().orElse(0);
-        for (int piece = 0; piece < longest; piece += pieceSamples) {
-            for (var number : numbers.entrySet()) {
-                var series = stored.get(number.getKey());
-                int from = Math.max(piece, countBefore(series, times.from()));
-                int to = Math.min(piece + pieceSamples, countBefore(series, times.to() + 1));
-                pass(series, from, to, sink, number.getValue());
-            }
-        }
-        sink.end();
-    }
-
-    private static void pass(RawSeries series, int from, int to, SampleSink sink, int number) {
-        int floats = from;
-        for (int i = from; i <= to; i++) {
-            var histogram = i < to ? series.histogram(i) : null;
-            if (floats < i && (histogram != null || i == to)) {
-                sink.add(number, series.times(), series.values(), floats, i);
-            }
-            if (histogram != null) {
-                sink.add(number, series.times()[i], histogram);
-                floats = i + 1;
-            }
-        }
-    }
-
-    private static int countBefore(RawSeries series, long time) {
-        return (int) Arrays.stream(series.times()).filter(each -> each < time).count();
     }
 
     private List<StepSeries> evaluate(String query, Steps steps) throws InterruptedException {
@@ -308,6 +245,32 @@ class EvaluatorTest {
                                 + "00010100000000000000400353554d0000");
         assertThat(FragmentCodec.decode(bytes).task().describe())
                 .isEqualTo("sum by () of (2 * sample)");
+    }
+
+    @Test
+    void bytesOfTheTasksOfLevel10NeverChange() throws Exception {
+        var rollup = "0653414d504c4500000100e0a71205504c41494e00";
+        assertTask("abs(gone)", "abs(sample)", "0101000008" + rollup + "01010361627300");
+        assertTask(
+                "sum(clamp_min(gone * 2, 0))",
+                "sum by () of clamp_min((sample * 2), scalar)",
+                "0101000009"
+                        + rollup
+                        + "0200084d554c5449504c590000010000000000000040"
+                        + "0109636c616d705f6d696e010100000000000000000353554d0000");
+        assertTask(
+                "topk by (a) (3, gone)",
+                "topk(3) by (a) of sample",
+                "010100000a" + rollup + "0000010161030100");
+    }
+
+    private void assertTask(String query, String described, String hex)
+            throws InterruptedException {
+        at(0, query);
+        var source = new Fragment.Source.Physical(new TreeMap<>());
+        byte[] bytes = FragmentCodec.encode(new Fragment(source, List.of(), tasks.getLast()));
+        assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(hex);
+        assertThat(FragmentCodec.decode(bytes).task().describe()).isEqualTo(described);
     }
 
     private void assertRangeEqualsInstants(String query) throws InterruptedException {

@@ -8,7 +8,7 @@ import java.util.List;
 /// Applies some operations, one after the other, to what passes.
 ///
 /// @param scratch has a place for each step
-public record OperatingSink(List<ScalarOperation> operations, double[] scratch, StepSink next)
+public record OperatingSink(List<ValueOperation> operations, double[] scratch, StepSink next)
         implements StepSink {
     @Override
     public void add(double[] values, int from, int to) {

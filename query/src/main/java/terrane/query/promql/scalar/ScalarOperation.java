@@ -7,12 +7,12 @@ import terrane.query.promql.PromExpr;
 import terrane.query.promql.PromOperator;
 import terrane.query.promql.PromValues;
 
-/// An operator between floats and a scalar, as in `x * 8` or `0 == x`. A region applies it before
-/// it aggregates or sends its series.
+/// An operator between floats and a scalar, as in `x * 8` or `0 == x`.
 ///
 /// @param scalar a value for each step, or one for all
 public record ScalarOperation(
-        PromOperator operator, boolean isBool, boolean isLeftScalar, double[] scalar) {
+        PromOperator operator, boolean isBool, boolean isLeftScalar, double[] scalar)
+        implements ValueOperation {
     public static ScalarOperation of(
             PromExpr.Binary binary, boolean isLeftScalar, double[] ofSteps) {
         boolean isConstant = true;
@@ -23,12 +23,13 @@ public record ScalarOperation(
         return new ScalarOperation(binary.operator(), binary.isBool(), isLeftScalar, scalar);
     }
 
-    /// Whether the values for which it holds stay as they are, with the name of their metric.
+    @Override
     public boolean isFilter() {
         return operator.isComparison() && !isBool;
     }
 
-    void apply(double[] values, int from, int to) {
+    @Override
+    public void apply(double[] values, int from, int to) {
         boolean isFilter = isFilter();
         for (int step = from; step < to; step++) {
             double value = values[step];
@@ -41,7 +42,7 @@ public record ScalarOperation(
         }
     }
 
-    /// For EXPLAIN.
+    @Override
     public String describe(String operand) {
         var text = scalar.length == 1 ? PromValues.format(scalar[0]) : "scalar";
         return "(%s %s%s %s)"

@@ -87,7 +87,7 @@ public final class MatcherPushdown {
     }
 
     /// The texts of an expression such as `(a|b\.c)`, which Grafana makes of a variable.
-    private static Optional<List<String>> alternatives(String regex) {
+    public static Optional<List<String>> alternatives(String regex) {
         boolean isGroup = regex.startsWith("(") && regex.endsWith(")");
         var inner = isGroup ? regex.substring(1, regex.length() - 1) : regex;
         var texts = new ArrayList<String>();
