@@ -11,6 +11,7 @@ import terrane.core.scan.ThinnedTimes;
 import terrane.query.promql.histogram.PromAnnotations;
 import terrane.query.promql.histogram.StepSink;
 import terrane.query.promql.scalar.OperatingSink;
+import terrane.query.promql.scalar.ValueOperation;
 import terrane.query.promql.select.MatcherPushdown;
 import terrane.query.promql.select.TopSamples;
 
@@ -42,7 +43,7 @@ public final class FragmentRun implements SampleSink {
     private final QueryMemory memory;
     private final Predicate<Labels> isWanted;
     private final PromAnnotations annotations = new PromAnnotations();
-    private final Map<Labels, StepSeries> results = new LinkedHashMap<>();
+    private Map<Labels, StepSeries> results = new LinkedHashMap<>();
     private final Map<Labels, Accumulator.Group> groups = new LinkedHashMap<>();
     private final Map<Labels, TopSamples> tops = new LinkedHashMap<>();
     private final Labels.Reader reader;
@@ -152,9 +153,17 @@ public final class FragmentRun implements SampleSink {
 
     @Override
     public long openSeriesMax() {
-        return window == null
-                ? Long.MAX_VALUE
-                : Math.max(1, memory.limitBytes() / OPEN_SERIES_BYTES);
+        if (window == null) {
+            return Long.MAX_VALUE;
+        }
+        long results = isFiltered() ? 8L * operands.length : 0;
+        return Math.max(1, memory.limitBytes() / (OPEN_SERIES_BYTES + results));
+    }
+
+    /// Whether the task sends series, but mostly few of those that it reads.
+    private boolean isFiltered() {
+        return fragment.task() instanceof Fragment.Values values
+                && values.operations().stream().anyMatch(ValueOperation::isFilter);
     }
 
     @Override
@@ -329,22 +338,33 @@ public final class FragmentRun implements SampleSink {
         rollups.clear();
         memory.add(-openBytes);
         openBytes = 0;
+        if (isFiltered()) {
+            dropEmptyResults();
+        }
         if (fragment.task() instanceof Fragment.Top top) {
             int steps = top.rollup().ends().count();
             tops.values().forEach(group -> group.copyTo(labels -> result(labels, steps)));
         }
     }
 
+    /// Keeps the first one, which carries the annotations.
+    private void dropEmptyResults() {
+        var kept = new LinkedHashMap<Labels, StepSeries>();
+        results.forEach((labels, series) -> {
+            if (kept.isEmpty() || series.hasSamples()) {
+                kept.put(labels, series);
+            } else {
+                memory.add(-series.sizeBytes());
+            }
+        });
+        results = kept;
+    }
+
     /// Call this once, after the scan.
     public List<RawSeries> result() {
         var all = new ArrayList<RawSeries>();
         long[] noTimes = {};
-        for (var series : results.values()) {
-            // A comparison mostly leaves few series. The first one carries the annotations.
-            if (all.isEmpty() || fragment.task().operations().isEmpty() || series.hasSamples()) {
-                all.add(series.at(noTimes));
-            }
-        }
+        results.values().forEach(series -> all.add(series.at(noTimes)));
         groups.forEach((labels, group) -> group.states(labels).forEach(all::add));
         collected.stream()
                 .map(Collected::build)
