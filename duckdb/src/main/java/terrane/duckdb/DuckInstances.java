@@ -43,13 +43,16 @@ record DuckInstances(
                 first.parallel, start(properties, List.of(), first.lentRows), first.lentRows);
     }
 
-    private static Properties properties(DuckDatabase.Limits limits) {
+    static Properties properties(DuckDatabase.Limits limits) {
         var properties = new Properties();
         properties.setProperty("memory_limit", limits.memoryBytes() + "B");
         properties.setProperty("threads", Integer.toString(limits.threads()));
         properties.setProperty("temp_directory", limits.folder().toString());
         properties.setProperty("autoinstall_known_extensions", "false");
         properties.setProperty("autoload_known_extensions", "false");
+        // Otherwise one statement that meets a fault of DuckDB would make all later ones fail. An
+        // instance stores nothing, and each query has a connection and tables of its own.
+        properties.setProperty("disable_database_invalidation", "true");
         return properties;
     }
 

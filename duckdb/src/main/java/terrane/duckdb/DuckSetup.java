@@ -19,6 +19,8 @@ public final class DuckSetup {
                     "SET TimeZone = 'UTC'",
                     "SET default_null_order = 'nulls_last_on_asc_first_on_desc'",
                     "SET order_by_non_integer_literal = true",
+                    // It mixes columns up when it turns `sum(x) OVER (PARTITION BY …)` into a join.
+                    "SET disabled_optimizers = 'window_self_join'",
                     // DuckDB ends the process if its stack is full; bin/terrane gives it 8 MiB.
                     "SET max_expression_depth = 250");
 
