@@ -38,6 +38,9 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets regions apply functions of values, and choose the samples of `topk`.
     public static final FormatLevel TOP_SAMPLES = new FormatLevel(10);
 
+    /// Lets scans compute window functions.
+    public static final FormatLevel WINDOWS = TOP_SAMPLES;
+
     /// The highest level that this program knows.
     public static final FormatLevel CURRENT = TOP_SAMPLES;
 

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 @ExtendWith(CaseCluster.Shared.class)
 class PushdownPropertyTest {
     private static final int TABLES = 4;
-    private static final int QUERIES = 260;
+    private static final int QUERIES = 360;
     private static final String IN_DUCKDB = "SET direct_scan = false; ";
     private static final Pattern NEGATIVE_ZERO = Pattern.compile("-0\\.0 ");
 
@@ -37,10 +37,16 @@ class PushdownPropertyTest {
             for (int round = 0; round < Dice.rounds(QUERIES); round++) {
                 var table = dice.pick(tables);
                 String zone = "SET time_zone = '%s'; ".formatted(dice.pick(Dice.ZONES));
-                String query = queries.next(round % 5 < 2 ? "join" : "query");
+                String query = queries.next(rule(round, table));
+
                 var expected = run(session, zone + IN_DUCKDB, query, table.plainName());
                 var without = run(session, zone + IN_DUCKDB, query, table.name());
                 var with = run(session, zone, query, table.name());
+                for (var answer : List.of(expected, without)) {
+                    answer.error()
+                            .filter(text -> text.contains("TRN-099"))
+                            .ifPresent(text -> failures.add(query + ";\n" + text));
+                }
                 // Whether an overflow is reached depends on the order in which DuckDB computes.
                 if (expected.error().isPresent() || without.error().isPresent()) {
                     continue;
@@ -57,6 +63,7 @@ class PushdownPropertyTest {
                 if (round % 4 == 0) {
                     sampled++;
                     var analysis = run(session, zone, "EXPLAIN ANALYZE " + query, table.name());
+                    assertThat(analysis.error()).as(query).isEmpty();
                     pushed += analysis.rows().getFirst().contains("| PUSHDOWN |") ? 1 : 0;
                 }
             }
@@ -64,6 +71,17 @@ class PushdownPropertyTest {
         assertThat(failures).as("with %s", dice).isEmpty();
         assertThat(sampled).as("answered").isGreaterThan(Dice.rounds(QUERIES) / 6);
         assertThat(pushed).as("pushed down, of %d", sampled).isGreaterThan(sampled * 2 / 3);
+    }
+
+    /// With two rows of a series at one time, it is open which comes before the other.
+    private static String rule(int round, PushdownTable table) {
+        return switch (round % 9) {
+            case 0, 1 -> "join";
+            case 2 -> "window";
+            case 3 -> table.hasDoubles() ? "window" : "sequence";
+            case 4 -> "reshaped";
+            default -> "query";
+        };
     }
 
     /// The two zeros are equal, so either may stand for a group or be the least.

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /// A random table with late, doubled and deleted rows in files and in memory, and beside it a plain
 /// one that has got the surviving rows once.
-record PushdownTable(String name, String plainName) {
+record PushdownTable(String name, String plainName, boolean hasDoubles) {
     static final Instant BEGIN = Instant.parse("2025-03-29T20:00:00Z");
 
     private static final String COLUMNS = "host, dc, rack, ts, a, b, big, d, x, f, m, ok, msg";
@@ -52,8 +52,8 @@ record PushdownTable(String name, String plainName) {
     /// @param number chooses the unit, the merge mode and the partitions
     static PushdownTable create(CaseSession session, Dice dice, int number)
             throws IOException, InterruptedException {
-        var table = new PushdownTable("t" + number, "plain" + number);
         String mode = List.of("last_row", "last_non_null", "append").get(number % 3);
+        var table = new PushdownTable("t" + number, "plain" + number, mode.equals("append"));
         String definition =
                 """
                 CREATE TABLE %s (host STRING, dc STRING, rack INT, ts TIMESTAMP(%d) TIME INDEX,

@@ -10,9 +10,47 @@ import java.util.stream.Stream;
 ///
 /// @param rows the columns of the result, and the times and conditions of the rows that count
 /// @param filters all must hold too
-public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape) {
+/// @param windows are computed over all rows of these times and conditions, before the filters
+public record PieceRequest(
+        ScanRequest rows, List<RowExpr> filters, Shape shape, Optional<Windows> windows) {
     public PieceRequest {
         filters = List.copyOf(filters);
+    }
+
+    public PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape) {
+        this(rows, filters, shape, Optional.empty());
+    }
+
+    public PieceRequest withRows(ScanRequest others) {
+        return new PieceRequest(others, filters, shape, windows);
+    }
+
+    public PieceRequest withFilters(List<RowExpr> others) {
+        return new PieceRequest(rows, others, shape, windows);
+    }
+
+    public PieceRequest withShape(Shape other) {
+        return new PieceRequest(rows, filters, other, windows);
+    }
+
+    public PieceRequest withWindows(Windows others) {
+        return new PieceRequest(rows, filters, shape, Optional.of(others));
+    }
+
+    /// Whether it needs what format level 10 has added for window functions.
+    public boolean servesWindows() {
+        var first = shape instanceof Shape.TopOfGroups each ? each.top() : shape;
+        return windows.isPresent() || (first instanceof Shape.Top top && top.ties() != Ties.ANY);
+    }
+
+    /// The filters without which a row has no effect at all.
+    public List<RowExpr> firstFilters() {
+        return windows.map(Windows::filters).orElse(filters);
+    }
+
+    /// Whether the rows that fail a condition on a column need not be read.
+    public boolean canSkipBy(int columnId) {
+        return windows.isEmpty() || windows.get().keepsPartitions(Stream.of(columnId));
     }
 
     /// Which rows the result has. They are in no order.
@@ -32,9 +70,13 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
         }
 
         /// At least the first so many rows.
-        record Top(List<SortKey> keys, int count) implements Shape {
+        record Top(List<SortKey> keys, int count, Ties ties) implements Shape {
             public Top {
                 keys = List.copyOf(keys);
+            }
+
+            public Top(List<SortKey> keys, int count) {
+                this(keys, count, Ties.ANY);
             }
 
             private Top with(List<RowExpr> values) {
@@ -46,7 +88,8 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
                                                 k.isDescending(),
                                                 k.hasNullsFirst()))
                                 .toList(),
-                        count);
+                        count,
+                        ties);
             }
         }
 
@@ -61,6 +104,15 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
 
         /// All, up to [ScanRequest#limit] or more.
         record Filtered() implements Shape {}
+    }
+
+    /// Which rows with equal keys count as first rows. The order is part of the form.
+    public enum Ties {
+        /// Any may be left out.
+        ANY,
+        /// All whose `rank()` is at most the count. This and the next from format level 10 on.
+        RANK,
+        DENSE_RANK
     }
 
     /// Divides time, in the unit of the time index.
@@ -127,7 +179,7 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
                             Stream.concat(
                                     keys.stream(),
                                     partials.stream().flatMap(each -> each.operands().stream()));
-                    case Shape.Top(var keys, int _) -> keys.stream().map(SortKey::value);
+                    case Shape.Top(var keys, int _, _) -> keys.stream().map(SortKey::value);
                     case Shape.TopOfGroups(var tagIds, var top) ->
                             Stream.concat(
                                     tagIds.stream().map(RowExpr.Stored::new),
@@ -140,7 +192,12 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
     /// A request for all columns that must be read.
     public ScanRequest columns() {
         var ids =
-                Stream.concat(rows.columnIds().stream(), expressions().flatMap(RowExpr::columnIds));
+                Stream.of(
+                                rows.columnIds().stream(),
+                                expressions().flatMap(RowExpr::columnIds),
+                                windows.stream().flatMap(Windows::columnIds))
+                        .flatMap(some -> some)
+                        .filter(id -> !Windows.isFunction(id));
         return new ScanRequest(
                 ids.distinct().toList(), rows.times(), rows.predicates(), ScanRequest.NO_LIMIT);
     }
@@ -188,13 +245,18 @@ public record PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape)
                             new Shape.TopOfGroups(tagIds, top.with(values));
                     case Shape.Filtered filtered -> filtered;
                 };
-        var conditions = all.apply(filters);
+        var given =
+                new PieceRequest(
+                        rows,
+                        all.apply(filters),
+                        bound,
+                        windows.map(each -> each.withFilters(all.apply(each.filters()))));
         var times = rows.times();
-        for (var condition : conditions) {
+        for (var condition : given.firstFilters()) {
             times = narrow(times, condition, new RowExpr.Stored(timeId));
         }
-        var some = new ScanRequest(rows.columnIds(), times, rows.predicates(), rows.limit());
-        return new PieceRequest(some, conditions, bound);
+        return given.withRows(
+                new ScanRequest(rows.columnIds(), times, rows.predicates(), rows.limit()));
     }
 
     /// The bounds stay inclusive, because the filter still holds.

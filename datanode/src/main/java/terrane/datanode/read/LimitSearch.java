@@ -136,13 +136,16 @@ public final class LimitSearch {
         }
 
         PieceRequest narrow(PieceRequest piece) throws InterruptedException {
+            if (piece.servesWindows()) {
+                return piece;
+            }
             var rows = piece.rows();
             Counter counter = (step, limit) -> countRows(piece, step, limit);
             var times =
                     switch (piece.shape()) {
                         case PieceRequest.Shape.Filtered _ ->
                                 times(rows.times(), rows.limit(), false, counter);
-                        case PieceRequest.Shape.Top(var keys, int count)
+                        case PieceRequest.Shape.Top(var keys, int count, _)
                                 when !keys.isEmpty() && isTime(keys.getFirst().value()) ->
                                 times(rows.times(), count, keys.getFirst().isDescending(), counter);
                         case PieceRequest.Shape.Top _,
@@ -150,7 +153,7 @@ public final class LimitSearch {
                                 PieceRequest.Shape.Grouped _ ->
                                 rows.times();
                     };
-            return new PieceRequest(during(rows, times), piece.filters(), piece.shape());
+            return piece.withRows(during(rows, times));
         }
 
         /// Whether it is the time index, in any unit that is not coarser.

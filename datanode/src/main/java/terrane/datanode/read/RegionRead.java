@@ -96,7 +96,7 @@ public record RegionRead<R>(RegionReplica replica, RegionData.View view, R reque
     }
 
     private static PieceRequest narrow(PieceRequest piece, RegionData.View view, long time) {
-        return new PieceRequest(narrow(piece.rows(), view, time), piece.filters(), piece.shape());
+        return piece.withRows(narrow(piece.rows(), view, time));
     }
 
     private static RegionRequest.DirectQuery narrow(

@@ -127,7 +127,7 @@ final class StatementWarmUp {
         var select =
                 planner.analyze(
                         sql, TableName.SCHEMA, ZoneOffset.UTC, TABLES, new SessionVariables());
-        return planner.cut(select).query().orElseThrow();
+        return planner.cut(select, /* mayHaveWindows= */ true).query().orElseThrow();
     }
 
     private void selectRows(int number) throws InterruptedException {

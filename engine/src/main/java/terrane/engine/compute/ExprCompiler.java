@@ -15,8 +15,10 @@ import terrane.engine.series.SeriesRequest;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /// Makes [CompiledExpr]s. Those of one compiler load each column once for a block, and compute each
 /// call once.
@@ -78,7 +80,8 @@ final class ExprCompiler {
     /// @throws TerraneException.Rejected if its operands do not fit
     CompiledExpr compile(RowExpr expression) {
         return switch (expression) {
-            case RowExpr.Stored(int id) -> columns.computeIfAbsent(id, _ -> stored(column(id)));
+            case RowExpr.Stored(int id) ->
+                    columns.computeIfAbsent(id, _ -> stored(column(id), new Dictionary()));
             case RowExpr.TextTest test -> {
                 check(column(test.columnId()).type().isText(), expression);
                 yield load(column(test.columnId()), TextMatcher.of(test));
@@ -117,8 +120,8 @@ final class ExprCompiler {
         return new CompiledExpr(isReal, block -> vector.constant(block.count(), bits));
     }
 
-    private CompiledExpr stored(Column column) {
-        var texts = new Dictionary();
+    /// @param texts numbers the values of a column of texts
+    private CompiledExpr stored(Column column, Dictionary texts) {
         return load(
                 column,
                 switch (column.type().physical()) {
@@ -166,7 +169,7 @@ final class ExprCompiler {
     private CompiledExpr call(RowExpr.Call call) {
         var operation = call.operation();
         check(call.operands().size() == operation.operandCount(), call);
-        var operands = call.operands().stream().map(this::compile).toList();
+        var operands = operands(call);
         var left = operands.get(operation == Operation.IF ? 1 : 0);
         var right = operands.getLast();
         boolean isReal = left.isReal();
@@ -199,6 +202,23 @@ final class ExprCompiler {
                                     ConditionLoops.choose(
                                             operands.getFirst().of(b), left, right, out, b);
                 });
+    }
+
+    /// Two columns of texts that are compared get the same numbers for the same texts.
+    private List<CompiledExpr> operands(RowExpr.Call call) {
+        var texts =
+                call.operands().stream()
+                        .flatMap(each ->
+                                each instanceof RowExpr.Stored(int id)
+                                        ? Stream.of(column(id))
+                                        : Stream.empty())
+                        .filter(column -> column.type().isText())
+                        .toList();
+        if (call.operation() != Operation.EQUAL || texts.size() < 2) {
+            return call.operands().stream().map(this::compile).toList();
+        }
+        var numbers = new Dictionary();
+        return texts.stream().map(column -> stored(column, numbers)).toList();
     }
 
     private static boolean canTake(Operation operation, boolean isReal) {

@@ -126,7 +126,7 @@ public final class PieceWorker {
                         .noneMatch(id -> compiler.column(id).semantic() == Column.Semantic.TAG);
     }
 
-    private static Optional<CompiledExpr> all(Stream<RowExpr> conditions, ExprCompiler compiler) {
+    static Optional<CompiledExpr> all(Stream<RowExpr> conditions, ExprCompiler compiler) {
         return conditions.reduce(RowExpr.Operation.AND::of).map(compiler::compile);
     }
 
@@ -238,7 +238,7 @@ public final class PieceWorker {
         addBlock(onRows);
     }
 
-    private static void checkInterrupt() throws InterruptedIOException {
+    static void checkInterrupt() throws InterruptedIOException {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("the query was cancelled");
         }

@@ -27,6 +27,11 @@ final class TopOutput implements PieceOutput {
 
     private final List<Key> keys;
     private final int limit;
+    private final PieceRequest.Ties ties;
+
+    /// Only ties can be so many.
+    private final long keptMax;
+
     private final RowCollector rows;
     private final int timeId;
 
@@ -38,11 +43,11 @@ final class TopOutput implements PieceOutput {
 
     private final TagGroups groups;
 
-    /// By group. In each, the last row of the order comes first.
-    private final List<PriorityQueue<Candidate>> heaps = new ArrayList<>();
+    /// By group.
+    private final List<Heap> heaps = new ArrayList<>();
 
     /// That of the series at hand.
-    private PriorityQueue<Candidate> best = newHeap();
+    private Heap best = new Heap();
 
     /// In all heaps.
     private int keptCount;
@@ -75,7 +80,24 @@ final class TopOutput implements PieceOutput {
         }
     }
 
+    /// The best rows of a group.
+    private final class Heap {
+        /// The last row of the order comes first. If ties are kept, one row stands for its equals.
+        final PriorityQueue<Candidate> queue = new PriorityQueue<>(1, (a, b) -> compare(b, a));
+
+        int rowCount;
+
+        Candidate element() {
+            return queue.element();
+        }
+    }
+
     private static final class Candidate {
+        /// The next row with the same keys, and how many this one stands for.
+        @Nullable Candidate equal;
+
+        int rowCount = 1;
+
         /// By key: 0 for a value, and -1 or 1 for a null that comes first or last.
         final int[] ranks;
 
@@ -107,6 +129,8 @@ final class TopOutput implements PieceOutput {
                         tagIds.stream().map(RowExpr.Stored::new).toList(), compiler, groupsMax);
         this.keys = shape.keys().stream().map(key -> key(key, compiler)).toList();
         this.limit = shape.count();
+        this.ties = shape.ties();
+        this.keptMax = PieceWorker.BYTES_MAX / (2L * rowBytes + CANDIDATE_BYTES);
         this.rows = rows;
         this.timeId = compiler.timeId();
         this.isBackward = shape.keys().stream().anyMatch(key -> isTime(key) && key.isDescending());
@@ -124,8 +148,9 @@ final class TopOutput implements PieceOutput {
         return new Key(key, Optional.of(compiler.compile(key.value())), Optional.empty(), -1);
     }
 
-    private PriorityQueue<Candidate> newHeap() {
-        return new PriorityQueue<>(1, (a, b) -> compare(b, a));
+    /// Whether a row must be as good as the last one of the group at hand.
+    private boolean isFull() {
+        return (ties == PieceRequest.Ties.DENSE_RANK ? best.queue.size() : best.rowCount) >= limit;
     }
 
     private boolean isTime(SortKey key) {
@@ -150,7 +175,7 @@ final class TopOutput implements PieceOutput {
     public boolean wants(RowBlock series) throws IOException {
         int group = groups.of(series);
         if (group == heaps.size()) {
-            heaps.add(newHeap());
+            heaps.add(new Heap());
         }
         best = heaps.get(group);
         return limit > 0 && !hasWorseTag(series);
@@ -158,7 +183,7 @@ final class TopOutput implements PieceOutput {
 
     /// Whether the first key is a tag, whose value keeps all rows of a series out.
     private boolean hasWorseTag(RowBlock series) {
-        if (best.size() < limit || keys.isEmpty() || keys.getFirst().tag().isEmpty()) {
+        if (!isFull() || keys.isEmpty() || keys.getFirst().tag().isEmpty()) {
             return false;
         }
         var first = keys.getFirst();
@@ -172,7 +197,7 @@ final class TopOutput implements PieceOutput {
 
     @Override
     public boolean wants(TimeRange times) {
-        if (best.size() < limit || groups.hasKeys()) {
+        if (!isFull() || groups.hasKeys()) {
             return true;
         }
         return limit > 0
@@ -182,7 +207,7 @@ final class TopOutput implements PieceOutput {
 
     /// The directed value of the first key that a row needs at least.
     private long threshold() {
-        var last = best.size() < limit ? null : best.element();
+        var last = !isFull() ? null : best.element();
         if (last == null || last.ranks[0] > 0) {
             return Long.MAX_VALUE;
         }
@@ -228,7 +253,7 @@ final class TopOutput implements PieceOutput {
     /// Whether the bounds of a block's keys show that none of its rows is better than the last one
     /// that is kept. A later key decides where many rows have the best value of the first.
     private boolean isBeaten(@Nullable RowVector[] values) {
-        if (best.size() < limit) {
+        if (!isFull()) {
             return false;
         }
         var last = best.element();
@@ -243,7 +268,7 @@ final class TopOutput implements PieceOutput {
                 return bound > last.numbers[i];
             }
         }
-        return true;
+        return ties == PieceRequest.Ties.ANY;
     }
 
     /// Passes over rows whose first key is worse than the threshold.
@@ -284,19 +309,52 @@ final class TopOutput implements PieceOutput {
             }
             next.ranks[i] = key.rank(isNull);
         }
-        if (best.size() == limit) {
-            if (compare(next, best.element()) >= 0) {
-                return false;
-            }
-            best.remove().row = -1;
-            keptCount--;
+        int order = isFull() ? compare(next, best.element()) : -1;
+        if (order > 0 || (order == 0 && ties == PieceRequest.Ties.ANY)) {
+            return false;
         }
         next.row = row;
-        best.add(next);
-        keptCount++;
-        entered.add(next);
+        enter(next);
+        dropBeaten();
         next = new Candidate(values.length);
         return true;
+    }
+
+    private void enter(Candidate candidate) {
+        best.rowCount++;
+        keptCount++;
+        entered.add(candidate);
+        if (ties != PieceRequest.Ties.ANY) {
+            if (keptCount > keptMax) {
+                throw PieceWorker.tooLarge("rows with equal keys");
+            }
+            for (var other : best.queue) {
+                if (compare(candidate, other) == 0) {
+                    candidate.equal = other.equal;
+                    other.equal = candidate;
+                    other.rowCount++;
+                    return;
+                }
+            }
+        }
+        best.queue.add(candidate);
+    }
+
+    /// Drops the last row with its equals, if the others are enough.
+    private void dropBeaten() {
+        var last = best.element();
+        int others =
+                ties == PieceRequest.Ties.DENSE_RANK
+                        ? best.queue.size() - 1
+                        : best.rowCount - last.rowCount;
+        if (others >= limit) {
+            best.queue.remove();
+            best.rowCount -= last.rowCount;
+            keptCount -= last.rowCount;
+            for (var each = last; each != null; each = each.equal) {
+                each.row = -1;
+            }
+        }
     }
 
     private static byte @Nullable [] text(Key key, RowBlock block, int row) throws IOException {
@@ -331,9 +389,11 @@ final class TopOutput implements PieceOutput {
         int[] order = new int[keptCount];
         int count = 0;
         for (var heap : heaps) {
-            for (var candidate : heap) {
-                order[count] = candidate.row;
-                candidate.row = count++;
+            for (var first : heap.queue) {
+                for (var candidate = first; candidate != null; candidate = candidate.equal) {
+                    order[count] = candidate.row;
+                    candidate.row = count++;
+                }
             }
         }
         rows.keep(order);

@@ -33,7 +33,7 @@ public record WantedRows(
         return new WantedRows(
                 piece.columns(),
                 SeriesChoice.ALL,
-                piece.filters(),
+                piece.firstFilters(),
                 endsEarly ? piece.rows().limit() : ScanRequest.NO_LIMIT);
     }
 

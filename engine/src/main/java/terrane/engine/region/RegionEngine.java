@@ -123,7 +123,7 @@ public interface RegionEngine extends AutoCloseable {
     interface PieceParts {
         /// Groups and first rows come at once, and other rows in several rounds.
         ///
-        /// @return parts with at least one row each; none at the end
+        /// @return none at the end. A part without rows has the hashes of the partitions of windows
         /// @throws terrane.core.TerraneException.Rejected with code UNSUPPORTED if they would be
         ///   too large, or a value is undefined or overflows. DuckDB must run the statement then
         List<ScanPart> next() throws InterruptedException;

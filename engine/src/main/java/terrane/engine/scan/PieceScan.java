@@ -7,11 +7,13 @@ import terrane.core.TerraneException;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
+import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.engine.aggregate.SourceSeparation;
 import terrane.engine.compute.PieceWorker;
+import terrane.engine.compute.WindowStage;
 import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionEngine;
@@ -33,6 +35,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Answers one [PieceRequest]: divides the region into tasks, which several threads take one by
@@ -62,6 +66,9 @@ final class PieceScan {
 
     private volatile boolean isPlanned;
 
+    /// The hashes of partitions that are not sent yet.
+    private final Queue<ScanPart> reports = new ConcurrentLinkedQueue<>();
+
     private interface Reading {
         void read(PieceWorker worker) throws IOException;
     }
@@ -79,7 +86,9 @@ final class PieceScan {
         this.allocator = allocator;
         var read = request.columns();
         var _ = RowScanner.columns(read, region.schema());
-        this.columns = RowScanner.columns(request.rows(), region.schema());
+        var schema =
+                request.windows().map(each -> each.extend(region.schema())).orElse(region.schema());
+        this.columns = RowScanner.columns(request.rows(), schema);
         this.series = SeriesRequest.of(read, region.schema());
         this.wanted = new WantedSeries(SeriesSelector.of(series, files));
         this.separation = new SourceSeparation(region.schema(), files.pages(), wanted.selector());
@@ -90,7 +99,11 @@ final class PieceScan {
     /// @return [#threadCount]
     int plan() throws IOException {
         if (!isPlanned) {
-            addTasks();
+            if (request.windows().isPresent()) {
+                addWindowTasks();
+            } else {
+                addTasks();
+            }
             isPlanned = true;
         }
         return threadCount();
@@ -99,6 +112,15 @@ final class PieceScan {
     /// Whether all tasks have been taken.
     boolean isOver() {
         return isPlanned && next.get() >= tasks.size();
+    }
+
+    private void addWindowTasks() throws IOException {
+        var shares = new WindowShares(request, region, series, wanted, files);
+        rowCount = shares.rowCount();
+        for (var share : shares.divide()) {
+            tasks.add(
+                    new Task(TimeRange.ALL, worker -> reports.addAll(shares.read(share, worker))));
+        }
     }
 
     private void addTasks() throws IOException {
@@ -118,7 +140,7 @@ final class PieceScan {
                 request.shape() instanceof PieceRequest.Shape.TopOfGroups each
                         ? each.top()
                         : request.shape();
-        if (shape instanceof PieceRequest.Shape.Top(var keys, int _)
+        if (shape instanceof PieceRequest.Shape.Top(var keys, int _, _)
                 && keys.stream().findFirst().filter(key -> key.isDescending()).isPresent()) {
             tasks.sort(Comparator.comparingLong((Task task) -> task.times().to()).reversed());
         } else {
@@ -282,16 +304,23 @@ final class PieceScan {
                         parts.addAll(parts(found));
                         return bytes(parts);
                     };
-            var worker = new PieceWorker(request, series, columns, spill);
+            var windows = request.windows();
+            var read = windows.map(each -> WindowStage.extend(series, each)).orElse(series);
+            var worker = new PieceWorker(request, read, columns, spill);
+            // Another region may have returned rows of any partition.
+            boolean needsAll = windows.filter(Windows::isReported).isPresent();
             for (int i = next.getAndIncrement(); i < tasks.size(); i = next.getAndIncrement()) {
-                if (worker.wants(tasks.get(i).times())) {
+                if (needsAll || worker.wants(tasks.get(i).times())) {
                     tasks.get(i).reading().read(worker);
                 }
                 if (hasRounds() && bytes(parts) >= ROUND_BYTES) {
                     break;
                 }
             }
-            region.rowsRead().add(worker.rowsRead());
+            region.rowsRead().add(windows.isPresent() ? 0 : worker.rowsRead());
+            for (var report = reports.poll(); report != null; report = reports.poll()) {
+                parts.add(report);
+            }
             parts.addAll(parts(worker.result()));
             hasFailed = false;
             return parts;

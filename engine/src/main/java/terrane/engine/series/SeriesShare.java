@@ -62,32 +62,84 @@ public final class SeriesShare {
             if (!slice.files().isEmpty()) {
                 var file = slice.files().getFirst();
                 var series = selector.index(file.file().name(), file.path()).series();
-                seriesCount = sample(tags, series, wanted.of(series), keys);
+                seriesCount = sample(tags, series, wanted.of(series), SAMPLES, keys);
             } else if (!slice.memtables().isEmpty()) {
                 var series = selector.series(slice.memtables().getFirst());
-                seriesCount = sample(tags, series, wanted.of(series), keys);
+                seriesCount = sample(tags, series, wanted.of(series), SAMPLES, keys);
             }
             long rounds = Math.max(1, Math.ceilDiv(seriesCount, openSeriesMax));
             count = Math.clamp(seriesCount / SERIES_MIN, 1, Math.toIntExact(rounds * threads));
         }
+        return between(tags, keys, count);
+    }
+
+    /// Divides by some of the tags, so that series which agree in them stay together. Judges by the
+    /// slice with the most rows.
+    ///
+    /// @return from one to `count` shares, which have each series once
+    public static List<SeriesShare> divide(
+            List<Column> tags, List<SeriesSlice> slices, int count, SeriesSelector selector)
+            throws IOException {
+        var keys = new ArrayList<byte[][]>();
+        var largest = slices.stream().max(Comparator.comparingLong(SeriesSlice::rowCount));
+        if (count > 1 && !tags.isEmpty() && largest.isPresent()) {
+            var sources = new ArrayList<SeriesTable.View>();
+            for (var file : largest.get().files()) {
+                sources.add(selector.index(file.file().name(), file.path()).series());
+            }
+            largest.get().memtables().forEach(memtable -> sources.add(selector.series(memtable)));
+            var wanted = new WantedSeries(selector);
+            for (var series : sources) {
+                var _ = sample(tags, series, wanted.of(series), Math.max(SAMPLES, 8 * count), keys);
+            }
+        }
+        return between(tags, keys, Math.max(1, Math.min(count, keys.size())));
+    }
+
+    /// Takes the bounds from a sample of the series.
+    private static List<SeriesShare> between(List<Column> tags, List<byte[][]> keys, int count) {
         keys.sort(ORDER);
         var shares = new ArrayList<SeriesShare>();
-        for (int i = 0; i < count; i++) {
-            shares.add(
-                    new SeriesShare(
-                            tags,
-                            i == 0 ? null : keys.get(i * keys.size() / count),
-                            i == count - 1 ? null : keys.get((i + 1) * keys.size() / count)));
+        byte[][] from = null;
+        for (int i = 1; i < count; i++) {
+            byte[][] bound = keys.get((int) ((long) i * keys.size() / count));
+            if (from == null || ORDER.compare(from, bound) < 0) {
+                shares.add(new SeriesShare(tags, from, bound));
+                from = bound;
+            }
         }
+        shares.add(new SeriesShare(tags, from, null));
         return shares;
+    }
+
+    /// The series of this share that meet the conditions.
+    public WantedSeries wanted(SeriesSelector selector) {
+        return new WantedSeries(selector) {
+            @Override
+            BitSet find(SeriesTable.View series) {
+                var wanted = super.find(series);
+                SeriesShare.this.narrow(series, wanted);
+                return wanted;
+            }
+
+            /// The next share has the other series of a page.
+            @Override
+            boolean isReadAgain() {
+                return true;
+            }
+        };
     }
 
     /// @return how many series are wanted
     private static int sample(
-            List<Column> tags, SeriesTable.View series, BitSet wanted, List<byte[][]> keys) {
+            List<Column> tags,
+            SeriesTable.View series,
+            BitSet wanted,
+            int samples,
+            List<byte[][]> keys) {
         int[] numbers = wanted.stream().toArray();
         var views = views(tags, series);
-        for (int i = 0; i < numbers.length; i += 1 + numbers.length / SAMPLES) {
+        for (int i = 0; i < numbers.length; i += 1 + numbers.length / samples) {
             keys.add(key(views, numbers[i]));
         }
         return numbers.length;

@@ -58,7 +58,7 @@ public class WantedSeries {
                 : rowCount * of(series).cardinality() / Math.max(1, series.count());
     }
 
-    private BitSet find(SeriesTable.View series) {
+    BitSet find(SeriesTable.View series) {
         var wanted = new BitSet(series.count());
         var filter = selector.filter();
         if (series.isSelection() || filter.isEmpty()) {

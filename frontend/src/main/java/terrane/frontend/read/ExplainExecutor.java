@@ -90,7 +90,7 @@ public final class ExplainExecutor {
 
     private QueryResult explain(Select select, Session session) throws InterruptedException {
         var excluded = new EnumMap<Method, String>(Method.class);
-        var plan = planner.plan(select, session, excluded);
+        var plan = planner.plan(select, session, excluded, /* mayHaveWindows= */ true);
         var rows = new ArrayList<List<@Nullable Object>>();
         rows.add(List.of("method", plan.method() + ": " + describe(plan.method())));
         excluded.forEach((method, reason) ->
@@ -216,7 +216,9 @@ public final class ExplainExecutor {
 
     private QueryResult analyze(Select select, Session session) throws InterruptedException {
         long began = clock.nanos();
-        var _ = planner.plan(select, session, new EnumMap<>(Method.class));
+        var _ =
+                planner.plan(
+                        select, session, new EnumMap<>(Method.class), /* mayHaveWindows= */ true);
         var planning = Duration.ofNanos(clock.nanos() - began);
         var excluded = new EnumMap<Method, String>(Method.class);
         var result = new CountedRows();

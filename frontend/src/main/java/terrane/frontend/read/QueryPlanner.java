@@ -99,8 +99,10 @@ public final class QueryPlanner {
 
     /// @param excluded methods that are not possible, with the reason. This adds those that it
     ///   finds impossible; the caller adds one that has failed, and plans again
+    /// @param mayHaveWindows whether pieces may compute window functions
     /// @throws TerraneException.Rejected as [SelectPlanner#plan]
-    QueryPlan plan(Select select, Session session, Map<Method, String> excluded)
+    QueryPlan plan(
+            Select select, Session session, Map<Method, String> excluded, boolean mayHaveWindows)
             throws InterruptedException {
         if (!session.directScan().orElse(hasDirectScan)) {
             excludeDirectScan("direct_scan is off", excluded);
@@ -114,7 +116,7 @@ public final class QueryPlanner {
             var _ = notOnDatanodes("datanode_query is off", excluded);
         }
         var analyzed = analyze(select, session);
-        var pushdown = pushdown(analyzed, excluded);
+        var pushdown = pushdown(analyzed, excluded, mayHaveWindows);
         if (pushdown.isPresent()) {
             return pushdown.get();
         }
@@ -128,7 +130,8 @@ public final class QueryPlanner {
         }
         // The datanodes cannot run it after all, so the pieces now have no limit.
         if (excluded.remove(Method.PUSHDOWN, PieceLimits.EXCEEDED)) {
-            return pushdown(analyzed, excluded).orElseGet(() -> new QueryPlan.OnFrontend(plan));
+            return pushdown(analyzed, excluded, mayHaveWindows)
+                    .orElseGet(() -> new QueryPlan.OnFrontend(plan));
         }
         return new QueryPlan.OnFrontend(plan);
     }
@@ -272,7 +275,8 @@ public final class QueryPlanner {
         return Optional.empty();
     }
 
-    private Optional<QueryPlan> pushdown(AnalyzedSelect select, Map<Method, String> excluded)
+    private Optional<QueryPlan> pushdown(
+            AnalyzedSelect select, Map<Method, String> excluded, boolean mayHaveWindows)
             throws InterruptedException {
         if (!select.readsOnlyTables()) {
             excluded.putIfAbsent(Method.PUSHDOWN, NOT_ONLY_TABLES);
@@ -286,7 +290,7 @@ public final class QueryPlanner {
         var cut =
                 excluded.containsKey(Method.PUSHDOWN)
                         ? Optional.<CutSelect>empty()
-                        : found(planner.cut(select), Method.PUSHDOWN, excluded);
+                        : found(cut(select, mayHaveWindows), Method.PUSHDOWN, excluded);
         var leaders = new HashMap<String, List<LeaderHint>>();
         for (var piece : cut.map(CutSelect::pieces).orElse(List.of())) {
             var known = leaders(piece.table(), piece.request().rows().predicates());
@@ -306,6 +310,15 @@ public final class QueryPlanner {
                         : PieceLimits.of(
                                 cut.get(), byReaders(regions).size() <= 1, select.hasOneMention());
         return Optional.of(new QueryPlan.Pushdown(cut.get(), leaders, limits));
+    }
+
+    private ParsedQuery<CutSelect> cut(AnalyzedSelect select, boolean mayHaveWindows)
+            throws InterruptedException {
+        var cut = planner.cut(select, mayHaveWindows);
+        boolean isTooNew =
+                cut.query().filter(CutSelect::hasWindows).isPresent()
+                        && !cache.level().hasIfAvailable(FormatLevel.WINDOWS);
+        return isTooNew ? planner.cut(select, /* mayHaveWindows= */ false) : cut;
     }
 
     private static <Q> Optional<Q> found(

@@ -169,8 +169,9 @@ final class SelectRunner {
             throws InterruptedException {
         excluded.clear(); // what failed may work with the next leader
         boolean hasRerouted = false;
+        boolean mayHaveWindows = true;
         while (true) {
-            var plan = planner.plan(select, session, excluded);
+            var plan = planner.plan(select, session, excluded, mayHaveWindows);
             if (plan instanceof QueryPlan.OnFrontend(var query)
                     && QueryPlanner.lacksLeader(excluded)) {
                 awaitLeaders(query, atMost);
@@ -187,7 +188,11 @@ final class SelectRunner {
                 if (sink.hasSent()) {
                     throw e;
                 } else if (QueryPlanner.canContinue(plan.method(), e)) {
-                    excluded.put(plan.method(), e.text());
+                    if (plan instanceof QueryPlan.Pushdown(var cut, _, _) && cut.hasWindows()) {
+                        mayHaveWindows = false;
+                    } else {
+                        excluded.put(plan.method(), e.text());
+                    }
                 } else if (isElsewhere && (isNews || !hasRerouted)) {
                     hasRerouted = true; // another query may have learned the route
                 } else {

@@ -2,7 +2,7 @@ package terrane.query.execute;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.scan.PieceRequest;
+import terrane.core.scan.Predicate;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
 import terrane.core.scan.ScanRequest;
@@ -36,7 +36,7 @@ final class PieceConstants {
             CutSelect.Piece piece, DuckSession session, PieceRelations relations)
             throws InterruptedException {
         var values = new ArrayList<RowExpr>();
-        var predicates = new ArrayList<>(piece.request().rows().predicates());
+        var late = new ArrayList<Predicate>();
         var schema = piece.table().schema();
         for (var given : piece.givens()) {
             String sql = relations.apply(given.query().sql());
@@ -51,13 +51,13 @@ final class PieceConstants {
                                         schema.timeIndex());
                         case Meaning.LabelValues meaning -> {
                             var listed = session.run(() -> ListedValues.read(session, sql));
-                            listed.predicate(meaning).ifPresent(predicates::add);
+                            listed.predicate(meaning).ifPresent(late::add);
                             yield listed.isEmpty(meaning.hasNull()) ? FALSE : TRUE;
                         }
                         case Meaning.Values meaning -> {
                             var column = schema.column(meaning.columnId()).orElseThrow();
                             var listed = session.run(() -> ListedValues.read(session, sql));
-                            listed.predicate(column, meaning).ifPresent(predicates::add);
+                            listed.predicate(column, meaning).ifPresent(late::add);
                             yield listed.filter(column, meaning);
                         }
                     });
@@ -66,9 +66,11 @@ final class PieceConstants {
         var rows = request.rows();
         var filters = request.filters().stream().filter(each -> !each.equals(TRUE)).toList();
         var times = filters.contains(FALSE) ? NO_TIMES : rows.times();
+        var predicates = new ArrayList<>(rows.predicates());
+        late.stream().filter(each -> request.canSkipBy(each.columnId())).forEach(predicates::add);
         var narrow =
                 new ScanRequest(rows.columnIds(), times, List.copyOf(predicates), rows.limit());
-        return piece.with(new PieceRequest(narrow, filters, request.shape()), List.of());
+        return piece.with(request.withRows(narrow).withFilters(filters), List.of());
     }
 
     /// Within a step.

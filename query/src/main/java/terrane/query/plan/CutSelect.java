@@ -24,6 +24,10 @@ public record CutSelect(
         shared = List.copyOf(shared);
     }
 
+    public boolean hasWindows() {
+        return pieces.stream().anyMatch(piece -> piece.request().servesWindows());
+    }
+
     /// Whether a scan is narrowed by other relations, which no other method does.
     public boolean isNarrowedLate() {
         return pieces.stream()
@@ -80,7 +84,7 @@ public record CutSelect(
         }
 
         private Piece as(Shape shape) {
-            return with(new PieceRequest(request.rows(), request.filters(), shape), givens);
+            return with(request.withShape(shape), givens);
         }
 
         public Piece with(PieceRequest other, List<ConstantQuery> constants) {

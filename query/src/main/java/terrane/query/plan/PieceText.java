@@ -1,10 +1,13 @@
 package terrane.query.plan;
 
 import terrane.core.Quoting;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.RowExpr;
+import terrane.core.scan.Windows;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -26,19 +29,48 @@ public record PieceText(CutSelect.Piece piece) {
                 };
         var filters =
                 request.filters().stream().map(this::text).collect(Collectors.joining(" AND "));
-        return "%s: %s of %s%s"
+        return "%s: %s of %s%s%s"
                 .formatted(
                         piece.relation(),
                         shape,
                         piece.table().name().table(),
-                        filters.isEmpty() ? "" : " where " + filters);
+                        filters.isEmpty() ? "" : " where " + filters,
+                        request.windows().map(this::windows).orElse(""));
+    }
+
+    private String windows(Windows windows) {
+        var functions = new ArrayList<String>();
+        for (var each : windows.functions()) {
+            functions.add(
+                    "%s = %s over %s %s to %s"
+                            .formatted(
+                                    Windows.columnName(functions.size()),
+                                    call(each.kind().name(), List.of(each.operand())),
+                                    each.frame().isByTime() ? "times" : "rows",
+                                    bound(each.frame().first()),
+                                    bound(each.frame().last())));
+        }
+        return list("; before that ", functions.stream())
+                + list(" for each ", windows.tagIds().stream().map(this::name))
+                + list(" of the rows with ", windows.filters().stream().map(this::text));
+    }
+
+    private static String bound(long offset) {
+        if (offset == Long.MIN_VALUE || offset == Long.MAX_VALUE) {
+            return offset < 0 ? "first" : "last";
+        }
+        return Long.toString(offset);
     }
 
     private String top(Shape.Top top) {
         var keys =
                 top.keys().stream()
                         .map(key -> text(key.value()) + (key.isDescending() ? " DESC" : ""));
-        return "the first %d rows%s".formatted(top.count(), list(" by ", keys));
+        return "the first %d rows%s%s"
+                .formatted(
+                        top.count(),
+                        top.ties() == PieceRequest.Ties.ANY ? "" : " and their ties",
+                        list(" by ", keys));
     }
 
     private String groups(Shape.Grouped shape) {

@@ -26,6 +26,7 @@ public final class AnalyzedSelect {
 
     volatile @Nullable SelectPlan printed;
     volatile @Nullable ParsedQuery<CutSelect> cut;
+    volatile @Nullable ParsedQuery<CutSelect> cutWithoutWindows;
 
     /// @param readsSession whether the tree has the value of a variable, or the time of planning
     AnalyzedSelect(SelectPlan unprinted, Optional<JsonNode> tree, boolean readsSession) {

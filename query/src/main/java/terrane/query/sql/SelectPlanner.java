@@ -209,18 +209,25 @@ public final class SelectPlanner {
     /// Cuts a SELECT into pieces that the scans of regions compute, and the rest.
     ///
     /// @param select reads only stored tables
-    public ParsedQuery<CutSelect> cut(AnalyzedSelect select) throws InterruptedException {
-        var cut = select.cut;
+    /// @param mayHaveWindows whether the scans may compute window functions
+    public ParsedQuery<CutSelect> cut(AnalyzedSelect select, boolean mayHaveWindows)
+            throws InterruptedException {
+        var cut = mayHaveWindows ? select.cut : select.cutWithoutWindows;
         try {
-            cut = cut == null ? cutAnew(select) : cut;
+            cut = cut == null ? cutAnew(select, mayHaveWindows) : cut;
         } catch (TerraneException.Rejected e) {
             return new ParsedQuery<>(Optional.empty(), e.text()); // the next attempt may succeed
         }
-        select.cut = cut;
+        if (mayHaveWindows) {
+            select.cut = cut;
+        } else {
+            select.cutWithoutWindows = cut;
+        }
         return cut;
     }
 
-    private ParsedQuery<CutSelect> cutAnew(AnalyzedSelect select) throws InterruptedException {
+    private ParsedQuery<CutSelect> cutAnew(AnalyzedSelect select, boolean mayHaveWindows)
+            throws InterruptedException {
         try {
             return inSession(session -> {
                 var binder = new Binder(session, functions(session), answers);
@@ -230,7 +237,8 @@ public final class SelectPlanner {
                                 binder,
                                 trees,
                                 select.unprinted.scans(),
-                                database.clock().now());
+                                database.clock().now(),
+                                mayHaveWindows);
                 return new ParsedQuery<>(
                         Optional.of(cutter.cut(select.tree.orElseThrow().deepCopy())), "");
             });

@@ -66,11 +66,11 @@ class PlanCacheTest {
     @Test
     void aRepeatedStatementIsPlannedAndCutOnce() throws InterruptedException {
         var first = plan(SQL);
-        var cut = planner.cut(first);
+        var cut = planner.cut(first, true);
 
         assertThat(cut.query()).isPresent();
         assertThat(plan(SQL)).isSameAs(first);
-        assertThat(planner.cut(plan(SQL))).isSameAs(cut);
+        assertThat(planner.cut(plan(SQL), true)).isSameAs(cut);
     }
 
     @Test

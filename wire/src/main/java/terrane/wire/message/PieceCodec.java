@@ -7,16 +7,23 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Partial;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.PieceRequest.SortKey;
+import terrane.core.scan.PieceRequest.Ties;
 import terrane.core.scan.PieceRequest.TimeSpans;
 import terrane.core.scan.RowExpr;
+import terrane.core.scan.Windows;
+import terrane.core.table.ColumnType;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Encodes and decodes [RegionRequest.Compute]: tag 200.
 final class PieceCodec {
     /// More than a frontend makes, and little enough for the stack.
     private static final int DEPTH_MAX = 1_000;
+
+    /// In the place of a shape's tag: windows follow, and then the shape.
+    private static final int WINDOWS = 5;
 
     private PieceCodec() {}
 
@@ -43,6 +50,7 @@ final class PieceCodec {
     private static void piece(ByteWriter out, PieceRequest piece) {
         RegionRequestCodec.spec(out, piece.rows());
         out.list(piece.filters(), PieceCodec::expression);
+        piece.windows().ifPresent(windows -> windows(out.u8(WINDOWS), windows));
         switch (piece.shape()) {
             case Shape.Grouped(var keys, var spans, var partials) -> {
                 out.u8(1).list(keys, PieceCodec::expression);
@@ -54,19 +62,55 @@ final class PieceCodec {
                                 constant(o, p.reduction())
                                         .list(p.operands(), PieceCodec::expression));
             }
-            case Shape.Top top -> top(out.u8(2), top);
+            case Shape.Top top -> top(out.u8(top.ties() == Ties.ANY ? 2 : 6), top);
             case Shape.TopOfGroups(var tagIds, var top) ->
-                    top(out.u8(4).list(tagIds, (o, id) -> o.varint(id)), top);
+                    top(
+                            out.u8(top.ties() == Ties.ANY ? 4 : 7)
+                                    .list(tagIds, (o, id) -> o.varint(id)),
+                            top);
             case Shape.Filtered _ -> out.u8(3);
         }
     }
 
     private static PieceRequest piece(ByteReader in) {
-        return new PieceRequest(RegionRequestCodec.spec(in), expressions(in, 0), shape(in));
+        var rows = RegionRequestCodec.spec(in);
+        var filters = expressions(in, 0);
+        int tag = in.u8();
+        if (tag != WINDOWS) {
+            return new PieceRequest(rows, filters, shape(in, tag));
+        }
+        var windows =
+                new Windows(
+                        in.list(ByteReader::varint32),
+                        expressions(in, 0),
+                        in.list(PieceCodec::function),
+                        in.bool());
+        return new PieceRequest(rows, filters, shape(in, in.u8()), Optional.of(windows));
     }
 
-    private static Shape shape(ByteReader in) {
-        int tag = in.u8();
+    private static void windows(ByteWriter out, Windows windows) {
+        out.list(windows.tagIds(), (o, id) -> o.varint(id))
+                .list(windows.filters(), PieceCodec::expression)
+                .list(windows.functions(), PieceCodec::function)
+                .bool(windows.isReported());
+    }
+
+    private static void function(ByteWriter out, Windows.Function function) {
+        expression(constant(out, function.kind()), function.operand());
+        var frame = function.frame();
+        function.type()
+                .encode(out.bool(frame.isByTime()).signed(frame.first()).signed(frame.last()));
+    }
+
+    private static Windows.Function function(ByteReader in) {
+        return new Windows.Function(
+                constant(in, Windows.Kind.values()),
+                expression(in, 0),
+                new Windows.Frame(in.bool(), in.signed(), in.signed()),
+                ColumnType.decode(in));
+    }
+
+    private static Shape shape(ByteReader in, int tag) {
         return switch (tag) {
             case 1 ->
                     new Shape.Grouped(
@@ -76,20 +120,25 @@ final class PieceCodec {
                                     new Partial(
                                             constant(p, PieceRequest.Reduction.values()),
                                             expressions(p, 0))));
-            case 2 -> top(in);
+            case 2, 6 -> top(in, tag == 6);
             case 3 -> new Shape.Filtered();
-            case 4 -> new Shape.TopOfGroups(in.list(ByteReader::varint32), top(in));
+            case 4, 7 -> new Shape.TopOfGroups(in.list(ByteReader::varint32), top(in, tag == 7));
             default -> throw in.corrupt("unknown shape " + tag);
         };
     }
 
     private static void top(ByteWriter out, Shape.Top top) {
         out.list(top.keys(), PieceCodec::sortKey).varint(top.count());
+        if (top.ties() != Ties.ANY) {
+            constant(out, top.ties());
+        }
     }
 
-    private static Shape.Top top(ByteReader in) {
+    private static Shape.Top top(ByteReader in, boolean hasTies) {
         return new Shape.Top(
-                in.list(k -> new SortKey(expression(k, 0), k.bool(), k.bool())), in.varint32());
+                in.list(k -> new SortKey(expression(k, 0), k.bool(), k.bool())),
+                in.varint32(),
+                hasTies ? constant(in, Ties.values()) : Ties.ANY);
     }
 
     private static void sortKey(ByteWriter out, SortKey key) {

@@ -46,10 +46,8 @@ public record PieceLimits(long rowsMax, boolean limitsGroups) {
             return request;
         }
         var rows = request.rows();
-        return new PieceRequest(
-                new ScanRequest(rows.columnIds(), rows.times(), rows.predicates(), TAG_GROUPS_MAX),
-                request.filters(),
-                request.shape());
+        return request.withRows(
+                new ScanRequest(rows.columnIds(), rows.times(), rows.predicates(), TAG_GROUPS_MAX));
     }
 
     /// @param rowCount that one region has sent so far

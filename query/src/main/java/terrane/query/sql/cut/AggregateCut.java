@@ -46,6 +46,8 @@ final class AggregateCut {
     /// Stands in SQL for an operand that DuckDB computes from the row of a group.
     private static final String VALUE = "__value";
 
+    private static final long MICROS_PER_DAY = 86_400_000_000L;
+
     private final SelectSource source;
     private final FlatRelation relation;
     private final CutScope scope;
@@ -91,7 +93,14 @@ final class AggregateCut {
         return call.function().matches("min|max")
                 && call.arguments().size() == 1
                 && !keys.hasOnlyTags(call.argument(0))
-                && canCompute(call.argument(0));
+                && (canCompute(call.argument(0)) || duration(call.argument(0)).isPresent());
+    }
+
+    /// The microseconds of the difference of two times, if the scan computes them.
+    private Optional<RowExpr> duration(Expr value) {
+        return seesAllRows(value) && builder.isDifference(value)
+                ? builder.attempt(() -> builder.duration(value), _ -> {})
+                : Optional.empty();
     }
 
     private boolean canCompute(Expr value) {
@@ -158,6 +167,13 @@ final class AggregateCut {
             if (!orders.isEmpty()) {
                 return ordered(orders);
             }
+            var micros =
+                    name.matches("min|max|sum") && all.size() == 1
+                            ? duration(all.getFirst())
+                            : Optional.<RowExpr>empty();
+            if (micros.isPresent()) {
+                return ofDurations(name, micros.get());
+            }
             return switch (name + ":" + all.size()) {
                 case "count_star:0", "count:0" ->
                         "CAST(coalesce(sum(%s), 0) AS BIGINT)".formatted(rowCount());
@@ -187,6 +203,29 @@ final class AggregateCut {
                 case "arg_max_null:2" -> at(false, all.getLast(), true);
                 default -> throw new OtherQueryException(name + " needs all rows");
             };
+        }
+
+        /// A difference of times has whole days and a rest, and DuckDB adds these apart.
+        private String ofDurations(String name, RowExpr micros) {
+            if (!name.equals("sum")) {
+                String part =
+                        partial(
+                                name.equals("min") ? Reduction.MIN : Reduction.MAX,
+                                micros,
+                                ScanType.BIGINT);
+                return "make_timestamp(%s(%s)) - make_timestamp(0)".formatted(name, part);
+            }
+            var day = new RowExpr.WholeValue(MICROS_PER_DAY);
+            return "to_days(sum(%s)::INTEGER) + to_microseconds(sum(%s)::BIGINT)"
+                    .formatted(
+                            partial(
+                                    Reduction.SUM,
+                                    Operation.DIVIDE.of(micros, day),
+                                    ScanType.BIGINT),
+                            partial(
+                                    Reduction.SUM,
+                                    Operation.REMAINDER.of(micros, day),
+                                    ScanType.BIGINT));
         }
 
         private String ordered(List<JsonNode> orders) {

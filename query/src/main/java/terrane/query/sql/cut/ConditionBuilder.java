@@ -5,7 +5,9 @@ import static terrane.query.plan.OtherQueryException.unless;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
 import terrane.core.scan.RowExpr.TextRelation;
+import terrane.core.scan.Windows;
 import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.cut.relation.FlatRelation;
@@ -115,7 +117,10 @@ final class ConditionBuilder {
                 text(operand)
                         .<RowExpr>map(column ->
                                 new RowExpr.TextTest(column.id(), TextRelation.EQUAL, List.of()))
-                        .orElseGet(() -> values.build(operand)));
+                        .orElseGet(() ->
+                                isInterval(operand)
+                                        ? values.duration(operand)
+                                        : values.build(operand)));
     }
 
     private RowExpr isSame(Expr left, Expr right) {
@@ -124,6 +129,20 @@ final class ConditionBuilder {
     }
 
     RowExpr equal(Expr left, Expr right) {
+        // Only regions that compute windows can compare two columns of texts.
+        var texts =
+                Stream.of(left, right)
+                        .flatMap(each -> text(each).stream())
+                        .filter(column -> column.type() == ColumnType.STRING)
+                        .map(Column::id)
+                        .toList();
+        if (texts.size() == 2 && texts.stream().anyMatch(Windows::isFunction)) {
+            return Operation.EQUAL.of(
+                    new RowExpr.Stored(texts.getFirst()), new RowExpr.Stored(texts.getLast()));
+        }
+        if (isInterval(left)) {
+            return Operation.EQUAL.of(values.duration(left), values.duration(right));
+        }
         return text(right).isPresent() ? in(right, List.of(left)) : in(left, List.of(right));
     }
 
@@ -158,8 +177,16 @@ final class ConditionBuilder {
         if (text(right).isPresent()) {
             return test(text(right).orElseThrow(), TextRelation.GREATER, List.of(left));
         }
+        if (isInterval(left)) {
+            return Operation.LESS.of(values.duration(left), values.duration(right));
+        }
         var type = common(all);
         return Operation.LESS.of(values.build(left, type), values.build(right, type));
+    }
+
+    /// Asks DuckDB for no type of a literal.
+    private boolean isInterval(Expr operand) {
+        return !operand.is(Kind.CONSTANT) && values.isInterval(operand);
     }
 
     private ScanType common(List<Expr> operands) {

@@ -121,6 +121,7 @@ final class CutParts {
     private static boolean isSelective(PieceRequest request) {
         return !(request.shape() instanceof PieceRequest.Shape.Filtered)
                 || !request.filters().isEmpty()
+                || request.windows().isPresent()
                 || !request.rows().predicates().isEmpty()
                 || !request.rows().times().equals(TimeRange.ALL);
     }
@@ -155,7 +156,7 @@ final class CutParts {
                 piece.relation(),
                 cut.scan().table(),
                 cut.scan().spec().columnIds(),
-                new PieceRequest(cut.request().rows(), conditions, cut.request().shape()),
+                cut.request().withFilters(conditions),
                 cut.partTypes(),
                 givens,
                 cut.reason());

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Finds out that a statement keeps only the rows with a small `row_number()`. Then rows behind the
-/// first ones of each partition may be missing: that changes no number of those before them.
+/// Finds out that a statement keeps only the rows with a small `row_number()` or rank. Then rows
+/// behind the first ones of each partition may be missing: that changes no number of those before
+/// them.
 final class RowNumbers {
     /// On the call: the greatest number that the SELECT around its own keeps.
     private static final String BOUND = "terrane_bound";
@@ -33,8 +34,17 @@ final class RowNumbers {
                 .findFirst()
                 .filter(first ->
                         windows.size() == 1
-                                && first.function().equals("row_number")
+                                && first.function().matches("row_number|rank|dense_rank")
                                 && !first.node().has("arg_orders"));
+    }
+
+    /// Whether the statement may keep only the first rows of a SELECT's one window.
+    static boolean mayBeBound(QueryNode select) {
+        return onlyWindow(select)
+                .filter(window ->
+                        window.node().has(BOUND)
+                                || bound(Trees.qualifiers(select), _ -> true).isPresent())
+                .isPresent();
     }
 
     /// Tells the subquery of a SELECT what its WHERE keeps.

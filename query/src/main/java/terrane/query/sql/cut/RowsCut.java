@@ -5,11 +5,13 @@ import static terrane.query.plan.OtherQueryException.unless;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.PieceRequest.SortKey;
+import terrane.core.scan.PieceRequest.Ties;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
@@ -30,6 +32,9 @@ import java.util.stream.Stream;
 final class RowsCut {
     /// Each thread of each region keeps so many rows.
     private static final int LIMIT_MAX = 1 << 17;
+
+    /// The scan looks for a row's equals among so many one after the other.
+    private static final int RANKS_MAX = 1_000;
 
     private final SelectSource source;
     private final QueryNode select;
@@ -68,16 +73,25 @@ final class RowsCut {
     }
 
     /// For a mention that stands in no [SelectSource].
-    static Cut whole(TableScan scan, RelationNode mention) {
+    static Cut whole(TableScan scan, RelationNode mention, CutScope scope) {
         var spec = scan.spec();
         var rows = new ScanRequest(columnIds(scan), spec.times(), spec.predicates(), spec.limit());
         var request = new PieceRequest(rows, List.of(), new Shape.Filtered());
+        List<ScanConstants.Late> late = List.of();
+        if (scope.windowed(scan).isPresent()) {
+            var table = FlatRelation.table(mention, scan);
+            var builder = new RowExprBuilder(table, scope);
+            request =
+                    new ScanFilter(table, List.of(), scope, builder)
+                            .request(columnIds(scan), request.shape());
+            late = builder.lateConstants();
+        }
         return new Cut(
                 scan,
                 mention,
                 request,
                 List.of(),
-                List.of(),
+                late,
                 List.of(),
                 "a join or a sample needs its rows",
                 Optional.empty());
@@ -120,14 +134,17 @@ final class RowsCut {
                             .orElseThrow()
                             .path("distinct_on_targets");
             return ofGroups(
-                    targets.valueStream().map(each -> named(Expr.of(each))).toList(), keys, 1);
+                    targets.valueStream().map(each -> named(Expr.of(each))).toList(),
+                    keys,
+                    1,
+                    Ties.ANY);
         }
         var count = Trees.rowLimit(select);
         unless(count.isPresent(), "it needs all of its rows");
         if (!isEachKept(conditions) && count.orElseThrow() <= TopGuess.NEEDED_MAX) {
             guess = guess(keys, count.orElseThrow().intValue());
         }
-        return ofGroups(deciding(conditions), keys, count.orElseThrow());
+        return ofGroups(deciding(conditions), keys, count.orElseThrow(), Ties.ANY);
     }
 
     /// @return empty if a key has a constant that would be computed twice
@@ -177,7 +194,17 @@ final class RowsCut {
 
     private Shape numbered(Expr window) {
         var bound = RowNumbers.bound(window, source);
-        unless(bound.isPresent(), "row_number needs all rows");
+        var ties =
+                switch (window.function()) {
+                    case "rank" -> Ties.RANK;
+                    case "dense_rank" -> Ties.DENSE_RANK;
+                    default -> Ties.ANY;
+                };
+        unless(
+                bound.filter(count ->
+                                ties == Ties.ANY || (scope.mayHaveWindows() && count <= RANKS_MAX))
+                        .isPresent(),
+                window.function() + " needs all rows");
         var partitions =
                 window.node()
                         .path("partitions")
@@ -189,11 +216,11 @@ final class RowsCut {
                         .valueStream()
                         .map(order ->
                                 key(order, source.resolve(Expr.of(order.path("expression")))));
-        return ofGroups(partitions.toList(), keys.toList(), bound.orElseThrow());
+        return ofGroups(partitions.toList(), keys.toList(), bound.orElseThrow(), ties);
     }
 
     /// @param groups resolved. The scan's groups may be finer
-    private Shape ofGroups(List<Expr> groups, List<SortKey> keys, long count) {
+    private Shape ofGroups(List<Expr> groups, List<SortKey> keys, long count, Ties ties) {
         unless(count <= LIMIT_MAX, "it keeps more than %d rows".formatted(LIMIT_MAX));
         groups.forEach(scope::checkPure);
         var tags =
@@ -213,7 +240,8 @@ final class RowsCut {
                                         !(key.value() instanceof RowExpr.Stored(int id)
                                                 && ids.contains(id)))
                                 .toList(),
-                        (int) count);
+                        (int) count,
+                        ties);
         return ids.isEmpty() ? top : new Shape.TopOfGroups(ids, top);
     }
 

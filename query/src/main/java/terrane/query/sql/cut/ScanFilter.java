@@ -5,13 +5,16 @@ import terrane.core.scan.Predicate;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
+import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.query.plan.CutSelect.Meaning;
+import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
+import terrane.query.sql.cut.relation.WindowedScan;
 import terrane.query.sql.narrow.TimeBounds;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
@@ -27,6 +30,7 @@ final class ScanFilter {
     private final FlatRelation relation;
     private final CutScope scope;
     private final RowExprBuilder builder;
+    private final Optional<Windows> windows;
     private final List<RowExpr> filters = new ArrayList<>();
     private final List<Runnable> changes = new ArrayList<>();
     private final List<Other> others = new ArrayList<>();
@@ -61,10 +65,14 @@ final class ScanFilter {
                                         && relation.stored(Expr.of(node)).equals(Optional.of(time)),
                         scope.now());
         ranges.add(relation.scan().spec().times());
+        var windowed = scope.windowed(relation.scan());
+        this.windows = windowed.map(scan -> withFilters(scan, bounds));
         for (var condition : Stream.concat(relation.conditions().stream(), own.stream()).toList()) {
             var resolved = condition.resolved();
-            ranges.add(bounds.of(resolved.node()));
+            // A window needs the rows around those that are left.
+            ranges.add(windows.isPresent() ? TimeRange.ALL : bounds.of(resolved.node()));
             LabelReads.listed(resolved, relation)
+                    .filter(this::keepsPartitions)
                     .ifPresent(listed -> {
                         forIndex.add(listed);
                         ofSeries.add(resolved);
@@ -74,12 +82,43 @@ final class ScanFilter {
                             reason -> others.add(new Other(condition, reason)))
                     .ifPresent(filter -> {
                         take(condition, filter);
-                        listed(filter).ifPresent(forIndex::add);
+                        listed(filter).filter(this::keepsPartitions).ifPresent(forIndex::add);
                         if (isOfSeries(resolved)) {
                             ofSeries.add(resolved);
                         }
                     });
         }
+    }
+
+    /// Whether the scan can test a resolved condition, so that DuckDB need not.
+    static boolean canTake(Expr resolved, FlatRelation relation, CutScope scope) {
+        var table = FlatRelation.table(relation.mention(), relation.scan());
+        return new ScanFilter(table, List.of(), scope, new RowExprBuilder(table, scope))
+                .exact(resolved)
+                .isPresent();
+    }
+
+    private Optional<RowExpr> exact(Expr resolved) {
+        return builder.attempt(() -> builder.build(resolved, ScanType.BOOLEAN), _ -> {})
+                .or(() -> tagValues(resolved));
+    }
+
+    private Windows withFilters(WindowedScan scan, TimeBounds bounds) {
+        var first = new ArrayList<RowExpr>();
+        for (var condition : scan.conditions()) {
+            ranges.add(bounds.of(condition.node()));
+            first.add(
+                    exact(condition)
+                            .orElseThrow(() ->
+                                    new OtherQueryException(
+                                            "DuckDB tests a condition below a window")));
+            listed(first.getLast()).ifPresent(forIndex::add);
+        }
+        return scan.windows().withFilters(first);
+    }
+
+    private boolean keepsPartitions(Predicate condition) {
+        return windows.isEmpty() || windows.get().keepsPartitions(Stream.of(condition.columnId()));
     }
 
     /// The predicate of a filter that lists the values of a tag.
@@ -176,16 +215,29 @@ final class ScanFilter {
                 Stream.concat(spec.predicates().stream(), forIndex.stream())
                         .distinct()
                         .filter(each ->
+                                windows.isEmpty()
+                                        || schema.column(each.columnId()).orElseThrow().semantic()
+                                                == Column.Semantic.TAG)
+                        .filter(each ->
                                 each instanceof Predicate.HasTerm
                                         || (shape instanceof PieceRequest.Shape.Filtered
                                                 && (filters.isEmpty() || !others.isEmpty()))
                                         || schema.column(each.columnId()).orElseThrow().semantic()
                                                 == Column.Semantic.TAG)
                         .toList();
-        return new PieceRequest(
+        var rows =
                 new ScanRequest(
-                        columnIds, TimeBounds.common(ranges.stream()), conditions, spec.limit()),
-                filters,
-                shape);
+                        columnIds, TimeBounds.common(ranges.stream()), conditions, spec.limit());
+        var request = new PieceRequest(rows, filters, shape);
+        if (windows.isEmpty()) {
+            return request;
+        }
+        var read =
+                Stream.concat(
+                        columnIds.stream(), request.expressions().flatMap(RowExpr::columnIds));
+        return read.anyMatch(Windows::isFunction)
+                ? request.withWindows(windows.get())
+                : request.withFilters(
+                        Stream.concat(windows.get().filters().stream(), filters.stream()).toList());
     }
 }

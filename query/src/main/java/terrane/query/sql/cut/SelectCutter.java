@@ -17,10 +17,12 @@ import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.subquery.GroupConditions;
 import terrane.query.sql.cut.subquery.InnerConditions;
 import terrane.query.sql.cut.subquery.InnerOrder;
 import terrane.query.sql.cut.subquery.SemiJoins;
 import terrane.query.sql.cut.subquery.SubqueryMerge;
+import terrane.query.sql.cut.subquery.UnionGroups;
 import terrane.query.sql.cut.subquery.UnusedColumns;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.KnownTrees;
@@ -33,6 +35,7 @@ import tools.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +50,7 @@ public final class SelectCutter {
     private final Binder binder;
     private final KnownTrees trees;
     private final Instant now;
+    private final boolean mayHaveWindows;
     private final Map<String, TableScan> scans;
     private final CutParts parts = new CutParts();
 
@@ -56,18 +60,31 @@ public final class SelectCutter {
     /// What DuckDB has said of subqueries that stand alone.
     private final Map<JsonNode, Optional<SqlType>> subqueries = new HashMap<>();
 
+    /// The relations of the scans that DuckDB has as empty tables.
+    private final Set<String> described = new HashSet<>();
+
     /// @param scans all that the SELECT reads
+    /// @param mayHaveWindows whether the scans may compute window functions
     public SelectCutter(
             DuckSession session,
             Binder binder,
             KnownTrees trees,
             List<TableScan> scans,
-            Instant now) {
+            Instant now,
+            boolean mayHaveWindows) {
+        this.mayHaveWindows = mayHaveWindows;
         this.now = now;
         this.session = session;
         this.binder = binder;
         this.trees = trees;
-        this.scans = scans.stream().collect(Collectors.toMap(TableScan::relation, scan -> scan));
+        this.scans =
+                scans.stream()
+                        .collect(
+                                Collectors.toMap(
+                                        TableScan::relation,
+                                        scan -> scan,
+                                        (scan, _) -> scan,
+                                        HashMap::new));
     }
 
     /// @param tree has the relations of the scans in the places of tables; it is changed
@@ -82,7 +99,15 @@ public final class SelectCutter {
         unless(hasOneRelation(root) || typeAlone(root.copy()).isPresent(), "DuckDB refuses it");
         inline(root.node(), CommonTables.NONE, tree);
         readOnce = CommonTables.readOnce(root);
-        cutQuery(root, new CutScope(binder, CommonTables.NONE, this::typeAlone, now));
+        cutQuery(
+                root,
+                new CutScope(
+                        binder,
+                        CommonTables.NONE,
+                        this::typeAlone,
+                        now,
+                        mayHaveWindows,
+                        new HashMap<>()));
         return parts.assemble(root, binder, this::print);
     }
 
@@ -171,6 +196,7 @@ public final class SelectCutter {
                     .forEach(item -> item.nameAs(binder.heading(item)));
             openSubqueries(query, scopes.getLast());
             RowNumbers.noteBound(query);
+            WindowRewrite.apply(query, scans, scopes.getLast());
             Trees.conjuncts(query).stream()
                     .flatMap(Trees::parts)
                     .filter(Trees::isInSubquery)
@@ -197,8 +223,10 @@ public final class SelectCutter {
 
     /// Brings what a SELECT does nearer to the tables in its subqueries.
     private void openSubqueries(QueryNode select, CutScope scope) {
+        GroupConditions.apply(select, scope);
         if (!Trees.conjuncts(select).isEmpty()
                 || select.from().kind() == RelationNode.Kind.JOIN
+                || Trees.rowLimit(select).isPresent()
                 || Trees.isGrouping(select, binder.functions())) {
             select.from()
                     .withParts()
@@ -209,6 +237,7 @@ public final class SelectCutter {
         order.removeUnused();
         SubqueryMerge.apply(select, scans, scope);
         new InnerConditions(select, scans, scope).move();
+        UnionGroups.apply(select, scans, scope);
         UnusedColumns.remove(select, scans, binder);
         order.passLimit();
     }
@@ -232,7 +261,7 @@ public final class SelectCutter {
         } else if (isTable(part)) {
             var mention = RelationNode.of(part);
             FlatRelation.scanOf(mention, scans)
-                    .ifPresent(scan -> apply(RowsCut.whole(scan, mention), scope));
+                    .ifPresent(scan -> apply(RowsCut.whole(scan, mention, scope), scope));
         } else {
             part.forEach(child -> cutWithin(child, scope));
         }
@@ -305,24 +334,21 @@ public final class SelectCutter {
     private Optional<SqlType> typeAlone(QueryNode query) {
         var known = subqueries.get(query.node());
         if (known == null) {
-            known = describe(print(query), subqueries.isEmpty());
+            known = describe(print(query));
             subqueries.put(query.node(), known);
         }
         return known;
     }
 
-    private Optional<SqlType> describe(String sql, boolean isFirst) {
+    private Optional<SqlType> describe(String sql) {
+        var lacking =
+                scans.values().stream().filter(scan -> described.add(scan.relation())).toList();
         try {
             return session.run(() -> {
                 var _ =
-                        isFirst
+                        !lacking.isEmpty()
                                 && SelectExecutor.makeEmpty(
-                                        session,
-                                        new SelectPlan(
-                                                sql,
-                                                List.copyOf(scans.values()),
-                                                List.of(),
-                                                false));
+                                        session, new SelectPlan(sql, lacking, List.of(), false));
                 try (var statement = session.statement();
                         var rows = statement.executeQuery("DESCRIBE " + sql)) {
                     return rows.next()

@@ -7,6 +7,7 @@ import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.relation.WindowedScan;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
 /// once for each value that these tags have, and the scan gets the values that pass.
 ///
 /// @param resolved reads the tags, and nothing else
-record TagCondition(List<Column> tags, Expr resolved, FlatRelation relation) {
+record TagCondition(
+        List<Column> tags, Expr resolved, FlatRelation relation, Optional<WindowedScan> windowed) {
     /// @return empty if it has another form
     static Optional<TagCondition> of(Expr resolved, FlatRelation relation, CutScope scope) {
         var tags = relation.storedIn(resolved);
@@ -30,16 +32,18 @@ record TagCondition(List<Column> tags, Expr resolved, FlatRelation relation) {
                         && !relation.hasForeignName(resolved)
                         && !resolved.has(Kind.LAMBDA) // its parameters may look like columns
                         && Trees.isFixed(resolved, scope.functions());
-        return Optional.of(new TagCondition(tags, resolved, relation)).filter(_ -> isOfTags);
+        return Optional.of(
+                        new TagCondition(tags, resolved, relation, scope.windowed(relation.scan())))
+                .filter(_ -> isOfTags);
     }
 
-    /// Whether the values of one tag decide it. Those of a physical table's labels are as many as
-    /// its series.
+    /// Whether the values of one tag decide it.
     boolean isExact() {
         return tags.size() == 1 && textTags().size() == 1;
     }
 
-    /// The tags whose values are worth listing.
+    /// The tags whose values are worth listing. Those of a physical table's labels are as many as
+    /// its series.
     List<Column> textTags() {
         boolean isPhysical = relation.scan().table().isPhysical();
         return tags.stream()
@@ -75,6 +79,7 @@ record TagCondition(List<Column> tags, Expr resolved, FlatRelation relation) {
         var conditions =
                 Stream.concat(Stream.of(resolved), others.stream()).map(relation::written).toList();
         var table = RelationNode.of(relation.mention().node().deepCopy());
+        windowed.ifPresent(scan -> table.readTemporary(scan.base()));
         table.nameAs(FlatRelation.OWN);
         return Trees.distinct(Trees.select(List.of(relation.written(value)), table, conditions));
     }

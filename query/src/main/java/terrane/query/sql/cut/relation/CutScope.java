@@ -1,6 +1,7 @@
 package terrane.query.sql.cut.relation;
 
 import terrane.query.plan.OtherQueryException;
+import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
@@ -11,14 +12,22 @@ import terrane.query.sql.tree.QueryNode;
 import tools.jackson.databind.JsonNode;
 
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /// What is known at one SELECT of a statement that is being cut.
 ///
 /// @param subqueries says what DuckDB makes of a query that stands alone
 /// @param now not later than the statement will run
+/// @param mayHaveWindows whether scans may compute window functions, and keep the ties of ranks
+/// @param windowedScans by their relations; all scopes of a statement share them
 public record CutScope(
-        Binder binder, CommonTables commonTables, Subqueries subqueries, Instant now) {
+        Binder binder,
+        CommonTables commonTables,
+        Subqueries subqueries,
+        Instant now,
+        boolean mayHaveWindows,
+        Map<String, WindowedScan> windowedScans) {
     public interface Subqueries {
         /// @return the type of its first column; empty if it needs a query around it
         Optional<SqlType> type(QueryNode query);
@@ -28,8 +37,18 @@ public record CutScope(
         return binder.functions();
     }
 
+    public Optional<WindowedScan> windowed(TableScan scan) {
+        return Optional.ofNullable(windowedScans.get(scan.relation()));
+    }
+
     public CutScope with(JsonNode commonTable) {
-        return new CutScope(binder, commonTables.with(commonTable), subqueries, now);
+        return new CutScope(
+                binder,
+                commonTables.with(commonTable),
+                subqueries,
+                now,
+                mayHaveWindows,
+                windowedScans);
     }
 
     /// The type of a subquery's first column, if it uses no column of a query around it.
@@ -44,8 +63,12 @@ public record CutScope(
         return QueryNode.within(whole).stream()
                         .flatMap(each -> each.items().stream())
                         .noneMatch(Trees::isNull)
-                && whole.findValue("collation") == null
+                && !hasCollation(query)
                 && typeAlone(query).isPresent();
+    }
+
+    public boolean hasCollation(QueryNode query) {
+        return commonTables.around(query).node().findValue("collation") != null;
     }
 
     /// Whether a part, but for its operands, has one value that depends on nothing but the names in

@@ -96,7 +96,7 @@ public record FlatRelation(
                 table.path().size() == 3 ? scans.get(table.path().getLast()) : null);
     }
 
-    private static FlatRelation table(RelationNode mention, TableScan scan) {
+    public static FlatRelation table(RelationNode mention, TableScan scan) {
         var columns = new LinkedHashMap<String, Expr>();
         for (var column : scan.table().schema().columns()) {
             put(columns, column.name(), Expr.column(List.of(TABLE, Integer.toString(column.id()))));

@@ -93,7 +93,6 @@ public final class RemainingNames {
                         rows.times(),
                         rows.predicates(),
                         rows.limit());
-        return piece.with(
-                new PieceRequest(narrow, request.filters(), request.shape()), piece.givens());
+        return piece.with(request.withRows(narrow), piece.givens());
     }
 }

@@ -1,0 +1,121 @@
+package terrane.core.scan;
+
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.core.table.TableSchema;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Window functions over partitions by tags, in order of time. A scan computes them before the rest
+/// of a [PieceRequest], which reads them as fields. From format level 10 on.
+///
+/// @param tagIds have one value in a partition
+/// @param filters choose the rows that the functions see; no others reach the rest
+/// @param functions an operand may read the functions before its own
+/// @param isReported whether the region sends a hash of each partition, because another region may
+///   have rows of it too
+public record Windows(
+        List<Integer> tagIds, List<RowExpr> filters, List<Function> functions, boolean isReported) {
+    /// The column of the first function has this id, which no table reaches.
+    private static final int FIRST_ID = 1 << 30;
+
+    public Windows {
+        tagIds = List.copyOf(tagIds);
+        filters = List.copyOf(filters);
+        functions = List.copyOf(functions);
+    }
+
+    /// What is computed of a frame. But for [#COUNT], it is null without a value. The order is part
+    /// of the form.
+    public enum Kind {
+        /// The value of the first row, null or not.
+        FIRST,
+        LAST,
+        /// This one and those below skip nulls.
+        FIRST_PRESENT,
+        LAST_PRESENT,
+        COUNT,
+        SUM,
+        MIN,
+        MAX,
+        /// The sum of the squared deviations of doubles from their mean.
+        SPREAD;
+
+        /// Whether it takes the value of one row, which may then be a text.
+        public boolean picksRow() {
+            return compareTo(COUNT) < 0;
+        }
+    }
+
+    /// The rows around one row, from `first` to `last`. Both count from that row, and the least and
+    /// the greatest integer mean no bound.
+    ///
+    /// @param isByTime whether they count units of the time index, and not rows
+    public record Frame(boolean isByTime, long first, long last) {
+        /// The same rows, if the frame was meant for descending times.
+        public Frame mirrored() {
+            return new Frame(isByTime, mirrored(last), mirrored(first));
+        }
+
+        private static long mirrored(long bound) {
+            return bound == Long.MIN_VALUE || bound == Long.MAX_VALUE ? ~bound : -bound;
+        }
+    }
+
+    /// @param type of the result
+    public record Function(Kind kind, RowExpr operand, Frame frame, ColumnType type) {}
+
+    /// @param index of a function
+    public static int columnId(int index) {
+        return FIRST_ID + index;
+    }
+
+    public static String columnName(int index) {
+        return "__window_" + index;
+    }
+
+    public static boolean isFunction(int columnId) {
+        return columnId >= FIRST_ID;
+    }
+
+    public Function function(int columnId) {
+        return functions.get(columnId - FIRST_ID);
+    }
+
+    /// A schema with a field for each function.
+    public TableSchema extend(TableSchema schema) {
+        var columns = Stream.<Column>builder();
+        schema.columns().stream().filter(each -> !isFunction(each.id())).forEach(columns::add);
+        for (int i = 0; i < functions.size(); i++) {
+            var type = functions.get(i).type();
+            columns.add(new Column(columnId(i), columnName(i), type, Column.Semantic.FIELD, true));
+        }
+        return new TableSchema(
+                schema.version(),
+                columns.build().toList(),
+                schema.mergeMode(),
+                schema.nextColumnId(),
+                schema.options());
+    }
+
+    /// The columns that it reads.
+    public Stream<Integer> columnIds() {
+        var expressions =
+                Stream.concat(filters.stream(), functions.stream().map(Function::operand));
+        return Stream.concat(tagIds.stream(), expressions.flatMap(RowExpr::columnIds));
+    }
+
+    /// Whether a condition on some columns drops only whole partitions, and so may come first.
+    public boolean keepsPartitions(Stream<Integer> columnIds) {
+        return columnIds.allMatch(tagIds::contains);
+    }
+
+    public Windows withFilters(List<RowExpr> others) {
+        return new Windows(tagIds, others, functions, isReported);
+    }
+
+    public Windows reported() {
+        return new Windows(tagIds, filters, functions, true);
+    }
+}

@@ -1,0 +1,275 @@
+package terrane.engine.compute;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.cardinality.SeriesHash;
+import terrane.core.rows.ColumnValues;
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.RowExpr;
+import terrane.core.scan.Windows;
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.engine.index.SeriesKeys;
+import terrane.engine.memtable.SeriesTable;
+import terrane.engine.series.RowCollector;
+import terrane.engine.series.SeriesRequest;
+import terrane.engine.series.SeriesRun;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Collects all rows of some partitions, and passes them to a [PieceWorker] with the values of
+/// their [Windows]. For one thread.
+public final class WindowStage {
+    /// Of the objects that stand for a series, and for each of its runs.
+    private static final int SERIES_BYTES = 200;
+
+    private static final int RUN_BYTES = 16;
+
+    /// What a function needs for each row while it is computed.
+    private static final int FUNCTION_BYTES = 24;
+
+    private final PartitionRows.Layout layout;
+    private final SeriesRequest stored;
+    private final RowBlock block = new RowBlock();
+    private final Optional<CompiledExpr> onTags;
+    private final Optional<CompiledExpr> onRows;
+    private final RowCollector rows;
+    private final int[] selected = new int[RowBlock.ROWS_MAX];
+    private final List<Integer> tagIds;
+    private final SeriesKeys seriesKeys;
+    private final SeriesKeys partitionKeys;
+    private final List<Series> series = new ArrayList<>();
+    private final List<Partition> partitions = new ArrayList<>();
+
+    /// Beside the values of a fixed width.
+    private long otherBytes;
+
+    private long rowsRead;
+
+    private record Partition(long hash, List<Series> members) {}
+
+    private static final class Series {
+        final SeriesTable.View source;
+        final int number;
+
+        /// Where each stretch of its rows begins and ends among the collected ones.
+        int[] stretches = new int[2];
+
+        int stretchEnd;
+        int rowCount;
+
+        Series(SeriesTable.View source, int number) {
+            this.source = source;
+            this.number = number;
+        }
+
+        void add(int from, int to) {
+            rowCount += to - from;
+            if (stretchEnd > 0 && stretches[stretchEnd - 1] == from) {
+                stretches[stretchEnd - 1] = to;
+                return;
+            }
+            if (stretchEnd == stretches.length) {
+                stretches = Arrays.copyOf(stretches, 2 * stretchEnd);
+            }
+            stretches[stretchEnd++] = from;
+            stretches[stretchEnd++] = to;
+        }
+
+        PartitionRows.Member member() {
+            int[] places = new int[rowCount];
+            int count = 0;
+            for (int i = 0; i < stretchEnd; i += 2) {
+                for (int row = stretches[i]; row < stretches[i + 1]; row++) {
+                    places[count++] = row;
+                }
+            }
+            return new PartitionRows.Member(source, number, places);
+        }
+    }
+
+    /// @param stored the columns that are read
+    public WindowStage(PieceRequest request, SeriesRequest stored) {
+        var windows = request.windows().orElseThrow();
+        this.stored = stored;
+        this.layout = layout(windows, extend(stored, windows));
+        var compiler = new ExprCompiler(stored);
+        var ofPartitions =
+                request.filters().stream()
+                        .filter(each -> windows.keepsPartitions(each.columnIds()));
+        var filters = Stream.concat(windows.filters().stream(), ofPartitions).toList();
+        this.onTags = PieceWorker.all(filters.stream().filter(compiler::readsOnlyTags), compiler);
+        this.onRows =
+                PieceWorker.all(filters.stream().filter(f -> !compiler.readsOnlyTags(f)), compiler);
+        this.rows = new RowCollector(stored, stored.columns());
+        this.tagIds = stored.schema().tags().stream().map(Column::id).toList();
+        ExprCompiler.check(tagIds.containsAll(windows.tagIds()), windows.tagIds());
+        this.seriesKeys = new SeriesKeys(tagIds.size());
+        this.partitionKeys = new SeriesKeys(windows.tagIds().size());
+    }
+
+    /// What the worker behind a stage reads: the stored columns, and then those of the functions.
+    public static SeriesRequest extend(SeriesRequest stored, Windows windows) {
+        var schema = windows.extend(stored.schema());
+        var functions = schema.columns().stream().filter(each -> Windows.isFunction(each.id()));
+        var columns = Stream.concat(stored.columns().stream(), functions).toList();
+        return new SeriesRequest(schema, columns, stored.tagConditions(), List.of());
+    }
+
+    /// About what a row takes until it is passed on, without its texts.
+    public static int rowBytes(SeriesRequest stored) {
+        return Integer.BYTES + 2 * Long.BYTES * stored.columns().size();
+    }
+
+    private static PartitionRows.Layout layout(Windows windows, SeriesRequest request) {
+        var operands = new HashMap<Integer, PartitionRows.Operand>();
+        for (int i = 0; i < windows.functions().size(); i++) {
+            int own = Windows.columnId(i);
+            var function = windows.function(own);
+            ExprCompiler.check(function.operand().columnIds().allMatch(id -> id < own), function);
+            if (!isTakenAsItIs(function, request)) {
+                var value = new ExprCompiler(request).compile(function.operand());
+                operands.put(own, new PartitionRows.Operand(value, new RowBlock()));
+            }
+        }
+        return new PartitionRows.Layout(request, windows, operands);
+    }
+
+    /// Whether the operand is a field or the time, whose values need no check.
+    private static boolean isTakenAsItIs(Windows.Function function, SeriesRequest request) {
+        if (!(function.operand() instanceof RowExpr.Stored(int id)) || request.place(id) < 0) {
+            return false;
+        }
+        var type = request.columns().get(request.place(id)).type();
+        return function.kind().picksRow()
+                || function.kind() == Windows.Kind.COUNT
+                || (type != ColumnType.UINT64 && type.physical() != ColumnType.Physical.BYTES);
+    }
+
+    /// Whether a row of a series could pass the filters.
+    public boolean wants(SeriesTable.View source, int number) throws IOException {
+        block.moveTo(source, number);
+        return onTags.isEmpty() || onTags.get().of(block).longs()[0] == 1;
+    }
+
+    /// @param run of a series that it [#wants], and later than that series' runs so far
+    /// @throws terrane.core.TerraneException.Rejected with code UNSUPPORTED if it holds too much
+    public void add(SeriesRun run) throws IOException {
+        int before = rows.count();
+        for (int from = run.from(); from < run.to(); from += RowBlock.ROWS_MAX) {
+            PieceWorker.checkInterrupt();
+            block.moveTo(run, from);
+            rowsRead += block.count();
+            int count = select();
+            if (count > 0) {
+                rows.add(run, selected, count);
+                countTexts(run, count);
+                checkRoom(0);
+            }
+        }
+        if (rows.count() > before) {
+            otherBytes += RUN_BYTES;
+            series(run).add(before, rows.count());
+        }
+    }
+
+    private int select() throws IOException {
+        long[] passed = onRows.isEmpty() ? null : onRows.get().of(block).longs();
+        int count = 0;
+        for (int row = 0; row < block.count(); row++) {
+            selected[count] = block.from() + row;
+            count += passed == null ? 1 : (int) passed[row];
+        }
+        return count;
+    }
+
+    /// Rows share the texts of a dictionary.
+    private void countTexts(SeriesRun run, int count) throws IOException {
+        for (int place = 0; place < stored.columns().size(); place++) {
+            if (stored.columns().get(place).type().physical() == ColumnType.Physical.BYTES
+                    && run.values(place) instanceof ColumnValues.Bytes texts
+                    && texts.dictionary().length >= count) {
+                for (int i = 0; i < count; i++) {
+                    int row = selected[i];
+                    otherBytes +=
+                            texts.isNull(row)
+                                    ? 0
+                                    : 16 + texts.dictionary()[texts.codes()[row]].length;
+                }
+            }
+        }
+    }
+
+    private void checkRoom(long moreBytes) {
+        if ((long) rows.count() * rowBytes(stored) + otherBytes + moreBytes
+                > PieceWorker.BYTES_MAX) {
+            throw PieceWorker.tooLarge("rows in the partitions of a window");
+        }
+    }
+
+    private Series series(SeriesRun run) {
+        var key = key(run, tagIds);
+        int hash = SeriesKeys.hash(key);
+        int number = seriesKeys.find(key, hash);
+        if (number >= 0) {
+            return series.get(number);
+        }
+        var _ = seriesKeys.add(key, hash);
+        otherBytes += SERIES_BYTES;
+        series.add(new Series(run.series(), run.number()));
+        partition(key(run, layout.windows().tagIds())).members().add(series.getLast());
+        return series.getLast();
+    }
+
+    private Partition partition(byte[] @Nullable [] key) {
+        long hash = 0;
+        for (byte[] value : key) {
+            hash = SeriesHash.of(hash, value == null ? 0 : SeriesHash.of(value));
+        }
+        int number = partitionKeys.find(key, (int) hash);
+        if (number < 0) {
+            number = partitionKeys.add(key, (int) hash);
+            partitions.add(new Partition(hash, new ArrayList<>(1)));
+        }
+        return partitions.get(number);
+    }
+
+    private static byte[] @Nullable [] key(SeriesRun run, List<Integer> ids) {
+        byte[] @Nullable [] key = new byte[ids.size()][];
+        for (int i = 0; i < key.length; i++) {
+            var tag = run.series().tag(ids.get(i)).orElse(null);
+            int code = tag == null ? 0 : tag.codes()[run.number()];
+            key[i] = tag == null || code == 0 ? null : tag.values()[code - 1];
+        }
+        return key;
+    }
+
+    /// Call this once, after the last run of all its partitions.
+    public void passTo(PieceWorker worker) throws IOException {
+        var collected = rows.values();
+        long bytesOfRow =
+                (long) FUNCTION_BYTES * layout.windows().functions().size() + rowBytes(stored);
+        for (var partition : partitions) {
+            var members = partition.members().stream().map(Series::member).toList();
+            checkRoom(bytesOfRow * members.stream().mapToLong(each -> each.rows().length).sum());
+            for (var run : new PartitionRows(layout, collected, members).runs()) {
+                worker.add(run);
+            }
+        }
+    }
+
+    /// Of each partition with a row. They are the same in every region and release.
+    public long[] partitionHashes() {
+        return partitions.stream().mapToLong(Partition::hash).toArray();
+    }
+
+    public long rowsRead() {
+        return rowsRead;
+    }
+}

@@ -1,0 +1,226 @@
+package terrane.query.sql.cut;
+
+import static terrane.query.plan.OtherQueryException.unless;
+
+import terrane.core.scan.ScanRequest;
+import terrane.core.scan.Windows;
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.core.table.Table;
+import terrane.query.plan.OtherQueryException;
+import terrane.query.plan.TableScan;
+import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.Projection;
+import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.relation.WindowedScan;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
+import terrane.query.sql.tree.SelectNames;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Makes the windows of a SELECT columns of its table's scan. The SELECT then only filters and
+/// projects, so those around it get groups, filters and first rows as they do over a table.
+final class WindowRewrite {
+    private final QueryNode select;
+    private final FlatRelation relation;
+    private final Map<String, TableScan> scans;
+    private final CutScope scope;
+    private final Optional<WindowedScan> below;
+
+    /// They are made only if all windows can be computed.
+    private final List<Runnable> changes = new ArrayList<>();
+
+    private WindowRewrite(
+            QueryNode select, FlatRelation relation, Map<String, TableScan> scans, CutScope scope) {
+        this.select = select;
+        this.relation = relation;
+        this.scans = scans;
+        this.scope = scope;
+        this.below = scope.windowed(relation.scan());
+    }
+
+    /// Rewrites a SELECT and the subqueries in its FROM clause, the innermost first.
+    ///
+    /// @param scans gets the new ones
+    static void apply(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
+        if (!scope.mayHaveWindows() || select.kind() != QueryNode.Kind.SELECT_NODE) {
+            return;
+        }
+        RowNumbers.noteBound(select);
+        select.from()
+                .withParts()
+                .filter(leaf -> leaf.kind() == RelationNode.Kind.SUBQUERY)
+                .map(RelationNode::query)
+                .filter(query -> query.commonTables().isEmpty())
+                .forEach(query -> apply(query, scans, scope));
+        if (calls(select).isEmpty()
+                || RowNumbers.mayBeBound(select)
+                || Trees.isAggregating(select, scope.functions())
+                || select.node().has("sample")) {
+            return;
+        }
+        try {
+            FlatRelation.of(select.from(), scans, scope.binder())
+                    .ifPresent(relation ->
+                            new WindowRewrite(select, relation, scans, scope).rewrite());
+        } catch (OtherQueryException e) {
+            // The windows stay with DuckDB, and the piece below them says so.
+        }
+    }
+
+    private static List<Expr> calls(QueryNode select) {
+        return Trees.results(select).stream()
+                .flatMap(Trees::parts)
+                .filter(part -> part.is(Expr.Kind.WINDOW))
+                .toList();
+    }
+
+    private void rewrite() {
+        var written = calls(select);
+        var resolved = written.stream().map(call -> relation.resolve(call, select)).toList();
+        var partitions =
+                Stream.concat(
+                                resolved.stream().map(this::partitionTags),
+                                below.stream().map(scan -> scan.windows().tagIds()))
+                        .distinct()
+                        .toList();
+        unless(partitions.size() == 1, "windows have different partitions");
+        var known = below.map(scan -> scan.windows().functions()).orElse(List.of());
+        var calls = new WindowCalls(relation, scope, known);
+        for (int i = 0; i < written.size(); i++) {
+            var call = written.get(i);
+            // In ORDER BY and QUALIFY, an alias could hide a column from a default.
+            unless(
+                    call.arguments().size() < 3 || !Trees.hasAlias(call.argument(2), select),
+                    "a default names an alias");
+            var replacement = calls.cut(call, resolved.get(i));
+            changes.add(() -> call.become(replacement));
+        }
+        var windows = new Windows(partitions.getFirst(), List.of(), calls.functions(), false);
+        var scan =
+                new WindowedScan(
+                        windows,
+                        takeConditions(windows),
+                        below.map(WindowedScan::base).orElse(relation.scan().relation()));
+        // A mistake could vanish with a window.
+        unless(scope.typeAlone(select).isPresent(), "DuckDB refuses it");
+        keepColumns();
+        changes.forEach(Runnable::run);
+        // Now that the scan has the conditions of WHERE, those of QUALIFY can take their place.
+        Trees.qualifiers(select).forEach(condition -> Trees.addCondition(select, condition));
+        select.node().remove("qualify");
+        replaceScan(scan, known.size());
+    }
+
+    private List<Integer> partitionTags(Expr call) {
+        return call.node()
+                .path("partitions")
+                .valueStream()
+                .map(key -> relation.stored(Expr.of(key)).filter(WindowRewrite::isExactTag))
+                .map(tag ->
+                        tag.orElseThrow(
+                                () -> new OtherQueryException("a partition is not by tags")))
+                .map(Column::id)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /// The two zeros are one value for DuckDB.
+    private static boolean isExactTag(Column column) {
+        return column.semantic() == Column.Semantic.TAG
+                && column.type().physical() != ColumnType.Physical.DOUBLE;
+    }
+
+    /// Takes the conditions out of the tree that must be tested before the windows.
+    private List<Expr> takeConditions(Windows windows) {
+        var taken = new ArrayList<>(below.map(WindowedScan::conditions).orElse(List.of()));
+        var own =
+                Trees.conjuncts(select).stream()
+                        .map(each ->
+                                new FlatRelation.Condition(each, relation.resolve(each, select)));
+        for (var condition : Stream.concat(relation.conditions().stream(), own).toList()) {
+            var resolved = condition.resolved();
+            scope.checkPure(resolved);
+            if (resolved.equals(scope.binder().parse("true"))) {
+                continue;
+            }
+            boolean keepsPartitions =
+                    windows.keepsPartitions(relation.storedIn(resolved).stream().map(Column::id));
+            if ((keepsPartitions || below.isEmpty())
+                    && ScanFilter.canTake(resolved, relation, scope)) {
+                taken.add(resolved);
+                changes.add(() -> condition.written().become(scope.binder().parse("true")));
+            } else {
+                unless(keepsPartitions, "DuckDB tests a condition below a window");
+            }
+        }
+        return taken;
+    }
+
+    /// Keeps the columns of the result and their names as they are. A star would get those of the
+    /// functions too.
+    private void keepColumns() {
+        var results = Trees.results(select);
+        unless(
+                results.stream()
+                        .filter(each -> select.items().stream().noneMatch(each::isAt))
+                        .noneMatch(each ->
+                                each.has(Expr.Kind.STAR) && !SelectNames.isAll(each.node())),
+                "it sorts by a star");
+        unless(
+                select.node().findValues("class").stream()
+                        .noneMatch(kind -> kind.asString("").equals("POSITIONAL_REFERENCE")),
+                "it names a column by its position");
+        var columns = Projection.of(select, scans, scope.binder());
+        unless(
+                columns.isPresent()
+                        || select.items().stream().noneMatch(item -> item.has(Expr.Kind.STAR)),
+                "it selects columns by a star");
+        for (var item : select.items()) {
+            if (item.alias().isEmpty() && item.has(Expr.Kind.WINDOW)) {
+                item.nameAs(scope.binder().heading(item));
+            }
+        }
+        if (select.items().stream().anyMatch(Expr::isPlainStar)) {
+            changes.add(() -> select.replaceItems(columns.orElseThrow().values()));
+        }
+    }
+
+    /// @param known how many of the functions the scan had before
+    private void replaceScan(WindowedScan windowed, int known) {
+        var old = relation.scan();
+        var windows = windowed.windows();
+        var table = old.table();
+        var added = IntStream.range(known, windows.functions().size()).boxed().toList();
+        var spec =
+                new ScanRequest(
+                        Stream.concat(
+                                        old.spec().columnIds().stream(),
+                                        added.stream().map(Windows::columnId))
+                                .toList(),
+                        old.spec().times(),
+                        old.spec().predicates(),
+                        ScanRequest.NO_LIMIT);
+        var wider =
+                new Table(
+                        table.id(),
+                        table.name(),
+                        windows.extend(table.schema()),
+                        table.partitions(),
+                        table.storage());
+        var scan = new TableScan(wider, spec, "__windowed_" + scans.size());
+        scans.put(scan.relation(), scan);
+        scope.windowedScans().put(scan.relation(), windowed);
+        relation.mention().readTemporary(scan.relation());
+        added.forEach(index -> relation.passOn(Windows.columnName(index)));
+    }
+}
