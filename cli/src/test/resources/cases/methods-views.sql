@@ -46,8 +46,8 @@ methods: PUSHDOWN
 | 5 |
 
 EXPLAIN SELECT step FROM steps WHERE host = 'b' AND ts > '1970-01-01 00:00:00.001';
-contains: rows of t where (host EQUAL 'b')
-lacks: < ts
+contains: (1 < ts); before that
+contains: of the rows with (host EQUAL 'b')
 
 SELECT n FROM (SELECT 'all' AS k, count(*) AS n FROM t) WHERE k = 'other';
 

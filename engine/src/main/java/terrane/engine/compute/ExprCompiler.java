@@ -11,6 +11,7 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.engine.filter.TextMatcher;
 import terrane.engine.series.SeriesRequest;
 
 import java.io.IOException;

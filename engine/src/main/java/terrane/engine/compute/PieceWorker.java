@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 public final class PieceWorker {
     /// One thread on each processor computes at a time, and together they take an eighth of the
     /// heap.
-    static final long BYTES_MAX =
+    public static final long BYTES_MAX =
             HeapLimit.of(64L << 20, 8 * Runtime.getRuntime().availableProcessors());
 
     private final SeriesRequest series;
@@ -126,7 +126,7 @@ public final class PieceWorker {
                         .noneMatch(id -> compiler.column(id).semantic() == Column.Semantic.TAG);
     }
 
-    static Optional<CompiledExpr> all(Stream<RowExpr> conditions, ExprCompiler compiler) {
+    private static Optional<CompiledExpr> all(Stream<RowExpr> conditions, ExprCompiler compiler) {
         return conditions.reduce(RowExpr.Operation.AND::of).map(compiler::compile);
     }
 
@@ -151,7 +151,7 @@ public final class PieceWorker {
                         .sum();
     }
 
-    static TerraneException tooLarge(String what) {
+    public static TerraneException tooLarge(String what) {
         return TerraneException.rejected(
                 ErrorCode.UNSUPPORTED, "a piece has so many %s that DuckDB is faster", what);
     }

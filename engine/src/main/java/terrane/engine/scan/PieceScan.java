@@ -13,7 +13,6 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.engine.aggregate.SourceSeparation;
 import terrane.engine.compute.PieceWorker;
-import terrane.engine.compute.WindowStage;
 import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionEngine;
@@ -28,6 +27,7 @@ import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
 import terrane.engine.series.SliceReader;
 import terrane.engine.series.WantedSeries;
+import terrane.engine.window.WindowStage;
 
 import java.io.IOException;
 import java.util.ArrayList;

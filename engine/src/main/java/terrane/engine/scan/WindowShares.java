@@ -3,7 +3,6 @@ package terrane.engine.scan;
 import terrane.core.HeapLimit;
 import terrane.core.scan.PieceRequest;
 import terrane.engine.compute.PieceWorker;
-import terrane.engine.compute.WindowStage;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.SeriesRequest;
@@ -11,6 +10,7 @@ import terrane.engine.series.SeriesShare;
 import terrane.engine.series.SeriesSlice;
 import terrane.engine.series.SliceReader;
 import terrane.engine.series.WantedSeries;
+import terrane.engine.window.WindowStage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -187,12 +187,12 @@ final class SelectRunner {
                         e instanceof NotLeader || e.code() == ErrorCode.REGION_NOT_FOUND;
                 if (sink.hasSent()) {
                     throw e;
+                } else if (QueryPlanner.canContinue(plan.method(), e)
+                        && plan instanceof QueryPlan.Pushdown(var cut, _, _)
+                        && cut.hasWindows()) {
+                    mayHaveWindows = false;
                 } else if (QueryPlanner.canContinue(plan.method(), e)) {
-                    if (plan instanceof QueryPlan.Pushdown(var cut, _, _) && cut.hasWindows()) {
-                        mayHaveWindows = false;
-                    } else {
-                        excluded.put(plan.method(), e.text());
-                    }
+                    excluded.put(plan.method(), e.text());
                 } else if (isElsewhere && (isNews || !hasRerouted)) {
                     hasRerouted = true; // another query may have learned the route
                 } else {

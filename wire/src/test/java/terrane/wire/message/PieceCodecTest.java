@@ -12,8 +12,11 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
+import terrane.core.scan.Windows;
+import terrane.core.table.ColumnType;
 
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 
 class PieceCodecTest {
@@ -27,6 +30,44 @@ class PieceCodecTest {
                 .startsWith("[EQUAL, LESS, GREATER, LIKE, HAS_TERM");
         assertThat(Arrays.toString(PieceRequest.Reduction.values()))
                 .startsWith("[COUNT, SUM, MIN, MAX, SPREAD, AT_MIN, AT_MAX");
+    }
+
+    @Test
+    void bytesOfWindowsAndTiesNeverChange() {
+        var rows = new ScanRequest(List.of(1), new TimeRange(0, 9), List.of(), 1);
+        var frame = new Windows.Frame(true, -5, Long.MAX_VALUE);
+        var sum =
+                new Windows.Function(
+                        Windows.Kind.SUM, new RowExpr.Stored(3), frame, ColumnType.INT64);
+        var windows =
+                new Windows(List.of(1), List.of(new RowExpr.WholeValue(1)), List.of(sum), true);
+        var key = new PieceRequest.SortKey(new RowExpr.Stored(Windows.columnId(0)), true, false);
+        var ranks = new PieceRequest.Shape.Top(List.of(key), 2, PieceRequest.Ties.RANK);
+        var dense = new PieceRequest.Shape.Top(List.of(), 3, PieceRequest.Ties.DENSE_RANK);
+        var some =
+                (RegionRequest.Compute) new RandomMessages(1).message(RegionRequest.Compute.class);
+        var request =
+                new RegionRequest.Compute(
+                        some.region(),
+                        some.epoch(),
+                        some.leader(),
+                        List.of(
+                                new PieceRequest(rows, List.of(), ranks).withWindows(windows),
+                                new PieceRequest(
+                                        rows,
+                                        List.of(),
+                                        new PieceRequest.Shape.TopOfGroups(List.of(1), dense))));
+        var out = new ByteWriter();
+        MessageCodec.encode(out, request);
+
+        assertThat(HexFormat.of().formatHex(out.toBytes()))
+                .endsWith(
+                        "0201010012000100050101010802010504030109feffffffffffffffff0107"
+                                + "0106010480808080040100020101010012000100070101000302");
+        assertThat(MessageCodec.decode(new ByteReader(out.toBytes()))).isEqualTo(request);
+        assertThat(Arrays.toString(Windows.Kind.values()))
+                .startsWith(
+                        "[FIRST, LAST, FIRST_PRESENT, LAST_PRESENT, COUNT, SUM, MIN, MAX, SPREAD");
     }
 
     @Test

@@ -13,6 +13,7 @@ import terrane.core.partition.PartitionExpr;
 import terrane.core.partition.PartitionHash;
 import terrane.core.partition.PartitionRule;
 import terrane.core.repartition.Ancestry;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.Predicate;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
@@ -163,7 +164,10 @@ final class RandomMessages {
             return new PartitionHash(
                     (int) value(int.class, depth + 1), (boolean) value(boolean.class, depth + 1));
         }
-        var components = type.getRecordComponents();
+        // The golden file has the components of level 6; PieceCodecTest has the later ones.
+        int known = type == PieceRequest.class ? 3 : type == PieceRequest.Shape.Top.class ? 2 : -1;
+        var all = type.getRecordComponents();
+        var components = known < 0 ? all : Arrays.copyOf(all, known);
         var types = Arrays.stream(components).map(RecordComponent::getType).toArray(Class[]::new);
         var values =
                 Arrays.stream(components).map(c -> value(c.getGenericType(), depth + 1)).toArray();

@@ -49,6 +49,11 @@ public final class OrdinaryQueries {
               FROM hosts JOIN racks USING (rack) ORDER BY excess DESC, hostname LIMIT 10
             one-host-window: SELECT max(step) FROM (SELECT usage_user - lag(usage_user) OVER \
               (ORDER BY greptime_timestamp) AS step FROM %1$s WHERE hostname = 'host_0')
+            all-hosts-window: SELECT hostname, max(step) AS jump FROM (SELECT hostname, usage_user \
+              - lag(usage_user) OVER (PARTITION BY hostname ORDER BY greptime_timestamp) AS step \
+              FROM %1$s) GROUP BY hostname ORDER BY jump DESC, hostname LIMIT 10
+            union: SELECT team, avg(usage) FROM (SELECT team, usage_user AS usage FROM %1$s UNION \
+              ALL SELECT team, usage_system FROM %1$s) GROUP BY team ORDER BY team
             regular-expression: SELECT hostname, greptime_timestamp, usage_user FROM %1$s WHERE \
               hostname ~ '^host_[07]$' ORDER BY usage_user, greptime_timestamp, hostname LIMIT 20
             joined-hosts: WITH busy AS (SELECT hostname FROM %1$s GROUP BY hostname ORDER BY \

@@ -46,8 +46,6 @@ final class AggregateCut {
     /// Stands in SQL for an operand that DuckDB computes from the row of a group.
     private static final String VALUE = "__value";
 
-    private static final long MICROS_PER_DAY = 86_400_000_000L;
-
     private final SelectSource source;
     private final FlatRelation relation;
     private final CutScope scope;
@@ -98,8 +96,8 @@ final class AggregateCut {
 
     /// The microseconds of the difference of two times, if the scan computes them.
     private Optional<RowExpr> duration(Expr value) {
-        return seesAllRows(value) && builder.isDifference(value)
-                ? builder.attempt(() -> builder.duration(value), _ -> {})
+        return seesAllRows(value) && builder.times().isDifference(value)
+                ? builder.attempt(() -> builder.times().duration(value), _ -> {})
                 : Optional.empty();
     }
 
@@ -168,11 +166,11 @@ final class AggregateCut {
                 return ordered(orders);
             }
             var micros =
-                    name.matches("min|max|sum") && all.size() == 1
+                    name.matches("min|max") && all.size() == 1
                             ? duration(all.getFirst())
                             : Optional.<RowExpr>empty();
             if (micros.isPresent()) {
-                return ofDurations(name, micros.get());
+                return extremeDuration(name, micros.get());
             }
             return switch (name + ":" + all.size()) {
                 case "count_star:0", "count:0" ->
@@ -205,27 +203,14 @@ final class AggregateCut {
             };
         }
 
-        /// A difference of times has whole days and a rest, and DuckDB adds these apart.
-        private String ofDurations(String name, RowExpr micros) {
-            if (!name.equals("sum")) {
-                String part =
-                        partial(
-                                name.equals("min") ? Reduction.MIN : Reduction.MAX,
-                                micros,
-                                ScanType.BIGINT);
-                return "make_timestamp(%s(%s)) - make_timestamp(0)".formatted(name, part);
-            }
-            var day = new RowExpr.WholeValue(MICROS_PER_DAY);
-            return "to_days(sum(%s)::INTEGER) + to_microseconds(sum(%s)::BIGINT)"
-                    .formatted(
-                            partial(
-                                    Reduction.SUM,
-                                    Operation.DIVIDE.of(micros, day),
-                                    ScanType.BIGINT),
-                            partial(
-                                    Reduction.SUM,
-                                    Operation.REMAINDER.of(micros, day),
-                                    ScanType.BIGINT));
+        /// Gives the interval whole days, as a difference of times has them.
+        private String extremeDuration(String name, RowExpr micros) {
+            String part =
+                    partial(
+                            name.equals("min") ? Reduction.MIN : Reduction.MAX,
+                            micros,
+                            ScanType.BIGINT);
+            return "make_timestamp(%s(%s)) - make_timestamp(0)".formatted(name, part);
         }
 
         private String ordered(List<JsonNode> orders) {

@@ -119,7 +119,7 @@ final class ConditionBuilder {
                                 new RowExpr.TextTest(column.id(), TextRelation.EQUAL, List.of()))
                         .orElseGet(() ->
                                 isInterval(operand)
-                                        ? values.duration(operand)
+                                        ? values.times().duration(operand)
                                         : values.build(operand)));
     }
 
@@ -141,7 +141,8 @@ final class ConditionBuilder {
                     new RowExpr.Stored(texts.getFirst()), new RowExpr.Stored(texts.getLast()));
         }
         if (isInterval(left)) {
-            return Operation.EQUAL.of(values.duration(left), values.duration(right));
+            return Operation.EQUAL.of(
+                    values.times().duration(left), values.times().duration(right));
         }
         return text(right).isPresent() ? in(right, List.of(left)) : in(left, List.of(right));
     }
@@ -178,7 +179,7 @@ final class ConditionBuilder {
             return test(text(right).orElseThrow(), TextRelation.GREATER, List.of(left));
         }
         if (isInterval(left)) {
-            return Operation.LESS.of(values.duration(left), values.duration(right));
+            return Operation.LESS.of(values.times().duration(left), values.times().duration(right));
         }
         var type = common(all);
         return Operation.LESS.of(values.build(left, type), values.build(right, type));
@@ -186,7 +187,7 @@ final class ConditionBuilder {
 
     /// Asks DuckDB for no type of a literal.
     private boolean isInterval(Expr operand) {
-        return !operand.is(Kind.CONSTANT) && values.isInterval(operand);
+        return !operand.is(Kind.CONSTANT) && values.times().isInterval(operand);
     }
 
     private ScanType common(List<Expr> operands) {

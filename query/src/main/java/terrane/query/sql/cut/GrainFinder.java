@@ -3,6 +3,7 @@ package terrane.query.sql.cut;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.tree.Expr;
@@ -192,6 +193,9 @@ final class GrainFinder {
                     new View(
                             Optional.empty(),
                             stored.get().type() == ColumnType.TIMESTAMP_NANOSECOND));
+        }
+        if (time.is(Kind.CAST) && time.typeName().equalsIgnoreCase(SqlType.NANOS.name())) {
+            return view(time.child()).map(view -> new View(view.zone(), true));
         }
         if (time.is(Kind.CAST)) {
             boolean isMicros =

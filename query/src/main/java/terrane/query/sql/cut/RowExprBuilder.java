@@ -7,7 +7,6 @@ import terrane.core.scan.RowExpr.Operation;
 import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.SqlType;
-import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.Trees;
@@ -20,7 +19,6 @@ import tools.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
@@ -32,31 +30,23 @@ final class RowExprBuilder {
     /// `coalesce` and its kin repeat their operands, and each part needs a vector in each thread.
     private static final int PARTS_MAX = 400;
 
-    private static final int MICROS_PER_SECOND = 1_000_000;
-
-    /// Their lengths in microseconds.
-    private static final Map<String, Long> UNITS =
-            Map.of(
-                    "millisecond",
-                    1_000L,
-                    "second",
-                    1_000_000L,
-                    "minute",
-                    60_000_000L,
-                    "hour",
-                    3_600_000_000L);
-
     private final FlatRelation relation;
     private final CutScope scope;
     private final ScanConstants constants;
     private final ConditionBuilder conditions;
+    private final TimeExprBuilder times;
     private final IdentityHashMap<JsonNode, SqlType> types = new IdentityHashMap<>();
 
     RowExprBuilder(FlatRelation relation, CutScope scope) {
         this.relation = relation;
         this.scope = scope;
         this.constants = new ScanConstants(scope);
+        this.times = new TimeExprBuilder(this, relation, constants);
         this.conditions = new ConditionBuilder(this, relation, constants);
+    }
+
+    TimeExprBuilder times() {
+        return times;
     }
 
     List<ScanConstants.Late> lateConstants() {
@@ -214,84 +204,10 @@ final class RowExprBuilder {
                 var base = build(arguments.getFirst(), ScanType.DOUBLE);
                 yield Operation.MULTIPLY.of(base, base);
             }
-            case "epoch_ns:1" -> build(arguments.getFirst(), ScanType.of(SqlType.NANOS));
-            case "epoch_us:1" -> build(arguments.getFirst(), ScanType.of(SqlType.MICROS));
-            case "epoch_ms:1" -> build(arguments.getFirst(), ScanType.of(SqlType.MILLIS));
-            case "date_diff:3", "datediff:3" -> crossings(arguments);
-            case "epoch:1" -> seconds(arguments.getFirst());
-            case "date_part:2" ->
-                    arguments.getFirst().text().equals(Optional.of("epoch"))
-                            ? seconds(arguments.getLast())
-                            : arithmetic(call, type);
-            case "__epoch_s:1" -> Rounding.floor(micros(arguments.getFirst()), MICROS_PER_SECOND);
             case "round:1", "round:2", "floor:1", "ceil:1", "ceiling:1", "trunc:1" ->
                     rounded(call, type);
-            default -> arithmetic(call, type);
+            default -> times.call(call).orElseGet(() -> arithmetic(call, type));
         };
-    }
-
-    boolean isInterval(Expr expression) {
-        return !Trees.isNull(expression) && sqlType(expression).equals(SqlType.INTERVAL);
-    }
-
-    /// The microseconds of an interval that is a constant, or the difference of two times. A month
-    /// has 30 days, as it has where DuckDB compares intervals.
-    RowExpr duration(Expr interval) {
-        unless(isInterval(interval), "an interval is compared with something else");
-        if (constants.isConstant(interval)) {
-            return constants.value(Expr.call("epoch_us", Trees.copy(interval)), ScanType.BIGINT);
-        }
-        unless(
-                isDifference(interval),
-                "the scan computes no interval but the difference of two times");
-        return Operation.SUBTRACT.of(micros(interval.argument(0)), micros(interval.argument(1)));
-    }
-
-    /// Whether it subtracts two times without a zone. The result has whole days and microseconds.
-    boolean isDifference(Expr expression) {
-        return expression.is(Kind.FUNCTION)
-                && expression.function().equals("-")
-                && expression.arguments().size() == 2
-                && !relation.hasForeignName(expression)
-                && expression.arguments().stream()
-                        .map(this::sqlType)
-                        .allMatch(
-                                type -> type.isTimestamp() && !type.hasZone() && !type.hasNanos());
-    }
-
-    /// `date_diff` counts the ends of a unit between two times.
-    private RowExpr crossings(List<Expr> arguments) {
-        var micros =
-                arguments
-                        .getFirst()
-                        .text()
-                        .map(TableReference::lower)
-                        .map(name -> UNITS.get(name.replaceFirst("s$", "")));
-        unless(
-                micros.isPresent()
-                        && arguments.stream()
-                                .skip(1)
-                                .map(this::sqlType)
-                                .noneMatch(type -> type.hasZone() || type.hasNanos()),
-                "the scan computes date_diff only in hours and below");
-        return Operation.SUBTRACT.of(
-                Rounding.floor(micros(arguments.get(2)), micros.orElseThrow()),
-                Rounding.floor(micros(arguments.get(1)), micros.orElseThrow()));
-    }
-
-    private RowExpr seconds(Expr time) {
-        return Operation.DIVIDE.of(
-                Operation.TO_REAL.of(isInterval(time) ? duration(time) : micros(time)),
-                new RowExpr.RealValue(MICROS_PER_SECOND));
-    }
-
-    private RowExpr micros(Expr time) {
-        boolean isCut = time.is(Kind.FUNCTION) && time.function().equals("__cut_nanos");
-        var given = isCut ? time.argument(0) : time;
-        unless(type(given).family() == ScanType.Family.TIME, "the scan has epochs only of times");
-        return isCut
-                ? Rounding.floor(build(given, ScanType.of(SqlType.NANOS)), 1_000)
-                : build(given, ScanType.of(SqlType.MICROS));
     }
 
     private RowExpr rounded(Expr call, ScanType type) {

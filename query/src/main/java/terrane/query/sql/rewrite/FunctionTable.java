@@ -217,8 +217,14 @@ final class FunctionTable {
             List.of(
                     new Row("first_value:1", new FirstLastByTime(true)),
                     new Row("last_value:1", new FirstLastByTime(false)),
+                    new Row("sum:1", IntervalAggregates::apply),
                     new Row(
-                            "avg:1 mean:1 mad:1 quantile_cont:1 quantile_cont:2 approx_quantile:2",
+                            "avg:1 mean:1",
+                            (call, site) ->
+                                    IntervalAggregates.apply(call, site)
+                                            .or(() -> withoutNanos(call, site))),
+                    new Row(
+                            "mad:1 quantile_cont:1 quantile_cont:2 approx_quantile:2",
                             FunctionTable::withoutNanos),
                     new Row("median:1 approx_median:1", FunctionTable::median),
                     new Row("approx_percentile_cont:*", FunctionTable::percentile),

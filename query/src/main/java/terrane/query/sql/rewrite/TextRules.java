@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.search.TextSearchParser;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 

@@ -1,4 +1,4 @@
-package terrane.query.sql.rewrite;
+package terrane.query.sql.search;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
@@ -12,7 +12,7 @@ import java.util.List;
 /// Parses the condition of `matches(column, 'error AND (disk OR "no space") -test')`. Words without
 /// an operator between them are alternatives. Of those with a `+` the text must contain all, of
 /// those with a `-` none. Operators may be in lower case, and `\"` is a quote in a phrase.
-final class TextSearchParser {
+public final class TextSearchParser {
     private static final int DEPTH_MAX = 32;
     private static final String SEPARATORS = " \t\r\n()\"";
 
@@ -31,7 +31,7 @@ final class TextSearchParser {
     /// @param hasIndex whether the column has a FULLTEXT INDEX. Then only whole words match
     /// @return the condition in SQL
     /// @throws TerraneException.Rejected if the text is not a condition
-    static JsonNode parse(JsonNode column, String text, boolean hasIndex) {
+    public static JsonNode parse(JsonNode column, String text, boolean hasIndex) {
         var parser = new TextSearchParser(column, text, hasIndex);
         var condition = parser.alternatives();
         if (parser.at < text.length()) {

@@ -1,4 +1,4 @@
-package terrane.engine.compute;
+package terrane.engine.window;
 
 import org.jspecify.annotations.Nullable;
 
@@ -7,6 +7,7 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.engine.compute.RunExpr;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesRun;
@@ -14,6 +15,7 @@ import terrane.engine.series.SeriesRun;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,10 +40,7 @@ final class PartitionRows {
     ///
     /// @param request has the stored columns first, and then those of the functions
     /// @param operands by the column of their function
-    record Layout(SeriesRequest request, Windows windows, Map<Integer, Operand> operands) {}
-
-    /// Each has a block of its own, because one may be computed in the middle of another.
-    record Operand(CompiledExpr value, RowBlock block) {}
+    record Layout(SeriesRequest request, Windows windows, Map<Integer, RunExpr> operands) {}
 
     /// @param rows the places of its rows among the collected ones, in order of time
     record Member(SeriesTable.View series, int number, int[] rows) {}
@@ -138,36 +137,23 @@ final class PartitionRows {
         if (!function.kind().picksRow()) {
             return frames.reduce(function, column.id(), values);
         }
-        ExprCompiler.check(values.type().physical() == column.type().physical(), function);
+        FrameAggregates.check(values.type().physical() == column.type().physical(), function);
         return gather(values, frames.pick(function.kind(), values), column);
     }
 
-    private ColumnValues evaluate(Operand operand) throws IOException {
-        boolean isReal = operand.value().isReal();
+    private ColumnValues evaluate(RunExpr operand) throws IOException {
+        boolean isReal = operand.isReal();
         long[] longs = new long[isReal ? 0 : rows.length];
         double[] doubles = new double[isReal ? rows.length : 0];
-        boolean[] nulls = new boolean[rows.length];
-        boolean hasNulls = false;
+        var nulls = new BitSet();
         for (int i = 0; i < runs.size(); i++) {
-            var run = runs.get(i);
-            int[] own = places.isEmpty() ? null : places.get(i);
-            for (int from = 0; from < run.to(); from += RowBlock.ROWS_MAX) {
-                operand.block().moveTo(run, from);
-                var vector = operand.value().of(operand.block());
-                hasNulls |= vector.validity() != null;
-                for (int row = 0; row < operand.block().count(); row++) {
-                    int place = own == null ? from + row : own[from + row];
-                    nulls[place] = vector.isNull(row);
-                    if (isReal) {
-                        doubles[place] = vector.doubles()[row];
-                    } else {
-                        longs[place] = vector.longs()[row];
-                    }
-                }
-            }
+            operand.copy(
+                    runs.get(i), places.isEmpty() ? null : places.get(i), longs, doubles, nulls);
         }
         Optional<long[]> validity =
-                hasNulls ? Validity.of(nulls.length, row -> !nulls[row]) : Optional.empty();
+                nulls.isEmpty()
+                        ? Optional.empty()
+                        : Validity.of(rows.length, row -> !nulls.get(row));
         return isReal
                 ? new ColumnValues.Doubles(0, ColumnType.FLOAT64, validity, doubles)
                 : new ColumnValues.Longs(0, ColumnType.INT64, validity, longs);

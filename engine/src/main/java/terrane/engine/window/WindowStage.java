@@ -1,4 +1,4 @@
-package terrane.engine.compute;
+package terrane.engine.window;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +9,8 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.engine.compute.PieceWorker;
+import terrane.engine.compute.RunExpr;
 import terrane.engine.index.SeriesKeys;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.series.RowCollector;
@@ -20,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Collects all rows of some partitions, and passes them to a [PieceWorker] with the values of
@@ -36,11 +37,10 @@ public final class WindowStage {
 
     private final PartitionRows.Layout layout;
     private final SeriesRequest stored;
-    private final RowBlock block = new RowBlock();
-    private final Optional<CompiledExpr> onTags;
-    private final Optional<CompiledExpr> onRows;
+    private final RunExpr onTags;
+    private final RunExpr onRows;
     private final RowCollector rows;
-    private final int[] selected = new int[RowBlock.ROWS_MAX];
+    private final int[] selected = new int[RunExpr.ROWS_MAX];
     private final List<Integer> tagIds;
     private final SeriesKeys seriesKeys;
     private final SeriesKeys partitionKeys;
@@ -99,19 +99,26 @@ public final class WindowStage {
         var windows = request.windows().orElseThrow();
         this.stored = stored;
         this.layout = layout(windows, extend(stored, windows));
-        var compiler = new ExprCompiler(stored);
         var ofPartitions =
                 request.filters().stream()
                         .filter(each -> windows.keepsPartitions(each.columnIds()));
         var filters = Stream.concat(windows.filters().stream(), ofPartitions).toList();
-        this.onTags = PieceWorker.all(filters.stream().filter(compiler::readsOnlyTags), compiler);
-        this.onRows =
-                PieceWorker.all(filters.stream().filter(f -> !compiler.readsOnlyTags(f)), compiler);
+        this.onTags = all(filters.stream().filter(this::readsOnlyTags));
+        this.onRows = all(filters.stream().filter(each -> !readsOnlyTags(each)));
         this.rows = new RowCollector(stored, stored.columns());
         this.tagIds = stored.schema().tags().stream().map(Column::id).toList();
-        ExprCompiler.check(tagIds.containsAll(windows.tagIds()), windows.tagIds());
+        FrameAggregates.check(tagIds.containsAll(windows.tagIds()), windows.tagIds());
         this.seriesKeys = new SeriesKeys(tagIds.size());
         this.partitionKeys = new SeriesKeys(windows.tagIds().size());
+    }
+
+    private boolean readsOnlyTags(RowExpr condition) {
+        return condition.columnIds().allMatch(id -> stored.place(id) < 0);
+    }
+
+    private RunExpr all(Stream<RowExpr> conditions) {
+        var joined = conditions.reduce(RowExpr.Operation.AND::of);
+        return new RunExpr(joined.orElse(new RowExpr.WholeValue(1)), stored);
     }
 
     /// What the worker behind a stage reads: the stored columns, and then those of the functions.
@@ -128,14 +135,14 @@ public final class WindowStage {
     }
 
     private static PartitionRows.Layout layout(Windows windows, SeriesRequest request) {
-        var operands = new HashMap<Integer, PartitionRows.Operand>();
+        var operands = new HashMap<Integer, RunExpr>();
         for (int i = 0; i < windows.functions().size(); i++) {
             int own = Windows.columnId(i);
             var function = windows.function(own);
-            ExprCompiler.check(function.operand().columnIds().allMatch(id -> id < own), function);
+            FrameAggregates.check(
+                    function.operand().columnIds().allMatch(id -> id < own), function);
             if (!isTakenAsItIs(function, request)) {
-                var value = new ExprCompiler(request).compile(function.operand());
-                operands.put(own, new PartitionRows.Operand(value, new RowBlock()));
+                operands.put(own, new RunExpr(function.operand(), request));
             }
         }
         return new PartitionRows.Layout(request, windows, operands);
@@ -154,19 +161,16 @@ public final class WindowStage {
 
     /// Whether a row of a series could pass the filters.
     public boolean wants(SeriesTable.View source, int number) throws IOException {
-        block.moveTo(source, number);
-        return onTags.isEmpty() || onTags.get().of(block).longs()[0] == 1;
+        return onTags.holdsFor(source, number);
     }
 
     /// @param run of a series that it [#wants], and later than that series' runs so far
     /// @throws terrane.core.TerraneException.Rejected with code UNSUPPORTED if it holds too much
     public void add(SeriesRun run) throws IOException {
         int before = rows.count();
-        for (int from = run.from(); from < run.to(); from += RowBlock.ROWS_MAX) {
-            PieceWorker.checkInterrupt();
-            block.moveTo(run, from);
-            rowsRead += block.count();
-            int count = select();
+        rowsRead += run.to() - run.from();
+        for (int from = run.from(); from < run.to(); from += RunExpr.ROWS_MAX) {
+            int count = onRows.select(run, from, selected);
             if (count > 0) {
                 rows.add(run, selected, count);
                 countTexts(run, count);
@@ -177,16 +181,6 @@ public final class WindowStage {
             otherBytes += RUN_BYTES;
             series(run).add(before, rows.count());
         }
-    }
-
-    private int select() throws IOException {
-        long[] passed = onRows.isEmpty() ? null : onRows.get().of(block).longs();
-        int count = 0;
-        for (int row = 0; row < block.count(); row++) {
-            selected[count] = block.from() + row;
-            count += passed == null ? 1 : (int) passed[row];
-        }
-        return count;
     }
 
     /// Rows share the texts of a dictionary.

@@ -1,23 +1,24 @@
-package terrane.engine.compute;
+package terrane.engine.filter;
 
 import terrane.core.rows.Dictionary;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.Words;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /// Tests texts in UTF-8 as a [RowExpr.TextTest] says.
-final class TextMatcher {
+public final class TextMatcher {
     private static final int ANY_TEXT = -1;
     private static final int ANY_CHARACTER = -2;
 
     private TextMatcher() {}
 
     /// @return gives 1 for a text that passes, and else 0
-    static ToLongFunction<byte[]> of(RowExpr.TextTest test) {
+    public static ToLongFunction<byte[]> of(RowExpr.TextTest test) {
         var texts =
                 test.texts().stream().map(text -> text.getBytes(StandardCharsets.UTF_8)).toList();
         if (test.relation() == RowExpr.TextRelation.EQUAL) {
@@ -45,7 +46,20 @@ final class TextMatcher {
             case HAS_TERM -> value -> Words.hasTerm(value, text);
             case LIKE -> {
                 int[] pattern = pattern(text);
-                yield value -> isLike(value, pattern);
+                var literals = literals(pattern);
+                boolean isDecided =
+                        Arrays.stream(pattern).noneMatch(each -> each == ANY_CHARACTER)
+                                && pattern.length > 0
+                                && pattern[0] == ANY_TEXT
+                                && pattern[pattern.length - 1] == ANY_TEXT;
+                boolean hasSearch =
+                        pattern.length > 0
+                                && Arrays.stream(pattern, 0, pattern.length - 1)
+                                        .anyMatch(each -> each == ANY_TEXT);
+                yield hasSearch
+                        ? value ->
+                                hasInOrder(value, literals) && (isDecided || isLike(value, pattern))
+                        : value -> isLike(value, pattern);
             }
         };
     }
@@ -65,6 +79,35 @@ final class TextMatcher {
                             });
         }
         return pattern.build().toArray();
+    }
+
+    /// What stands between the wildcards, with a character for each byte.
+    private static String[] literals(int[] pattern) {
+        var literals = new ArrayList<String>();
+        var literal = new StringBuilder();
+        for (int i = 0; i <= pattern.length; i++) {
+            if (i < pattern.length && pattern[i] >= 0) {
+                literal.append((char) pattern[i]);
+            } else if (!literal.isEmpty()) {
+                literals.add(literal.toString());
+                literal.setLength(0);
+            }
+        }
+        return literals.toArray(String[]::new);
+    }
+
+    /// The JVM searches strings with vector instructions, which is worth the copy.
+    private static boolean hasInOrder(byte[] text, String[] literals) {
+        var bytes = new String(text, StandardCharsets.ISO_8859_1);
+        int from = 0;
+        for (String literal : literals) {
+            int found = bytes.indexOf(literal, from);
+            if (found < 0) {
+                return false;
+            }
+            from = found + literal.length();
+        }
+        return true;
     }
 
     /// After a mismatch the last `%` takes one more character. No earlier one need change.

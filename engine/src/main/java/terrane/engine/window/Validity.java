@@ -1,4 +1,4 @@
-package terrane.engine.compute;
+package terrane.engine.window;
 
 import terrane.core.rows.ColumnValues;
 

@@ -1,5 +1,7 @@
-package terrane.engine.compute;
+package terrane.engine.window;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.Windows;
 import terrane.core.table.ColumnType;
@@ -31,6 +33,14 @@ final class FrameAggregates {
     FrameAggregates(FrameBounds frames) {
         this.frames = frames;
         this.count = frames.from().length;
+    }
+
+    /// A region's columns may have changed since the request was made.
+    static void check(boolean isValid, Object part) {
+        if (!isValid) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED, "this does not fit the region's columns: %s", part);
+        }
     }
 
     /// For each row the place of the row whose value it gets; -1 for none.
@@ -76,10 +86,10 @@ final class FrameAggregates {
                     function.kind() == Windows.Kind.SPREAD
                             ? new Spreads(doubles, results)
                             : new Reals(function.kind(), doubles, results));
-            ExprCompiler.check(type.physical() == ColumnType.Physical.DOUBLE, function);
+            check(type.physical() == ColumnType.Physical.DOUBLE, function);
             return new ColumnValues.Doubles(columnId, type, validity, results);
         }
-        ExprCompiler.check(
+        check(
                 type.physical() == ColumnType.Physical.LONG
                         && function.kind() != Windows.Kind.SPREAD,
                 function);
@@ -94,7 +104,9 @@ final class FrameAggregates {
     private long[] counts(ColumnValues values) {
         long[] counts = new long[count];
         if (values.validity().isEmpty()) {
-            Arrays.setAll(counts, row -> frames.to()[row] - frames.from()[row]);
+            for (int row = 0; row < count; row++) {
+                counts[row] = frames.to()[row] - frames.from()[row];
+            }
             return counts;
         }
         int[] before = new int[count + 1];
