@@ -115,7 +115,8 @@ final class PieceScan {
     }
 
     private void addWindowTasks() throws IOException {
-        var shares = new WindowShares(request, region, series, wanted, files);
+        var shares =
+                new WindowShares(request, region, series, wanted, files, WindowShares.SHARE_BYTES);
         rowCount = shares.rowCount();
         for (var share : shares.divide()) {
             tasks.add(

@@ -2,7 +2,9 @@ package terrane.engine.scan;
 
 import terrane.core.HeapLimit;
 import terrane.core.scan.PieceRequest;
+import terrane.core.scan.TimeRange;
 import terrane.engine.compute.PieceWorker;
+import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.SeriesRequest;
@@ -16,11 +18,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Divides a piece with windows into shares of whole partitions, and reads each over all times.
 final class WindowShares {
     /// A thread may hold eight times as much, because shares are not of equal size.
-    private static final long SHARE_BYTES =
+    static final long SHARE_BYTES =
             HeapLimit.of(8L << 20, 64 * Runtime.getRuntime().availableProcessors());
 
     private static final int PART_HASHES = 1 << 15;
@@ -32,14 +35,18 @@ final class WindowShares {
     private final FileCaches files;
     private final List<SeriesSlice> slices = new ArrayList<>();
     private final long rowCount;
+    private final long shareBytes;
 
+    /// @param shareBytes about what a thread should hold at a time
     WindowShares(
             PieceRequest request,
             RegionEngine.RegionSources region,
             SeriesRequest stored,
             WantedSeries wanted,
-            FileCaches files)
+            FileCaches files,
+            long shareBytes)
             throws IOException {
+        this.shareBytes = shareBytes;
         this.request = request;
         this.region = region;
         this.stored = stored;
@@ -50,23 +57,37 @@ final class WindowShares {
             slices.addAll(RowScanner.slices(part, region.memtables(), RowScanner.MEMTABLE_ROWS));
         }
         wanted.selector().keep(slices);
-        this.rowCount = estimateRows();
+        this.rowCount =
+                estimateRows(
+                        slices.stream()
+                                .flatMap(slice -> slice.files().stream())
+                                .distinct()
+                                .toList(),
+                        region.memtables().stream()
+                                .filter(each -> each.times().overlaps(request.rows().times()))
+                                .toList(),
+                        wanted);
     }
 
-    private long estimateRows() throws IOException {
+    private static long estimateRows(
+            List<SeriesSlice.LocalFile> files,
+            List<MemtableSnapshot> memtables,
+            WantedSeries wanted)
+            throws IOException {
         long rows = 0;
-        for (var each :
-                slices.stream().flatMap(slice -> slice.files().stream()).distinct().toList()) {
+        for (var each : files) {
             var index = wanted.selector().index(each.file().name(), each.path());
             rows +=
                     wanted.of(index.series()).stream()
                             .mapToLong(at -> index.index().endRow(at) - index.index().firstRow(at))
                             .sum();
         }
-        for (var memtable : region.memtables()) {
-            if (memtable.times().overlaps(request.rows().times())) {
-                rows += wanted.rowsOf(memtable.series(), memtable.rowCount());
-            }
+        for (var memtable : memtables) {
+            var series = memtable.series();
+            rows +=
+                    memtable.rowCount()
+                            * wanted.of(series).cardinality()
+                            / Math.max(1, series.count());
         }
         return rows;
     }
@@ -80,7 +101,7 @@ final class WindowShares {
         var tagIds = request.windows().orElseThrow().tagIds();
         var tags =
                 stored.schema().tags().stream().filter(tag -> tagIds.contains(tag.id())).toList();
-        long count = Math.ceilDiv(rowCount * WindowStage.rowBytes(stored), SHARE_BYTES);
+        long count = Math.ceilDiv(rowCount * WindowStage.rowBytes(stored), shareBytes);
         return SeriesShare.divide(tags, slices, Math.toIntExact(count), wanted.selector());
     }
 
@@ -88,20 +109,59 @@ final class WindowShares {
     List<ScanPart> read(SeriesShare share, PieceWorker worker) throws IOException {
         var stage = new WindowStage(request, stored);
         var own = share.wanted(wanted.selector());
+        boolean isReported = request.windows().orElseThrow().isReported();
         for (var slice : slices) {
-            try (var reader = SliceReader.open(stored, slice, own, files)) {
-                for (var run = reader.next(stage::wants);
-                        run.isPresent();
-                        run = reader.next(stage::wants)) {
-                    stage.add(run.get());
+            for (var step : stage.hasSteps() ? steps(slice, own) : List.of(slice)) {
+                if (isReported || worker.wants(TimeRange.ALL)) {
+                    read(step, own, stage, worker);
                 }
             }
         }
         region.rowsRead().add(stage.rowsRead());
-        stage.passTo(worker);
-        return request.windows().orElseThrow().isReported()
-                ? parts(stage.partitionHashes())
-                : List.of();
+        if (isReported || worker.wants(TimeRange.ALL)) {
+            stage.passRest(worker);
+        }
+        return isReported ? parts(stage.partitionHashes()) : List.of();
+    }
+
+    private void read(SeriesSlice step, WantedSeries own, WindowStage stage, PieceWorker worker)
+            throws IOException {
+        // An ordinary share stays whole.
+        if (stage.hasSteps() && 2 * stage.sizeBytes() > 3 * shareBytes) {
+            stage.passComplete(worker, step.times().from() - 1);
+        }
+        try (var reader = SliceReader.open(stored, step, own, files)) {
+            for (var run = reader.next(stage::wants);
+                    run.isPresent();
+                    run = reader.next(stage::wants)) {
+                stage.add(run.get());
+            }
+        }
+    }
+
+    /// Divides a slice into equal times, if a share has too many rows in it.
+    private List<SeriesSlice> steps(SeriesSlice slice, WantedSeries own) throws IOException {
+        long bytes =
+                estimateRows(slice.files(), slice.memtables(), own) * WindowStage.rowBytes(stored);
+        var sources =
+                Stream.concat(
+                                slice.files().stream().map(each -> each.file().times()),
+                                slice.memtables().stream().map(MemtableSnapshot::times))
+                        .toList();
+        double first = sources.stream().mapToLong(TimeRange::from).min().orElse(0);
+        double last = sources.stream().mapToLong(TimeRange::to).max().orElse(0);
+        long count = Math.ceilDiv(bytes, shareBytes);
+        var steps = new ArrayList<SeriesSlice>();
+        long from = slice.times().from();
+        for (int i = 1; i < count; i++) {
+            long cut = (long) (first + (last - first) * i / count);
+            if (cut > from && cut <= slice.times().to()) {
+                steps.add(slice.part(new TimeRange(from, cut - 1)));
+                from = cut;
+            }
+        }
+        steps.add(slice.part(new TimeRange(from, slice.times().to())));
+        return steps;
     }
 
     private static List<ScanPart> parts(long[] hashes) {

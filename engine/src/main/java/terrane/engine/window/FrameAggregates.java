@@ -43,8 +43,16 @@ final class FrameAggregates {
         }
     }
 
+    /// @param values of its operand
+    /// @throws ArithmeticException if a sum overflows, or a spread is not finite
+    ColumnValues compute(Windows.Function function, ColumnValues values) {
+        return function.kind().picksRow()
+                ? Columns.gather(values, pick(function.kind(), values))
+                : reduce(function, values);
+    }
+
     /// For each row the place of the row whose value it gets; -1 for none.
-    int[] pick(Windows.Kind kind, ColumnValues values) {
+    private int[] pick(Windows.Kind kind, ColumnValues values) {
         int[] places = new int[count];
         boolean isFirst = kind == Windows.Kind.FIRST || kind == Windows.Kind.FIRST_PRESENT;
         boolean skipsNulls =
@@ -72,14 +80,13 @@ final class FrameAggregates {
         return nearest;
     }
 
-    /// @throws ArithmeticException if a sum overflows, or a spread is not finite
-    ColumnValues reduce(Windows.Function function, int columnId, ColumnValues values) {
+    private ColumnValues reduce(Windows.Function function, ColumnValues values) {
         long[] counts = counts(values);
         var type = function.type();
         if (function.kind() == Windows.Kind.COUNT) {
-            return new ColumnValues.Longs(columnId, type, Optional.empty(), counts);
+            return new ColumnValues.Longs(0, type, Optional.empty(), counts);
         }
-        var validity = Validity.of(count, row -> counts[row] > 0);
+        var validity = Columns.validity(count, row -> counts[row] > 0);
         if (values instanceof ColumnValues.Doubles doubles) {
             double[] results = new double[count];
             slide(
@@ -87,7 +94,7 @@ final class FrameAggregates {
                             ? new Spreads(doubles, results)
                             : new Reals(function.kind(), doubles, results));
             check(type.physical() == ColumnType.Physical.DOUBLE, function);
-            return new ColumnValues.Doubles(columnId, type, validity, results);
+            return new ColumnValues.Doubles(0, type, validity, results);
         }
         check(
                 type.physical() == ColumnType.Physical.LONG
@@ -98,7 +105,7 @@ final class FrameAggregates {
         for (int row = 0; validity.isPresent() && row < count; row++) {
             results[row] = counts[row] > 0 ? results[row] : 0;
         }
-        return new ColumnValues.Longs(columnId, type, validity, results);
+        return new ColumnValues.Longs(0, type, validity, results);
     }
 
     private long[] counts(ColumnValues values) {

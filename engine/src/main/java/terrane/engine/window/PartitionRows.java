@@ -31,7 +31,8 @@ final class PartitionRows {
     private final int[] rows;
 
     private final @Nullable ColumnValues[] columns;
-    private final List<SeriesRun> runs = new ArrayList<>();
+    private final Map<Integer, EarlierRows> earlier;
+    private final List<Run> runs = new ArrayList<>();
 
     /// For each run the places of its rows among all; empty if there is one run.
     private final List<int[]> places = new ArrayList<>();
@@ -46,7 +47,13 @@ final class PartitionRows {
     record Member(SeriesTable.View series, int number, int[] rows) {}
 
     /// @param collected the stored columns of this partition and others
-    PartitionRows(Layout layout, List<ColumnValues> collected, List<Member> members) {
+    /// @param earlier by the column of their function; [#forget] changes them
+    PartitionRows(
+            Layout layout,
+            List<ColumnValues> collected,
+            List<Member> members,
+            Map<Integer, EarlierRows> earlier) {
+        this.earlier = earlier;
         this.layout = layout;
         this.collected = collected;
         this.columns = new ColumnValues[layout.request().columns().size()];
@@ -92,8 +99,8 @@ final class PartitionRows {
         int member = heap[start];
         int place = start;
         for (int child = 2 * place + 1; child < size; child = 2 * place + 1) {
-            child += child + 1 < size && keys[heap[child + 1]] < keys[heap[child]] ? 1 : 0;
-            if (keys[heap[child]] >= keys[member]) {
+            child += child + 1 < size && isBefore(heap[child + 1], heap[child], keys) ? 1 : 0;
+            if (isBefore(member, heap[child], keys)) {
                 break;
             }
             heap[place] = heap[child];
@@ -102,9 +109,40 @@ final class PartitionRows {
         heap[place] = member;
     }
 
-    /// One for each series, with all columns of the request.
-    List<SeriesRun> runs() {
-        return runs;
+    /// Rows with one time keep their order when more rows come.
+    private static boolean isBefore(int member, int other, long[] times) {
+        return times[member] < times[other] || (times[member] == times[other] && member < other);
+    }
+
+    int count() {
+        return rows.length;
+    }
+
+    long[] times() throws IOException {
+        return ((ColumnValues.Longs) column(SeriesRequest.TIME)).values();
+    }
+
+    /// The rows between two places, with all columns of the request.
+    List<SeriesRun> runs(int from, int to) {
+        return runs.stream()
+                .<SeriesRun>map(run -> new Part(run, run.countBefore(from), run.countBefore(to)))
+                .filter(part -> part.from() < part.to())
+                .toList();
+    }
+
+    /// Notes what later frames need of the first rows.
+    ///
+    /// @return for each member how many of its rows these are
+    int[] forget(int count) throws IOException {
+        var functions = layout.windows().functions();
+        for (int i = 0; count > 0 && i < functions.size(); i++) {
+            int id = Windows.columnId(i);
+            if (functions.get(i).frame().first() == Long.MIN_VALUE) {
+                earlier.put(
+                        id, EarlierRows.of(earlier.get(id), functions.get(i), operand(id), count));
+            }
+        }
+        return runs.stream().mapToInt(run -> run.countBefore(count)).toArray();
     }
 
     private ColumnValues column(int place) throws IOException {
@@ -114,7 +152,7 @@ final class PartitionRows {
             values =
                     Windows.isFunction(column.id())
                             ? compute(column)
-                            : gather(collected.get(place), rows, column);
+                            : Columns.gather(collected.get(place), rows);
             columns[place] = values;
         }
         return values;
@@ -122,23 +160,28 @@ final class PartitionRows {
 
     private ColumnValues compute(Column column) throws IOException {
         var function = layout.windows().function(column.id());
-        long[] times =
-                function.frame().isByTime()
-                        ? ((ColumnValues.Longs) column(SeriesRequest.TIME)).values()
-                        : new long[0];
-        var frames = new FrameAggregates(FrameBounds.of(function.frame(), times, rows.length));
-        var operand = layout.operands().get(column.id());
-        var values =
-                operand == null
-                        ? column(
-                                layout.request()
-                                        .place(((RowExpr.Stored) function.operand()).columnId()))
-                        : evaluate(operand);
-        if (!function.kind().picksRow()) {
-            return frames.reduce(function, column.id(), values);
+        var frames =
+                FrameBounds.of(
+                        function.frame(),
+                        function.frame().isByTime() ? times() : new long[0],
+                        rows.length);
+        var values = operand(column.id());
+        var before = earlier.get(column.id());
+        return Columns.as(
+                column,
+                before == null
+                        ? new FrameAggregates(frames).compute(function, values)
+                        : before.compute(frames, values));
+    }
+
+    /// @param columnId of a function
+    private ColumnValues operand(int columnId) throws IOException {
+        var computed = layout.operands().get(columnId);
+        if (computed != null) {
+            return evaluate(computed);
         }
-        FrameAggregates.check(values.type().physical() == column.type().physical(), function);
-        return gather(values, frames.pick(function.kind(), values), column);
+        var stored = (RowExpr.Stored) layout.windows().function(columnId).operand();
+        return column(layout.request().place(stored.columnId()));
     }
 
     private ColumnValues evaluate(RunExpr operand) throws IOException {
@@ -153,47 +196,30 @@ final class PartitionRows {
         Optional<long[]> validity =
                 nulls.isEmpty()
                         ? Optional.empty()
-                        : Validity.of(rows.length, row -> !nulls.get(row));
+                        : Columns.validity(rows.length, row -> !nulls.get(row));
         return isReal
                 ? new ColumnValues.Doubles(0, ColumnType.FLOAT64, validity, doubles)
                 : new ColumnValues.Longs(0, ColumnType.INT64, validity, longs);
     }
 
-    /// @param sources for each row of the result a place in the values; -1 for null
-    private static ColumnValues gather(ColumnValues values, int[] sources, Column as) {
-        int least = 0;
-        for (int source : sources) {
-            least = Math.min(least, source);
+    private record Part(Run all, int from, int to) implements SeriesRun {
+        @Override
+        public SeriesTable.View series() {
+            return all.series();
         }
-        Optional<long[]> validity =
-                least == 0 && values.validity().isEmpty()
-                        ? Optional.empty()
-                        : Validity.of(
-                                sources.length,
-                                row -> sources[row] >= 0 && !values.isNull(sources[row]));
-        return switch (values) {
-            case ColumnValues.Longs from -> {
-                long[] into = new long[sources.length];
-                for (int row = 0; row < into.length; row++) {
-                    into[row] = from.values()[Math.max(0, sources[row])];
-                }
-                yield new ColumnValues.Longs(as.id(), as.type(), validity, into);
-            }
-            case ColumnValues.Doubles from -> {
-                double[] into = new double[sources.length];
-                for (int row = 0; row < into.length; row++) {
-                    into[row] = from.values()[Math.max(0, sources[row])];
-                }
-                yield new ColumnValues.Doubles(as.id(), as.type(), validity, into);
-            }
-            case ColumnValues.Bytes from -> {
-                int[] into = new int[sources.length];
-                Arrays.setAll(into, row -> sources[row] < 0 ? 0 : from.codes()[sources[row]]);
-                yield new ColumnValues.Bytes(as.id(), as.type(), validity, from.dictionary(), into);
-            }
-        };
+
+        @Override
+        public int number() {
+            return all.number();
+        }
+
+        @Override
+        public ColumnValues values(int place) throws IOException {
+            return all.values(place);
+        }
     }
 
+    /// All rows of one series.
     private final class Run implements SeriesRun {
         private final Member member;
 
@@ -206,6 +232,12 @@ final class PartitionRows {
             this.member = member;
             this.own = own;
             this.gathered = own == null ? columns : new ColumnValues[columns.length];
+        }
+
+        /// How many of its rows lie before a place among all.
+        int countBefore(int place) {
+            int found = own == null ? place : Arrays.binarySearch(own, place);
+            return found < 0 ? -found - 1 : found;
         }
 
         @Override
@@ -234,7 +266,7 @@ final class PartitionRows {
                 return column(place);
             }
             if (gathered[place] == null) {
-                gathered[place] = gather(column(place), own, layout.request().columns().get(place));
+                gathered[place] = Columns.gather(column(place), own);
             }
             return Objects.requireNonNull(gathered[place]);
         }

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /// Collects all rows of some partitions, and passes them to a [PieceWorker] with the values of
@@ -39,6 +40,7 @@ public final class WindowStage {
     private final SeriesRequest stored;
     private final RunExpr onTags;
     private final RunExpr onRows;
+    private final boolean hasSteps;
     private final RowCollector rows;
     private final int[] selected = new int[RunExpr.ROWS_MAX];
     private final List<Integer> tagIds;
@@ -47,12 +49,23 @@ public final class WindowStage {
     private final List<Series> series = new ArrayList<>();
     private final List<Partition> partitions = new ArrayList<>();
 
-    /// Beside the values of a fixed width.
+    /// Of the texts and stretches of the rows.
     private long otherBytes;
 
     private long rowsRead;
 
-    private record Partition(long hash, List<Series> members) {}
+    private static final class Partition {
+        final long hash;
+        final List<Series> members = new ArrayList<>(1);
+        Map<Integer, EarlierRows> earlier = Map.of();
+
+        /// So many of its first rows are passed on, and held only for the frames of later ones.
+        int passedCount;
+
+        Partition(long hash) {
+            this.hash = hash;
+        }
+    }
 
     private static final class Series {
         final SeriesTable.View source;
@@ -82,6 +95,11 @@ public final class WindowStage {
             stretches[stretchEnd++] = to;
         }
 
+        void clear() {
+            stretchEnd = 0;
+            rowCount = 0;
+        }
+
         PartitionRows.Member member() {
             int[] places = new int[rowCount];
             int count = 0;
@@ -105,6 +123,7 @@ public final class WindowStage {
         var filters = Stream.concat(windows.filters().stream(), ofPartitions).toList();
         this.onTags = all(filters.stream().filter(this::readsOnlyTags));
         this.onRows = all(filters.stream().filter(each -> !readsOnlyTags(each)));
+        this.hasSteps = new FrameReach(windows.functions()).isBounded();
         this.rows = new RowCollector(stored, stored.columns());
         this.tagIds = stored.schema().tags().stream().map(Column::id).toList();
         FrameAggregates.check(tagIds.containsAll(windows.tagIds()), windows.tagIds());
@@ -200,9 +219,15 @@ public final class WindowStage {
         }
     }
 
+    /// About what it holds.
+    public long sizeBytes() {
+        return (long) rows.count() * rowBytes(stored)
+                + otherBytes
+                + (long) SERIES_BYTES * series.size();
+    }
+
     private void checkRoom(long moreBytes) {
-        if ((long) rows.count() * rowBytes(stored) + otherBytes + moreBytes
-                > PieceWorker.BYTES_MAX) {
+        if (sizeBytes() + moreBytes > PieceWorker.BYTES_MAX) {
             throw PieceWorker.tooLarge("rows in the partitions of a window");
         }
     }
@@ -215,9 +240,8 @@ public final class WindowStage {
             return series.get(number);
         }
         var _ = seriesKeys.add(key, hash);
-        otherBytes += SERIES_BYTES;
         series.add(new Series(run.series(), run.number()));
-        partition(key(run, layout.windows().tagIds())).members().add(series.getLast());
+        partition(key(run, layout.windows().tagIds())).members.add(series.getLast());
         return series.getLast();
     }
 
@@ -229,7 +253,7 @@ public final class WindowStage {
         int number = partitionKeys.find(key, (int) hash);
         if (number < 0) {
             number = partitionKeys.add(key, (int) hash);
-            partitions.add(new Partition(hash, new ArrayList<>(1)));
+            partitions.add(new Partition(hash));
         }
         return partitions.get(number);
     }
@@ -244,23 +268,79 @@ public final class WindowStage {
         return key;
     }
 
-    /// Call this once, after the last run of all its partitions.
-    public void passTo(PieceWorker worker) throws IOException {
+    /// Whether [#passComplete] is possible.
+    public boolean hasSteps() {
+        return hasSteps;
+    }
+
+    /// Passes on the rows whose frames are complete, and keeps only those that later frames need.
+    ///
+    /// @param known all rows up to this time are added, and no others
+    public void passComplete(PieceWorker worker, long known) throws IOException {
+        var reach = new FrameReach(layout.windows().functions());
         var collected = rows.values();
+        int[] kept = new int[rows.count()];
+        int keptCount = 0;
+        for (var partition : partitions) {
+            var own = partition.members.stream().filter(each -> each.rowCount > 0).toList();
+            if (own.isEmpty()) {
+                continue;
+            }
+            partition.earlier = new HashMap<>(partition.earlier);
+            var members = own.stream().map(Series::member).toList();
+            var held = open(partition, members, collected);
+            int complete =
+                    Math.max(partition.passedCount, reach.completeCount(held.times(), known));
+            pass(held, partition.passedCount, complete, worker);
+            int spare = reach.spareCount(held.times(), complete, known);
+            int[] forgotten = held.forget(spare);
+            partition.passedCount = complete - spare;
+            for (int i = 0; i < members.size(); i++) {
+                int count = members.get(i).rows().length - forgotten[i];
+                System.arraycopy(members.get(i).rows(), forgotten[i], kept, keptCount, count);
+                own.get(i).clear();
+                own.get(i).add(keptCount, keptCount + count);
+                keptCount += count;
+            }
+        }
+        otherBytes = otherBytes * keptCount / Math.max(1, kept.length);
+        rows.keep(Arrays.copyOf(kept, keptCount));
+    }
+
+    /// Call this once, after the last run of all its partitions.
+    public void passRest(PieceWorker worker) throws IOException {
+        var collected = rows.values();
+        for (var partition : partitions) {
+            var members =
+                    partition.members.stream()
+                            .filter(each -> each.rowCount > 0)
+                            .map(Series::member)
+                            .toList();
+            if (!members.isEmpty()) {
+                var held = open(partition, members, collected);
+                pass(held, partition.passedCount, held.count(), worker);
+            }
+        }
+    }
+
+    private PartitionRows open(
+            Partition partition, List<PartitionRows.Member> members, List<ColumnValues> collected) {
         long bytesOfRow =
                 (long) FUNCTION_BYTES * layout.windows().functions().size() + rowBytes(stored);
-        for (var partition : partitions) {
-            var members = partition.members().stream().map(Series::member).toList();
-            checkRoom(bytesOfRow * members.stream().mapToLong(each -> each.rows().length).sum());
-            for (var run : new PartitionRows(layout, collected, members).runs()) {
-                worker.add(run);
-            }
+        checkRoom(bytesOfRow * members.stream().mapToLong(each -> each.rows().length).sum());
+        return new PartitionRows(layout, collected, members, partition.earlier);
+    }
+
+    private static void pass(PartitionRows rows, int from, int to, PieceWorker worker)
+            throws IOException {
+        for (var run : rows.runs(from, to)) {
+            worker.add(run);
         }
     }
 
     /// Of each partition with a row. They are the same in every region and release.
     public long[] partitionHashes() {
-        return partitions.stream().mapToLong(Partition::hash).toArray();
+        return partitions.stream().mapToLong(each -> each.hash).toArray();
     }
 
     public long rowsRead() {
