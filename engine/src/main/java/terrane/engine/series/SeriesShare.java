@@ -122,7 +122,7 @@ public final class SeriesShare {
                 return wanted;
             }
 
-            /// The next share has the other series of a page.
+            // The next share has the other series of a page.
             @Override
             boolean isReadAgain() {
                 return true;

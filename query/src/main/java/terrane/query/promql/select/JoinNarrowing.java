@@ -60,13 +60,11 @@ public final class JoinNarrowing {
         var right = new Filters(binary.right());
         int ofLeft = weight(left, right);
         int ofRight = weight(right, left);
-        boolean isRightSmaller =
+        boolean isRightOne =
                 binary.operator() == PromOperator.AND
                         || binary.matching().cardinality() == Cardinality.MANY_TO_ONE;
-        this.isLeftFirst =
-                mayNarrowLeft && mayNarrowRight
-                        ? ofLeft > ofRight || (ofLeft == ofRight && !isRightSmaller)
-                        : mayNarrowRight;
+        boolean isLeftSmaller = ofLeft > ofRight || (ofLeft == ofRight && !isRightOne);
+        this.isLeftFirst = (mayNarrowLeft && mayNarrowRight) ? isLeftSmaller : mayNarrowRight;
         if ((isLeftFirst ? ofLeft : ofRight) > 0) {
             this.seriesMax = Integer.MAX_VALUE;
         } else {
