@@ -112,7 +112,7 @@ final class FrameAggregates {
         long[] counts = new long[count];
         if (values.validity().isEmpty()) {
             for (int row = 0; row < count; row++) {
-                counts[row] = frames.to()[row] - frames.from()[row];
+                counts[row] = (long) frames.to()[row] - frames.from()[row];
             }
             return counts;
         }
