@@ -35,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -100,7 +101,8 @@ class WindowSharesTest {
     }
 
     private Windows.Function function() {
-        var kind = Windows.Kind.values()[random.nextInt(Windows.Kind.values().length - 1)];
+        var kinds = List.copyOf(EnumSet.complementOf(EnumSet.of(Windows.Kind.SPREAD)));
+        var kind = kinds.get(random.nextInt(kinds.size()));
         long first = random.nextInt(3) == 0 ? Long.MIN_VALUE : random.nextInt(-12, 4);
         long last = random.nextInt(12) == 0 ? Long.MAX_VALUE : random.nextInt(-4, 8);
         boolean isText = kind.picksRow() && random.nextBoolean();
