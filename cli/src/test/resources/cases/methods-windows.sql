@@ -116,3 +116,16 @@ SELECT avg(to_microseconds(1000000 + (i % 7 = 0)::BIGINT)) FROM range(300000) AS
 
 SELECT sum(i), avg(i), sum(DISTINCT i), avg(i) FILTER (false) FROM (VALUES (INTERVAL '13 months'), (INTERVAL '3 days'), (INTERVAL '3 days'), (NULL), (INTERVAL '1 second')) AS t(i);
 | P13M6D PT1S | P3M9D PT0.25S | P13M3D PT1S | NULL |
+
+-- A constant key makes no group without rows, and in HAVING an alias may hide a column.
+SELECT 'x' AS c, count(*) FROM (SELECT v FROM m WHERE v > 1000 UNION ALL SELECT v FROM m WHERE v > 1000) GROUP BY 1;
+
+SELECT v + 1 AS v, count(*) FROM (SELECT v FROM m WHERE v < 5 UNION ALL SELECT v FROM m WHERE v < 5) GROUP BY v + 1 HAVING v + 1 > 5;
+| 5 | 2 |
+
+-- Null and the empty text are two partitions.
+INSERT INTO m (host, ts, v) VALUES (NULL, 1, 1), ('', 2, 2), (NULL, 3, 3);
+
+SELECT v, p FROM (SELECT v, lag(v) OVER (PARTITION BY host ORDER BY ts) AS p FROM m) WHERE v = 3;
+methods: PUSHDOWN
+| 3 | 1 |

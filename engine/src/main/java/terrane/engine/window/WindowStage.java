@@ -248,7 +248,8 @@ public final class WindowStage {
     private Partition partition(byte[] @Nullable [] key) {
         long hash = 0;
         for (byte[] value : key) {
-            hash = SeriesHash.of(hash, value == null ? 0 : SeriesHash.of(value));
+            // The empty text has the hash 0.
+            hash = SeriesHash.of(hash, value == null ? 1 : SeriesHash.of(value));
         }
         int number = partitionKeys.find(key, (int) hash);
         if (number < 0) {

@@ -82,6 +82,7 @@ public final class UnionGroups {
             unless(!item.has(Expr.Kind.STAR), "it selects columns by a star");
             item.nameAs(Trees.heading(item, scope.binder()));
         }
+        checkAliases();
         addKeys();
         var aggregates =
                 Trees.results(select).stream()
@@ -133,6 +134,24 @@ public final class UnionGroups {
                 .orElseThrow(() -> new OtherQueryException("it needs the rows of the union"));
     }
 
+    /// Behind the groups, a name that is both may mean the column or the alias.
+    private void checkAliases() {
+        var later =
+                Trees.results(select).stream()
+                        .filter(each ->
+                                select.items().stream().noneMatch(each::isAt) && !isItemName(each));
+        boolean isClear =
+                later.flatMap(Trees::parts)
+                        .filter(name -> Trees.isName(name) && columns.has(name.path().getLast()))
+                        .flatMap(name -> Trees.itemCalled(select, name).stream())
+                        .allMatch(item ->
+                                item.is(Expr.Kind.COLUMN_REF)
+                                        && item.alias()
+                                                .orElseThrow()
+                                                .equalsIgnoreCase(item.path().getLast()));
+        unless(isClear, "a name means two things");
+    }
+
     private void addKeys() {
         if (select.isGroupedByAll()) {
             select.items().stream()
@@ -140,12 +159,15 @@ public final class UnionGroups {
                     .forEach(this::addKey);
         }
         for (var group : select.groups()) {
+            int known = keys.size();
             boolean isColumn =
                     group.is(Expr.Kind.COLUMN_REF) && columns.find(group.path()).isPresent();
             addKey(
                     Trees.itemAt(select, group)
                             .or(() -> Trees.itemCalled(select, group).filter(_ -> !isColumn))
                             .orElse(group));
+            // Without rows, a constant makes no group, but a branch without keys has one.
+            unless(keys.size() > known, "a key is constant or repeated");
         }
     }
 
