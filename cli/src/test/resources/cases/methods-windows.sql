@@ -129,3 +129,6 @@ INSERT INTO m (host, ts, v) VALUES (NULL, 1, 1), ('', 2, 2), (NULL, 3, 3);
 SELECT v, p FROM (SELECT v, lag(v) OVER (PARTITION BY host ORDER BY ts) AS p FROM m) WHERE v = 3;
 methods: PUSHDOWN
 | 3 | 1 |
+
+SELECT q, lag(v) OVER (PARTITION BY host ORDER BY ts) FROM (SELECT host, ts, v FROM m WHERE host = 'c') AS q;
+| {"host":"c","ts":"1970-01-01T00:00:00Z","v":7} | NULL |

@@ -9,6 +9,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.TableScan;
+import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.Projection;
@@ -180,6 +181,15 @@ final class WindowRewrite {
                 select.node().findValues("class").stream()
                         .noneMatch(kind -> kind.asString("").equals("POSITIONAL_REFERENCE")),
                 "it names a column by its position");
+        // It would get the columns of the functions too.
+        unless(
+                select.node().findParents("column_names").stream()
+                        .map(Expr::of)
+                        .filter(name -> name.path().getLast().equalsIgnoreCase(relation.name()))
+                        .allMatch(name ->
+                                relation.columns()
+                                        .containsKey(TableReference.lower(relation.name()))),
+                "it uses a whole row");
         var columns = Projection.of(select, scans, scope.binder());
         unless(
                 columns.isPresent()
