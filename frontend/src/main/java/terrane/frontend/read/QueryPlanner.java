@@ -208,6 +208,15 @@ public final class QueryPlanner {
         };
     }
 
+    /// Whether the pieces of a plan that has failed may succeed if they leave its windows to
+    /// DuckDB. Not if they had too many rows already.
+    static boolean needsCutWithoutWindows(QueryPlan failed, TerraneException e) {
+        return failed instanceof QueryPlan.Pushdown(var cut, _, _)
+                && cut.hasWindows()
+                && canContinue(Method.PUSHDOWN, e)
+                && !e.text().equals(PieceLimits.EXCEEDED);
+    }
+
     private static boolean isBeyondScan(TerraneException e) {
         return switch (e.code()) {
             case UNSUPPORTED, TOO_LARGE, OUT_OF_MEMORY, INTERNAL -> true;

@@ -187,9 +187,7 @@ final class SelectRunner {
                         e instanceof NotLeader || e.code() == ErrorCode.REGION_NOT_FOUND;
                 if (sink.hasSent()) {
                     throw e;
-                } else if (QueryPlanner.canContinue(plan.method(), e)
-                        && plan instanceof QueryPlan.Pushdown(var cut, _, _)
-                        && cut.hasWindows()) {
+                } else if (QueryPlanner.needsCutWithoutWindows(plan, e)) {
                     mayHaveWindows = false;
                 } else if (QueryPlanner.canContinue(plan.method(), e)) {
                     excluded.put(plan.method(), e.text());

@@ -28,7 +28,10 @@ public record PieceText(CutSelect.Piece piece) {
                     case Shape.Filtered _ -> "rows";
                 };
         var filters =
-                request.filters().stream().map(this::text).collect(Collectors.joining(" AND "));
+                request.filters().stream()
+                        .filter(each -> !each.equals(new RowExpr.WholeValue(1)))
+                        .map(this::text)
+                        .collect(Collectors.joining(" AND "));
         return "%s: %s of %s%s%s"
                 .formatted(
                         piece.relation(),

@@ -22,7 +22,7 @@ public record PieceLimits(long rowsMax, boolean limitsGroups) {
     /// From about so many rows on, DuckDB reads a region faster than the frontend gets them.
     private static final int ROWS_MAX = 1 << 18;
 
-    /// The same if DuckDB would read rows that a join or a subquery spares the piece.
+    /// The same if DuckDB would read rows that a join, a subquery or a window spares the piece.
     private static final int NARROWED_ROWS_MAX = 1 << 21;
 
     private static final int TAG_GROUPS_MAX = 1 << 15;
@@ -36,7 +36,7 @@ public record PieceLimits(long rowsMax, boolean limitsGroups) {
         // Several datanodes cannot compute every aggregate. A second piece of one mention lists the
         // values of a tag.
         return new PieceLimits(
-                select.isNarrowedLate() ? NARROWED_ROWS_MAX : ROWS_MAX,
+                select.isNarrowedLate() || select.hasWindows() ? NARROWED_ROWS_MAX : ROWS_MAX,
                 hasOneReader || select.pieces().size() > 1);
     }
 
