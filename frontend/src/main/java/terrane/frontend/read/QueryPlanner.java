@@ -104,6 +104,16 @@ public final class QueryPlanner {
     QueryPlan plan(
             Select select, Session session, Map<Method, String> excluded, boolean mayHaveWindows)
             throws InterruptedException {
+        var plan = fastest(select, session, excluded, mayHaveWindows);
+        // A slower method has found the leaders that a faster one lacked a moment before.
+        boolean hasNewLeaders =
+                plan.method() != Method.FRONTEND && excluded.values().removeIf(NO_LEADER::equals);
+        return hasNewLeaders ? fastest(select, session, excluded, mayHaveWindows) : plan;
+    }
+
+    private QueryPlan fastest(
+            Select select, Session session, Map<Method, String> excluded, boolean mayHaveWindows)
+            throws InterruptedException {
         if (!session.directScan().orElse(hasDirectScan)) {
             excludeDirectScan("direct_scan is off", excluded);
             excluded.putIfAbsent(Method.PUSHDOWN, "direct_scan is off");
