@@ -169,15 +169,20 @@ final class SelectRunner {
             throws InterruptedException {
         excluded.clear(); // what failed may work with the next leader
         boolean hasRerouted = false;
-        boolean mayHaveWindows = true;
+        var windowsFailure = Optional.<String>empty();
         while (true) {
-            var plan = planner.plan(select, session, excluded, mayHaveWindows);
+            var plan = planner.plan(select, session, excluded, windowsFailure.isEmpty());
             if (plan instanceof QueryPlan.OnFrontend(var query)
                     && QueryPlanner.lacksLeader(excluded)) {
                 awaitLeaders(query, atMost);
             }
             try {
                 execute(plan, session, atMost, sink);
+                windowsFailure.ifPresent(reason ->
+                        excluded.merge(
+                                Method.PUSHDOWN,
+                                reason,
+                                (other, own) -> own + "; without them, " + other));
                 return plan;
             } catch (TerraneException e) {
                 boolean isNews =
@@ -188,7 +193,7 @@ final class SelectRunner {
                 if (sink.hasSent()) {
                     throw e;
                 } else if (QueryPlanner.needsCutWithoutWindows(plan, e)) {
-                    mayHaveWindows = false;
+                    windowsFailure = Optional.of("with windows in the scan, " + e.text());
                 } else if (QueryPlanner.canContinue(plan.method(), e)) {
                     excluded.put(plan.method(), e.text());
                 } else if (isElsewhere && (isNews || !hasRerouted)) {
