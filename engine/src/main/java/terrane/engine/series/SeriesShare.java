@@ -41,7 +41,7 @@ public final class SeriesShare {
         this.before = before;
     }
 
-    /// Judges by the series of the oldest source.
+    /// Judges by the source that has most of the wanted series.
     ///
     /// @param openSeriesMax beyond so many series there are more shares than threads
     /// @return shares that have each series once
@@ -54,22 +54,19 @@ public final class SeriesShare {
             throws IOException {
         var tags = request.schema().tags();
         var keys = new ArrayList<byte[][]>();
-        int count = 1;
-        if (!slices.isEmpty()) {
-            var slice = slices.getFirst();
-            var wanted = new WantedSeries(selector);
-            int seriesCount = 0;
-            if (!slice.files().isEmpty()) {
-                var file = slice.files().getFirst();
-                var series = selector.index(file.file().name(), file.path()).series();
-                seriesCount = sample(tags, series, wanted.of(series), SAMPLES, keys);
-            } else if (!slice.memtables().isEmpty()) {
-                var series = selector.series(slice.memtables().getFirst());
-                seriesCount = sample(tags, series, wanted.of(series), SAMPLES, keys);
+        var wanted = new WantedSeries(selector);
+        int seriesCount = 0;
+        for (var slice : slices) {
+            for (var series : sources(slice, selector)) {
+                var own = wanted.of(series);
+                if (own.cardinality() > seriesCount) {
+                    keys.clear();
+                    seriesCount = sample(tags, series, own, SAMPLES, keys);
+                }
             }
-            long rounds = Math.max(1, Math.ceilDiv(seriesCount, openSeriesMax));
-            count = Math.clamp(seriesCount / SERIES_MIN, 1, Math.toIntExact(rounds * threads));
         }
+        long rounds = Math.max(1, Math.ceilDiv(seriesCount, openSeriesMax));
+        int count = Math.clamp(seriesCount / SERIES_MIN, 1, Math.toIntExact(rounds * threads));
         return between(tags, keys, count);
     }
 
@@ -83,17 +80,22 @@ public final class SeriesShare {
         var keys = new ArrayList<byte[][]>();
         var largest = slices.stream().max(Comparator.comparingLong(SeriesSlice::rowCount));
         if (count > 1 && !tags.isEmpty() && largest.isPresent()) {
-            var sources = new ArrayList<SeriesTable.View>();
-            for (var file : largest.get().files()) {
-                sources.add(selector.index(file.file().name(), file.path()).series());
-            }
-            largest.get().memtables().forEach(memtable -> sources.add(selector.series(memtable)));
             var wanted = new WantedSeries(selector);
-            for (var series : sources) {
+            for (var series : sources(largest.get(), selector)) {
                 var _ = sample(tags, series, wanted.of(series), Math.max(SAMPLES, 8 * count), keys);
             }
         }
         return between(tags, keys, Math.max(1, Math.min(count, keys.size())));
+    }
+
+    private static List<SeriesTable.View> sources(SeriesSlice slice, SeriesSelector selector)
+            throws IOException {
+        var sources = new ArrayList<SeriesTable.View>();
+        for (var file : slice.files()) {
+            sources.add(selector.index(file.file().name(), file.path()).series());
+        }
+        slice.memtables().forEach(memtable -> sources.add(selector.series(memtable)));
+        return sources;
     }
 
     /// Takes the bounds from a sample of the series.

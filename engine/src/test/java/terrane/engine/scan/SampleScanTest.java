@@ -102,6 +102,20 @@ class SampleScanTest {
         assertThat(mostOpen.get()).isLessThan(2 * OPEN_SERIES_MAX);
     }
 
+    @Test
+    void seriesThatComeLaterAreReadInTurnsToo() throws Exception {
+        write(0, 0);
+        flush();
+        for (int host = 0; host < 8_000; host++) {
+            write(host, 5);
+        }
+        var region = new RegionEngine.RegionSources(SCHEMA, files, List.of(memtable.snapshot()));
+        try (var scanner = new AggregateScanner(new FileCaches())) {
+            check(scanner, region, TimeRange.ALL);
+        }
+        assertThat(mostOpen.get()).isLessThan(2 * OPEN_SERIES_MAX);
+    }
+
     private void write(int host, int scrape) {
         var name = "host_" + host;
         long[] time = {scrape * INTERVAL + host * 7_919L % INTERVAL};
