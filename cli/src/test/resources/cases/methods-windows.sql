@@ -132,3 +132,10 @@ methods: PUSHDOWN
 
 SELECT q, lag(v) OVER (PARTITION BY host ORDER BY ts) FROM (SELECT host, ts, v FROM m WHERE host = 'c') AS q;
 | {"host":"c","ts":"1970-01-01T00:00:00Z","v":7} | NULL |
+
+-- So is that of a list, and of columns that a star names.
+SELECT list_avg(list(i)), list_aggregate(list(i), 'avg'), avg(COLUMNS(*)) FROM (SELECT to_microseconds(1000000 + (r % 7 = 0)::BIGINT) AS i FROM range(300000) AS t(r));
+| P0D PT1S | P0D PT1S | P0D PT1S |
+
+SELECT * FROM (VALUES ('a', INTERVAL '1 second'), ('a', INTERVAL '2 seconds')) AS t(k, i) PIVOT (avg(i) FOR k IN ('a', 'b'));
+| P0D PT1.5S | NULL |

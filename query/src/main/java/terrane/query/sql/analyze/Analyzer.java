@@ -282,7 +282,8 @@ public final class Analyzer {
             }
             case PIVOT -> {
                 var source = site.in(outer.inner(from(from.pivotSource(), outer, zone)));
-                from.pivotAggregates().forEach(aggregate -> expression(aggregate, source));
+                from.pivotAggregates()
+                        .forEach(aggregate -> expression(aggregate, source.inPivot()));
                 from.pivotKeys().forEach(key -> pivotKey(key, source));
                 unpivot(from.unpivoted(), source);
             }

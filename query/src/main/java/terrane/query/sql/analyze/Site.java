@@ -15,9 +15,20 @@ public final class Site {
     private final NameScope scope;
     private final ZoneId zone;
     private final Optional<QueryNode> select;
+    private final boolean isInPivot;
 
     /// @param select to which an aggregate here would belong
     Site(Analysis analysis, NameScope scope, ZoneId zone, Optional<QueryNode> select) {
+        this(analysis, scope, zone, select, false);
+    }
+
+    private Site(
+            Analysis analysis,
+            NameScope scope,
+            ZoneId zone,
+            Optional<QueryNode> select,
+            boolean isInPivot) {
+        this.isInPivot = isInPivot;
         this.analysis = analysis;
         this.scope = scope;
         this.zone = zone;
@@ -29,7 +40,16 @@ public final class Site {
     }
 
     Site in(NameScope other) {
-        return new Site(analysis, other, zone, select);
+        return new Site(analysis, other, zone, select, isInPivot);
+    }
+
+    Site inPivot() {
+        return new Site(analysis, scope, zone, select, true);
+    }
+
+    /// There, an expression must have exactly one aggregate, and no lambda outside of it.
+    public boolean isInPivot() {
+        return isInPivot;
     }
 
     /// That of the session, or of the view in which this is.

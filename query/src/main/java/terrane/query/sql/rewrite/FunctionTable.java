@@ -208,6 +208,10 @@ final class FunctionTable {
                                     list_transform($1, lambda __e: CASE WHEN __e IS NOT DISTINCT
                                     FROM $2 THEN $3 ELSE __e END)
                                     """)),
+                    new Row(
+                            "list_avg:1 list_aggregate:2 list_aggr:2 array_aggregate:2 array_aggr:2"
+                                    + " aggregate:2",
+                            IntervalAggregates::listAverage),
                     new Row("cardinality:1", ListRules::cardinality),
                     new Row("named_struct:*", ListRules::namedStruct),
                     new Row("struct:*", ListRules::struct),

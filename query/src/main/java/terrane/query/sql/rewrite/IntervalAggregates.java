@@ -5,6 +5,7 @@ import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
 
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// `sum` and `avg` of intervals, from the sums of their months, days and microseconds. DuckDB has
@@ -16,36 +17,69 @@ final class IntervalAggregates {
 
     private IntervalAggregates() {}
 
-    /// @return empty unless the argument is an interval
+    /// @return empty unless the argument is an interval, and in PIVOT
     static Optional<Expr> apply(Expr call, Site site) {
-        var value = call.argument(0);
-        if (value.has(Expr.Kind.STAR)
-                || !site.binds(value)
-                || !site.type(value).equals(SqlType.INTERVAL)) {
+        if (site.isInPivot() || !hasType(call.argument(0), SqlType.INTERVAL, site)) {
             return Optional.empty();
         }
-        String months = total(call, "12 * date_part('year', %1$s) + date_part('month', %1$s)");
-        String days = total(call, "date_part('day', %s)");
+        boolean isSum = call.function().equals("sum");
+        // Distinct intervals may have equal parts.
+        String sql =
+                call.isDistinct()
+                        ? ofList("list($1)", isSum)
+                        : formula(
+                                part -> "sum(%s)".formatted(part.formatted("$1")),
+                                "count(epoch_us($1))",
+                                isSum);
+        return new Template(sql).apply(call, site);
+    }
+
+    /// `list_avg`, and `list_aggregate` with the name of an average.
+    ///
+    /// @return empty unless the first argument is a list of intervals
+    static Optional<Expr> listAverage(Expr call, Site site) {
+        boolean isAverage =
+                call.arguments().size() == 1
+                        || call.argument(1)
+                                .text()
+                                .filter(name -> name.matches("(?i)avg|mean"))
+                                .isPresent();
+        return isAverage && hasType(call.argument(0), new SqlType("INTERVAL[]"), site)
+                ? new Template(ofList("$1", false)).apply(call, site)
+                : Optional.empty();
+    }
+
+    private static boolean hasType(Expr value, SqlType type, Site site) {
+        return site.binds(value) && site.type(value).equals(type);
+    }
+
+    /// Names the list once.
+    private static String ofList(String list, boolean isSum) {
+        String value =
+                formula(
+                        part ->
+                                "list_sum(list_transform(__l, lambda __e: %s))"
+                                        .formatted(part.formatted("__e")),
+                        "list_count(__l)",
+                        isSum);
+        return "list_transform([%s], lambda __l: %s)[1]".formatted(list, value);
+    }
+
+    /// @param total gives the sum of a part of the intervals; `%s` in a part is the interval
+    private static String formula(UnaryOperator<String> total, String count, boolean isSum) {
+        String months = total.apply("12 * date_part('year', %1$s) + date_part('month', %1$s)");
+        String days = total.apply("date_part('day', %s)");
         String micros =
                 "(%s - (30 * %s + %s) * %s)"
-                        .formatted(total(call, "epoch_us(%s)"), months, days, MICROS_PER_DAY);
-        if (call.function().equals("sum")) {
-            return new Template(INTERVAL.formatted(months, days, micros)).apply(call, site);
+                        .formatted(total.apply("epoch_us(%s)"), months, days, MICROS_PER_DAY);
+        if (isSum) {
+            return INTERVAL.formatted(months, days, micros);
         }
-        String count = call.isDistinct() ? "count($1)" : "count(epoch_us($1))";
         // What a division leaves goes to the next smaller unit.
         String moreDays = "(%s + %s %% %s * 30)".formatted(days, months, count);
         String moreMicros =
                 "(%s + %s %% %s * %s)".formatted(micros, moreDays, count, MICROS_PER_DAY);
-        var shares = Stream.of(months, moreDays, moreMicros).map(total -> total + " // " + count);
-        return new Template(INTERVAL.formatted(shares.toArray())).apply(call, site);
-    }
-
-    /// @param part of the interval that is put in. Distinct intervals may have equal parts
-    private static String total(Expr call, String part) {
-        return call.isDistinct()
-                ? "list_sum(list_transform(list($1), lambda __e: %s))"
-                        .formatted(part.formatted("__e"))
-                : "sum(%s)".formatted(part.formatted("$1"));
+        var shares = Stream.of(months, moreDays, moreMicros).map(sum -> sum + " // " + count);
+        return INTERVAL.formatted(shares.toArray());
     }
 }
