@@ -78,7 +78,7 @@ class PushdownPropertyTest {
         return switch (round % 9) {
             case 0, 1 -> "join";
             case 2 -> "window";
-            case 3 -> table.hasDoubles() ? "window" : "sequence";
+            case 3 -> table.hasDuplicates() ? "window" : "sequence";
             case 4 -> "reshaped";
             default -> "query";
         };

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /// A random table with late, doubled and deleted rows in files and in memory, and beside it a plain
 /// one that has got the surviving rows once.
-record PushdownTable(String name, String plainName, boolean hasDoubles) {
+record PushdownTable(String name, String plainName, boolean hasDuplicates) {
     static final Instant BEGIN = Instant.parse("2025-03-29T20:00:00Z");
 
     private static final String COLUMNS = "host, dc, rack, ts, a, b, big, d, x, f, m, ok, msg";

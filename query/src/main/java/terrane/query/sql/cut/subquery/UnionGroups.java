@@ -279,18 +279,7 @@ public final class UnionGroups {
                                 QueryNode.select(
                                         List.of(column),
                                         RelationNode.subquery(branch.copy(), "__branch")));
-                var value =
-                        own.equals(types.get(i))
-                                ? column
-                                : Trees.copy(
-                                                scope.binder()
-                                                        .parse(
-                                                                "CAST(x AS %s)"
-                                                                        .formatted(
-                                                                                types.get(i)
-                                                                                        .get()
-                                                                                        .name())))
-                                        .withChild(column);
+                var value = own.equals(types.get(i)) ? column : cast(column, types.get(i).get());
                 value.nameAs(names.get(i));
                 typed.add(value);
             }
@@ -304,6 +293,11 @@ public final class UnionGroups {
                 Trees.select(items, RelationNode.subquery(rows, select.from().name()), conditions);
         groups.node().put("aggregate_handling", "FORCE_AGGREGATES");
         return groups;
+    }
+
+    private Expr cast(Expr value, SqlType type) {
+        return Trees.copy(scope.binder().parse("CAST(x AS %s)".formatted(type.name())))
+                .withChild(value);
     }
 
     private static Stream<Expr> named(List<Expr> values, String prefix) {
