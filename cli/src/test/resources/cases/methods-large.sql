@@ -80,3 +80,12 @@ methods: PUSHDOWN
 SELECT a FROM once JOIN (VALUES (3), (9000), (399999)) AS v(n) ON a = n ORDER BY host DESC, a LIMIT 2;
 | 399999 |
 | 3 |
+
+-- DuckDB does not know how many unflushed rows it gets, and must not compare all pairs of them.
+CREATE TABLE fresh (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, v BIGINT);
+
+INSERT INTO fresh SELECT 'h' || (i % 2), i / 2, i FROM range(300000) AS r(i);
+
+SELECT count(*), sum(a.v - b.v) FROM fresh a ASOF JOIN (SELECT * FROM fresh WHERE v % 4 < 2 AND v >= 0) b ON a.host = b.host AND a.ts >= b.ts;
+methods: DATANODE FRONTEND
+| 300000 | 300000 |

@@ -21,6 +21,8 @@ public final class DuckSetup {
                     "SET order_by_non_integer_literal = true",
                     // It mixes columns up when it turns `sum(x) OVER (PARTITION BY …)` into a join.
                     "SET disabled_optimizers = 'window_self_join'",
+                    // It would compare all pairs of rows if it wrongly expects few on the left.
+                    "SET asof_loop_join_threshold = 0",
                     // DuckDB ends the process if its stack is full; bin/terrane gives it 8 MiB.
                     "SET max_expression_depth = 250");
 

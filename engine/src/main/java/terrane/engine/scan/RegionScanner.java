@@ -63,6 +63,9 @@ public final class RegionScanner {
                                 caches);
                 selects.add(plan.relation());
                 plan.stream().ifPresent(streams::add);
+                if (isReadOnce && relations.size() > 1) {
+                    plan.estimate().ifPresent(selects::add);
+                }
             }
             views.add(
                     "CREATE TEMP VIEW %s AS %s"

@@ -7,6 +7,8 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
+import terrane.duckdb.StreamEstimate;
+import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.StoredColumn;
 import terrane.engine.parquet.RangeReader;
 import terrane.engine.region.ParquetColumns;
@@ -157,6 +159,21 @@ final class ScanPlanner {
         return selects.isEmpty()
                 ? "SELECT %s WHERE false".formatted(nulls())
                 : select(names.isEmpty() ? NO_COLUMN : names);
+    }
+
+    /// A further branch for [#relation] that tells DuckDB how long the stream is. Empty if a
+    /// condition on tags may leave few of its rows.
+    Optional<String> estimate() {
+        return stream.filter(_ -> keys.isEmpty())
+                .map(source -> StreamEstimate.branch(nulls(), rowCount(source.slices())));
+    }
+
+    /// Neighbouring slices share their sources.
+    private static long rowCount(List<SeriesSlice> slices) {
+        var files = slices.stream().flatMap(slice -> slice.files().stream()).distinct();
+        var memtables = slices.stream().flatMap(slice -> slice.memtables().stream()).distinct();
+        return files.mapToLong(each -> each.file().rowCount()).sum()
+                + memtables.mapToLong(MemtableSnapshot::rowCount).sum();
     }
 
     private String nulls() {
