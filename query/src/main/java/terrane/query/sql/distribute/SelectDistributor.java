@@ -61,7 +61,6 @@ public final class SelectDistributor {
     /// @param sql of the tree
     /// @throws terrane.query.plan.OtherQueryException if the frontend must see all rows
     public DistributedSelect distribute(String sql, Printer printer) throws InterruptedException {
-        checkForm();
         boolean isAggregated =
                 select.has("having")
                         || select.has("group_expressions")
@@ -70,6 +69,9 @@ public final class SelectDistributor {
                                 .filter(field -> !field.getKey().equals("where_clause"))
                                 .anyMatch(field ->
                                         SelectNames.hasAggregate(field.getValue(), functions));
+        boolean keepsRows = !isAggregated && !hasWindow(select);
+        checkForm(keepsRows);
+        Samples.distribute(select, keepsRows);
         var groups = isAggregated ? names.groups(select, functions) : List.<JsonNode>of();
         if ((!isAggregated || isWithinRegion(groups)) && hasOnlyLocalWindows(select)) {
             return whole(sql, printer);
@@ -88,14 +90,19 @@ public final class SelectDistributor {
         return copy;
     }
 
-    private void checkForm() {
+    private static boolean hasWindow(JsonNode node) {
+        return SelectNames.isA(node, "WINDOW")
+                || node.valueStream().anyMatch(SelectDistributor::hasWindow);
+    }
+
+    /// @param keepsRows whether it has neither groups nor windows
+    private void checkForm(boolean keepsRows) {
         var from = select.path("from_table");
         boolean isPlain =
                 select.path("type").asString("").equals("SELECT_NODE")
                         && from.path("type").asString("").equals("BASE_TABLE")
                         && select.path("cte_map").path("map").isEmpty();
         unless(isPlain, "it has a subquery, a join or a UNION");
-        unless(!select.has("sample") && !from.has("sample"), "it has a SAMPLE clause");
         unless(!from.has("column_name_alias"), "it renames the columns of the table");
         int groups = select.path("group_expressions").size();
         var sets = select.path("group_sets");
@@ -103,25 +110,31 @@ public final class SelectDistributor {
                 groups == 0 || (sets.size() == 1 && sets.path(0).size() == groups),
                 "it groups rows in several ways");
         for (var field : select.properties()) {
-            check(field.getValue(), field.getKey().equals("where_clause"));
+            check(
+                    field.getValue(),
+                    field.getKey().equals("where_clause"),
+                    keepsRows && field.getKey().equals("modifiers"));
         }
     }
 
     /// @param isCondition in which the time and random numbers may differ between datanodes
-    private void check(JsonNode node, boolean isCondition) {
+    /// @param mayBeRandom whether it only sorts rows, so that nothing else needs the same number
+    private void check(JsonNode node, boolean isCondition, boolean mayBeRandom) {
         String kind = node.path("class").asString("");
         unless(!REFUSED.contains(kind), "it has a subquery or a parameter");
         if (kind.equals("FUNCTION") && !isCondition) {
             String name = SelectNames.function(node);
             unless(
-                    functions.pure().contains(name) || functions.aggregates().contains(name),
+                    functions.pure().contains(name)
+                            || functions.aggregates().contains(name)
+                            || (mayBeRandom && name.equals("random")),
                     name + " may have another result on each datanode");
         } else if (kind.equals("COLUMN_REF") && !isCondition) {
             unless(
                     names.column(node).isPresent() || names.aliased(node).isPresent(),
                     node.path("column_names").path(0).asString("") + " is not one of its columns");
         }
-        node.valueStream().forEach(child -> check(child, isCondition));
+        node.valueStream().forEach(child -> check(child, isCondition, mayBeRandom));
     }
 
     /// Whether rows that are equal in these expressions always lie in one region.
