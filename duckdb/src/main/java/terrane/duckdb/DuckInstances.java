@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 ///
 /// @param serial has no threads of its own and little memory; the same as `parallel` if there is
 ///   only one
+/// @param spill the folder for what does not fit into memory
 record DuckInstances(
-        DuckDBConnection parallel, DuckDBConnection serial, LentRowsFunction lentRows) {
+        DuckDBConnection parallel, DuckDBConnection serial, LentRowsFunction lentRows, Path spill) {
     private static final long SERIAL_BYTES_MIN = 16L << 20;
     private static final long SERIAL_BYTES_MAX = 128L << 20;
 
@@ -27,7 +28,7 @@ record DuckInstances(
     static DuckInstances one(DuckDatabase.Limits limits, List<Path> folders) {
         var lentRows = new LentRowsFunction();
         var only = start(properties(limits), folders, lentRows);
-        return new DuckInstances(only, only, lentRows);
+        return new DuckInstances(only, only, lentRows, limits.folder());
     }
 
     /// Their statements can use no files.
@@ -40,7 +41,10 @@ record DuckInstances(
         var properties = properties(new DuckDatabase.Limits(limits.folder(), bytes, 1));
         properties.setProperty("temp_directory", ""); // it fails instead of spilling
         return new DuckInstances(
-                first.parallel, start(properties, List.of(), first.lentRows), first.lentRows);
+                first.parallel,
+                start(properties, List.of(), first.lentRows),
+                first.lentRows,
+                first.spill);
     }
 
     static Properties properties(DuckDatabase.Limits limits) {

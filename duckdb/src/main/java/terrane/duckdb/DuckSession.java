@@ -144,6 +144,11 @@ public final class DuckSession implements AutoCloseable {
         return resource;
     }
 
+    /// Within a step: an empty file, which is closed with this session.
+    public ScratchFile scratchFile() throws IOException {
+        return keep(new ScratchFile(instances.spill()));
+    }
+
     /// Lets the statements of this session read some rows, as often as they need.
     ///
     /// @return what stands in the place of a table's name

@@ -4,6 +4,7 @@ import terrane.core.table.TableName;
 import terrane.duckdb.DuckDatabase;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.RegionEngine.RegionSources;
+import terrane.query.execute.Chunk;
 import terrane.query.execute.CutExecutor;
 import terrane.query.execute.PieceSource;
 import terrane.query.plan.AggregateQuery;
@@ -147,7 +148,7 @@ final class StatementWarmUp {
         var all = new ArrayList<PieceSource.Part>();
         for (int i = 0; i < pieces.size(); i++) {
             for (var part : engine.compute(pieces.get(i).request(), region)) {
-                all.add(new PieceSource.Part(i, part.arrow()));
+                all.add(new PieceSource.Part(i, new Chunk(part.rowCount(), part.arrow())));
             }
         }
         var left = all.iterator();

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /// Runs a [CutSelect]: has its pieces computed, and runs the rest in DuckDB.
@@ -28,12 +27,11 @@ public final class CutExecutor {
     public void execute(CutSelect select, PieceSource source, Duration atMost, RowSink sink)
             throws InterruptedException {
         try (var session = database.serialSession(database.clock().nanosAfter(atMost))) {
-            var guessed = guess(select, session, source);
-            var relations =
-                    guessed.isPresent()
-                            ? guessed.get()
-                            : prepare(select.pieces(), select.shared(), session, source);
-            String rest = relations.apply(select.sql());
+            var relations = new FetchedRelations(session);
+            if (!tryGuess(select, session, source, relations)) {
+                prepare(select.pieces(), select.shared(), session, source, relations);
+            }
+            String rest = relations.prepare(select.sql());
             // DuckDB computes the whole result before the sink gets a row.
             var _ =
                     session.withEnoughMemory(_ -> {
@@ -43,16 +41,17 @@ public final class CutExecutor {
         }
     }
 
-    /// @return empty if there is no guess, or it was wrong
-    private static Optional<PieceRelations> guess(
-            CutSelect select, DuckSession session, PieceSource source) throws InterruptedException {
+    /// @return false if there is no guess, or it was wrong
+    private static boolean tryGuess(
+            CutSelect select, DuckSession session, PieceSource source, FetchedRelations relations)
+            throws InterruptedException {
         if (select.guess().isEmpty()) {
-            return Optional.empty();
+            return false;
         }
         var guess = select.guess().get();
         var pieces = select.pieces().stream().map(guess::apply).toList();
-        var relations = prepare(pieces, select.shared(), session, source);
-        String check = relations.apply(guess.check());
+        prepare(pieces, select.shared(), session, source, relations);
+        String check = relations.prepare(guess.check());
         boolean isRight =
                 session.run(() -> {
                     try (var statement = session.statement();
@@ -64,17 +63,17 @@ public final class CutExecutor {
             throw TerraneException.rejected(
                     ErrorCode.UNSUPPORTED, "too few of its first rows meet a condition of DuckDB");
         }
-        return Optional.of(relations).filter(_ -> isRight);
+        return isRight;
     }
 
     /// Makes all relations. Each round asks for the pieces whose constants can be computed by then.
-    private static PieceRelations prepare(
+    private static void prepare(
             List<CutSelect.Piece> allPieces,
             List<CutSelect.Shared> allShared,
             DuckSession session,
-            PieceSource source)
+            PieceSource source,
+            FetchedRelations relations)
             throws InterruptedException {
-        var relations = new PieceRelations();
         var pieces = new ArrayList<>(allPieces);
         var shared = new ArrayList<>(allShared);
         var done = new HashSet<String>();
@@ -100,7 +99,6 @@ public final class CutExecutor {
             ready.forEach(piece -> done.add(piece.relation()));
             pieces.removeIf(piece -> done.contains(piece.relation()));
         }
-        return relations;
     }
 
     private static boolean isReady(CutSelect.Query query, Set<String> done) {
@@ -108,9 +106,9 @@ public final class CutExecutor {
     }
 
     private static void store(
-            CutSelect.Shared shared, DuckSession session, PieceRelations relations)
+            CutSelect.Shared shared, DuckSession session, FetchedRelations relations)
             throws InterruptedException {
-        String query = relations.apply(shared.query().sql());
+        String query = relations.prepare(shared.query().sql());
         var _ = session.useAllThreads();
         var _ =
                 session.run(() -> {
@@ -127,7 +125,7 @@ public final class CutExecutor {
             DuckSession session,
             List<CutSelect.Piece> pieces,
             PieceSource source,
-            PieceRelations relations)
+            FetchedRelations relations)
             throws InterruptedException {
         try {
             load(session, pieces, source, relations);
@@ -144,18 +142,17 @@ public final class CutExecutor {
             DuckSession session,
             List<CutSelect.Piece> pieces,
             PieceSource source,
-            PieceRelations relations)
+            FetchedRelations relations)
             throws InterruptedException {
         var loads = pieces.stream().map(piece -> new PieceLoad(session, piece)).toList();
         try (var parts = source.compute(pieces)) {
             for (var part = parts.next(); part.isPresent(); part = parts.next()) {
                 session.checkTime();
-                loads.get(part.get().piece()).add(part.get().arrow());
+                loads.get(part.get().piece()).add(part.get().rows());
             }
         }
-        for (int i = 0; i < loads.size(); i++) {
-            String relation = pieces.get(i).relation();
-            loads.get(i).end().ifPresent(lent -> relations.replace(relation, lent));
+        for (var load : loads) {
+            load.end(relations);
         }
     }
 }

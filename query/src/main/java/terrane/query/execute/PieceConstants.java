@@ -33,13 +33,13 @@ final class PieceConstants {
 
     /// @throws TerraneException.Rejected with code UNSUPPORTED if another method must run the query
     static CutSelect.Piece fill(
-            CutSelect.Piece piece, DuckSession session, PieceRelations relations)
+            CutSelect.Piece piece, DuckSession session, FetchedRelations relations)
             throws InterruptedException {
         var values = new ArrayList<RowExpr>();
         var late = new ArrayList<Predicate>();
         var schema = piece.table().schema();
         for (var given : piece.givens()) {
-            String sql = relations.apply(given.query().sql());
+            String sql = relations.prepare(given.query().sql());
             values.add(
                     switch (given.meaning()) {
                         case Meaning.Scalar(var scale) ->

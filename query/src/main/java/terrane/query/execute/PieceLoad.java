@@ -1,54 +1,45 @@
 package terrane.query.execute;
 
 import org.apache.arrow.vector.VectorSchemaRoot;
-import org.apache.arrow.vector.ipc.ArrowStreamReader;
 
-import terrane.core.Quoting;
 import terrane.core.rows.ColumnValues;
 import terrane.core.table.ColumnType;
 import terrane.duckdb.DuckSession;
 import terrane.duckdb.LentRows;
 import terrane.query.plan.CutSelect;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// Brings the result of a piece to DuckDB. Each statement takes a millisecond, so few rows are lent
-/// to it, and the parts of a larger result go into a temporary table as one stream.
+/// to it.
 final class PieceLoad {
-    private static final int BYTES_MAX = 8 << 20;
-
     /// A temporary table copies faster, and DuckDB reads it with all its threads.
     private static final int LENT_BYTES_MAX = 512 << 10;
 
-    /// A message of Arrow begins with a marker and a length. A stream ends with these alone.
-    private static final int PREFIX_BYTES = 8;
-
-    private final DuckSession session;
-    private final CutSelect.Piece piece;
-    private final ByteArrayOutputStream stream = new ByteArrayOutputStream();
     private final List<PieceColumn> columns;
-    private byte[] schema = new byte[0];
-    private int views;
+    private final FetchedRows rows;
+    private final DuckSession session;
 
     /// @param place in the parts; negative if all rows are null
     private record PieceColumn(String name, ColumnType type, int place) {}
 
     PieceLoad(DuckSession session, CutSelect.Piece piece) {
         this.session = session;
-        this.piece = piece;
         this.columns = columns(piece);
+        this.rows =
+                new FetchedRows(
+                        session,
+                        piece.relation(),
+                        columns.stream()
+                                .map(each ->
+                                        new FetchedRows.Item(
+                                                each.name(), each.type().duckType(), each.place()))
+                                .toList());
     }
 
     private static List<PieceColumn> columns(CutSelect.Piece piece) {
@@ -67,34 +58,18 @@ final class PieceLoad {
         return all;
     }
 
-    /// Regions may differ in their types for a moment, after a change of schema.
-    void add(byte[] arrow) throws InterruptedException {
-        int length =
-                PREFIX_BYTES
-                        + ByteBuffer.wrap(arrow)
-                                .order(ByteOrder.LITTLE_ENDIAN)
-                                .getInt(Integer.BYTES);
-        if (stream.size() > BYTES_MAX
-                || !Arrays.equals(schema, 0, schema.length, arrow, 0, length)) {
-            if (stream.size() > 0) {
-                store();
-            }
-            schema = Arrays.copyOf(arrow, length);
-            stream.writeBytes(schema);
-        }
-        stream.write(arrow, length, arrow.length - length - PREFIX_BYTES);
+    void add(Chunk part) throws InterruptedException {
+        rows.add(part);
     }
 
     /// Call this after the last part.
-    ///
-    /// @return what stands in the place of the relation; empty if that is a temporary table
-    Optional<String> end() throws InterruptedException {
-        var few =
-                views == 0 && stream.size() <= LENT_BYTES_MAX ? copy() : Optional.<LentRows>empty();
-        if (few.isEmpty()) {
-            store();
+    void end(FetchedRelations relations) throws InterruptedException {
+        var few = rows.sizeBytes() <= LENT_BYTES_MAX ? copy() : Optional.<LentRows>empty();
+        if (few.isPresent()) {
+            relations.lend(rows.relation(), session.lend(few.get()));
+        } else {
+            relations.add(rows);
         }
-        return few.map(session::lend);
     }
 
     /// @return empty if a column needs a conversion, or another name
@@ -106,13 +81,15 @@ final class PieceLoad {
                         < names.size()) {
             return Optional.empty();
         }
-        return (stream.size() == 0 ? Optional.of(List.<LentRows.Batch>of()) : batches())
+        return (rows.sizeBytes() == 0 ? Optional.of(List.<LentRows.Batch>of()) : batches())
                 .map(batches -> new LentRows(names, types, batches));
     }
 
     private Optional<List<LentRows.Batch>> batches() {
-        var bytes = new ByteArrayInputStream(stream.toByteArray());
-        try (var reader = new ArrowStreamReader(bytes, session.allocator())) {
+        if (rows.hasSeveralSchemas()) {
+            return Optional.empty();
+        }
+        try (var reader = rows.read()) {
             var batches = new ArrayList<LentRows.Batch>();
             while (reader.loadNextBatch()) {
                 var batch = batch(reader.getVectorSchemaRoot());
@@ -127,55 +104,18 @@ final class PieceLoad {
         }
     }
 
-    private Optional<LentRows.Batch> batch(VectorSchemaRoot rows) {
+    private Optional<LentRows.Batch> batch(VectorSchemaRoot part) {
         var values = new ArrayList<Optional<ColumnValues>>();
         for (var column : columns) {
             if (column.place() < 0) {
                 values.add(Optional.empty());
                 continue;
             }
-            values.add(ArrowColumns.copy(rows.getVector(column.place()), column.type()));
+            values.add(ArrowColumns.copy(part.getVector(column.place()), column.type()));
             if (values.getLast().isEmpty()) {
                 return Optional.empty();
             }
         }
-        return Optional.of(new LentRows.Batch(rows.getRowCount(), values));
-    }
-
-    private void store() throws InterruptedException {
-        var _ = session.useAllThreads();
-        var _ = session.run(this::flush);
-    }
-
-    /// Within a step: makes the relation if it is not there, and inserts what was added.
-    private boolean flush() throws SQLException, IOException {
-        boolean hasRows = stream.size() > 0;
-        String view = piece.relation() + "_" + views;
-        String select = "SELECT " + items(hasRows) + (hasRows ? " FROM " + view : " LIMIT 0");
-        String sql =
-                (views++ == 0
-                                ? "CREATE OR REPLACE TEMP TABLE %s AS %s"
-                                : "INSERT INTO temp.main.%s %s")
-                        .formatted(piece.relation(), select);
-        if (hasRows) {
-            ArrowLoad.read(session, view, stream.toByteArray(), sql);
-        } else {
-            session.execute(sql);
-        }
-        stream.reset();
-        return true;
-    }
-
-    private String items(boolean hasRows) {
-        return columns.stream()
-                .map(column ->
-                        "%s::%s AS %s"
-                                .formatted(
-                                        hasRows && column.place() >= 0
-                                                ? "#" + (column.place() + 1)
-                                                : "NULL",
-                                        column.type().duckType(),
-                                        Quoting.name(column.name())))
-                .collect(Collectors.joining(", "));
+        return Optional.of(new LentRows.Batch(part.getRowCount(), values));
     }
 }

@@ -13,8 +13,8 @@ public interface PieceSource {
     Parts compute(List<CutSelect.Piece> pieces) throws InterruptedException;
 
     /// @param piece its place in the list
-    /// @param arrow an Arrow IPC stream without dictionaries
-    record Part(int piece, byte[] arrow) {}
+    /// @param rows without dictionaries
+    record Part(int piece, Chunk rows) {}
 
     interface Parts extends AutoCloseable {
         /// @return empty at the end

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -130,6 +131,7 @@ public final class SelectExecutor {
         }
     }
 
+    /// Makes the relations for one run of the plan's query.
     private static void load(
             DuckSession session,
             SelectPlan plan,
@@ -144,14 +146,16 @@ public final class SelectExecutor {
             var rows = InformationSchemaRows.rows(scan.table(), tables, virtual);
             VirtualLoad.fill(session, scan, rows);
         }
+        var relations = new FetchedRelations(session);
         for (var scan : plan.scans()) {
-            load(session, scan, source);
+            load(session, scan, source, relations);
         }
         for (var scan : plan.tql()) {
             try (var chunks = source.rows(scan.source())) {
                 add(session, scan.relation(), chunks);
             }
         }
+        var _ = relations.prepare(plan.sql());
     }
 
     /// Passes a part of a result on that a datanode has computed.
@@ -271,17 +275,40 @@ public final class SelectExecutor {
         return Quoting.name(name) + " " + type.duckType();
     }
 
-    private static void load(DuckSession session, TableScan scan, TableSource source)
+    private static void load(
+            DuckSession session, TableScan scan, TableSource source, FetchedRelations relations)
             throws InterruptedException {
-        var load = new ArrowLoad(session, scan);
-        session.run(load::begin);
+        var items = new ArrayList<FetchedRows.Item>();
+        for (int id : scan.spec().columnIds()) {
+            var column = scan.table().schema().column(id).orElseThrow();
+            items.add(new FetchedRows.Item(column.name(), column.type().duckType(), items.size()));
+        }
+        var rows = new FetchedRows(session, scan.relation(), items);
+        long counted = 0;
         try (var chunks = source.scan(scan.table(), scan.spec())) {
             for (var chunk = chunks.next(); chunk.isPresent(); chunk = chunks.next()) {
-                var rows = chunk.get();
                 session.checkTime();
-                session.run(() -> load.add(rows));
+                counted += chunk.get().rowCount();
+                if (!items.isEmpty() && chunk.get().rowCount() > 0) {
+                    rows.add(chunk.get());
+                }
             }
         }
-        session.run(load::end);
+        if (items.isEmpty()) {
+            makeCounted(session, scan.relation(), counted);
+        } else {
+            relations.add(rows);
+        }
+    }
+
+    /// Of a scan without columns only the number of rows matters.
+    private static void makeCounted(DuckSession session, String relation, long rowCount)
+            throws InterruptedException {
+        session.run(() -> {
+            session.execute(
+                    "CREATE TEMP TABLE %s AS SELECT NULL::BOOLEAN AS \"\u00a0\" FROM range(%d)"
+                            .formatted(relation, rowCount));
+            return true;
+        });
     }
 }

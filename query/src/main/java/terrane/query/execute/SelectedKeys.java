@@ -77,9 +77,6 @@ public final class SelectedKeys implements AutoCloseable {
         long count =
                 session.run(() -> {
                     session.execute("CREATE TEMP TABLE __terrane_keys AS " + plan.sql());
-                    for (var scan : plan.scans()) {
-                        session.execute("DROP TABLE IF EXISTS temp.main." + scan.relation());
-                    }
                     try (var statement = session.statement();
                             var result =
                                     statement.executeQuery("SELECT count(*) FROM " + RELATION)) {

@@ -22,7 +22,9 @@ import terrane.query.sql.SelectPlanner;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
@@ -107,11 +109,13 @@ class LentRowsTest {
 
     @Test
     void textsAndNamesThatLookLikeAPieceStay() {
-        var relations = new PieceRelations();
-        relations.replace("__piece_1", "f(1)");
+        var lent = new HashMap<>(Map.of("__piece_1", "f(1)"));
         String items =
                 "SELECT 'it''s \"temp\".main.__piece_1 $1 \\' AS \"temp.main.__piece_1\"\"\"";
-        assertThat(relations.apply(items + " FROM \"temp\".main.__piece_1, temp.main.__piece_10"))
+        assertThat(
+                        FetchedRelations.replaceLent(
+                                items + " FROM \"temp\".main.__piece_1, temp.main.__piece_10",
+                                lent))
                 .isEqualTo(items + " FROM f(1), temp.main.__piece_10");
     }
 

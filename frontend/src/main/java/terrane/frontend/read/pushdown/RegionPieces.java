@@ -7,6 +7,7 @@ import terrane.core.cardinality.KeyNumbers;
 import terrane.core.scan.PieceRequest;
 import terrane.core.table.Column;
 import terrane.frontend.catalog.RpcClient;
+import terrane.query.execute.Chunk;
 import terrane.query.execute.PieceSource;
 import terrane.query.plan.CutSelect;
 import terrane.wire.message.RegionRequest;
@@ -154,7 +155,9 @@ public final class RegionPieces implements PieceSource.Parts {
                 rowCount += chunk.get().rowCount();
                 limits.check(pieces.get(region.pieces().getFirst()).request(), rowCount);
                 return Optional.of(
-                        new PieceSource.Part(region.pieces().getFirst(), chunk.get().arrow()));
+                        new PieceSource.Part(
+                                region.pieces().getFirst(),
+                                new Chunk(chunk.get().rowCount(), chunk.get().arrow())));
             }
         }
         return Optional.empty();

@@ -1,0 +1,81 @@
+package terrane.duckdb;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+
+/// A file of one query beside those that DuckDB spills. It has no name, so nothing is left of it
+/// when it is closed or the process is killed.
+public final class ScratchFile implements Closeable {
+    /// It takes at most nine tenths of the space that was free, as DuckDB does.
+    private static final int SPARED_SHARE = 10;
+
+    private final FileChannel channel;
+    private final FileStore disk;
+    private final long sparedBytes;
+
+    ScratchFile(Path folder) throws IOException {
+        this.disk = Files.getFileStore(Files.createDirectories(folder));
+        this.sparedBytes = disk.getUsableSpace() / SPARED_SHARE;
+        this.channel =
+                FileChannel.open(
+                        Files.createTempFile(folder, "rows", ""),
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.DELETE_ON_CLOSE);
+    }
+
+    /// @throws TerraneException.Rejected with code TOO_LARGE if the disk has no room
+    public void append(List<ByteBuffer> parts) throws IOException {
+        long bytes = parts.stream().mapToLong(ByteBuffer::remaining).sum();
+        if (disk.getUsableSpace() - bytes < sparedBytes) {
+            throw TerraneException.rejected(
+                    ErrorCode.TOO_LARGE,
+                    "the rows of the query do not fit on the disk of frontend.folder; select a"
+                            + " shorter time or fewer columns: bytes=%d",
+                    channel.size() + bytes);
+        }
+        for (var part : parts) {
+            for (var left = part.duplicate(); left.hasRemaining(); ) {
+                channel.write(left);
+            }
+        }
+    }
+
+    /// Reads from the start. Closing the result leaves the file open.
+    public ReadableByteChannel read() {
+        return new ReadableByteChannel() {
+            private long position;
+
+            @Override
+            public int read(ByteBuffer into) throws IOException {
+                int count = channel.read(into, position);
+                position += Math.max(0, count);
+                return count;
+            }
+
+            @Override
+            public boolean isOpen() {
+                return channel.isOpen();
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}
