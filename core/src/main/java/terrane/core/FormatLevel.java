@@ -41,8 +41,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets scans compute window functions.
     public static final FormatLevel WINDOWS = TOP_SAMPLES;
 
+    /// Lets scans find the first rows of each span of time.
+    public static final FormatLevel TOP_OF_SPANS = new FormatLevel(11);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = TOP_SAMPLES;
+    public static final FormatLevel CURRENT = TOP_OF_SPANS;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

@@ -43,6 +43,10 @@ public record PieceRequest(
         return windows.isPresent() || (first instanceof Shape.Top top && top.ties() != Ties.ANY);
     }
 
+    public boolean hasTopOfSpans() {
+        return shape instanceof Shape.TopOfGroups each && each.spans().isPresent();
+    }
+
     /// The filters without which a row has no effect at all.
     public List<RowExpr> firstFilters() {
         return windows.map(Windows::filters).orElse(filters);
@@ -96,9 +100,15 @@ public record PieceRequest(
         /// At least the first so many rows of each group.
         ///
         /// @param tagIds have one value in a group
-        record TopOfGroups(List<Integer> tagIds, Top top) implements Shape {
+        /// @param spans a group lies within one of them. From format level 11 on
+        record TopOfGroups(List<Integer> tagIds, Optional<TimeSpans> spans, Top top)
+                implements Shape {
             public TopOfGroups {
                 tagIds = List.copyOf(tagIds);
+            }
+
+            public TopOfGroups(List<Integer> tagIds, Top top) {
+                this(tagIds, Optional.empty(), top);
             }
         }
 
@@ -180,7 +190,7 @@ public record PieceRequest(
                                     keys.stream(),
                                     partials.stream().flatMap(each -> each.operands().stream()));
                     case Shape.Top(var keys, int _, _) -> keys.stream().map(SortKey::value);
-                    case Shape.TopOfGroups(var tagIds, var top) ->
+                    case Shape.TopOfGroups(var tagIds, _, var top) ->
                             Stream.concat(
                                     tagIds.stream().map(RowExpr.Stored::new),
                                     top.keys().stream().map(SortKey::value));
@@ -241,8 +251,8 @@ public record PieceRequest(
                                                             p.reduction(), all.apply(p.operands())))
                                             .toList());
                     case Shape.Top top -> top.with(values);
-                    case Shape.TopOfGroups(var tagIds, var top) ->
-                            new Shape.TopOfGroups(tagIds, top.with(values));
+                    case Shape.TopOfGroups(var tagIds, var spans, var top) ->
+                            new Shape.TopOfGroups(tagIds, spans, top.with(values));
                     case Shape.Filtered filtered -> filtered;
                 };
         var given =

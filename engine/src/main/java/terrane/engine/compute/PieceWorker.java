@@ -94,10 +94,14 @@ public final class PieceWorker {
                                     compiler,
                                     rows,
                                     rowBytes(columns));
-                    case Shape.TopOfGroups(var tagIds, var top) ->
-                            new TopOutput(tagIds, top, compiler, rows, rowBytes(columns));
+                    case Shape.TopOfGroups shape ->
+                            new TopOutput(shape, compiler, rows, rowBytes(columns));
                     case Shape.Top shape ->
-                            new TopOutput(List.of(), shape, compiler, rows, rowBytes(columns));
+                            new TopOutput(
+                                    new Shape.TopOfGroups(List.of(), shape),
+                                    compiler,
+                                    rows,
+                                    rowBytes(columns));
                     case Shape.Filtered _ ->
                             new FilteredOutput(
                                     series,

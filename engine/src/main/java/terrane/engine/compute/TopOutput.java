@@ -17,9 +17,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 
-/// Keeps the first rows of an order, of each group of series. The last of them is a threshold: a
-/// block whose bounds cannot beat it is not read, and the other columns are read only for rows that
-/// have beaten it.
+/// Keeps the first rows of an order, of each group of series and times. The last of them is a
+/// threshold: a block whose bounds cannot beat it is not read, and the other columns are read only
+/// for rows that have beaten it.
 final class TopOutput implements PieceOutput {
     private static final byte[] NO_TEXT = new byte[0];
 
@@ -43,10 +43,16 @@ final class TopOutput implements PieceOutput {
 
     private final TagGroups groups;
 
+    /// Null if a group has all times of its series.
+    private final PieceRequest.@Nullable TimeSpans spans;
+
+    /// Among [#groups], that of the series at hand.
+    private int tagGroup;
+
     /// By group.
     private final List<Heap> heaps = new ArrayList<>();
 
-    /// That of the series at hand.
+    /// That of the rows at hand.
     private Heap best = new Heap();
 
     /// In all heaps.
@@ -116,17 +122,21 @@ final class TopOutput implements PieceOutput {
     }
 
     TopOutput(
-            List<Integer> tagIds,
-            PieceRequest.Shape.Top shape,
+            PieceRequest.Shape.TopOfGroups grouped,
             ExprCompiler compiler,
             RowCollector rows,
             int rowBytes) {
+        var shape = grouped.top();
         long groupsMax =
                 PieceWorker.BYTES_MAX
                         / ((2L * rowBytes + CANDIDATE_BYTES) * Math.max(1, shape.count()));
         this.groups =
                 new TagGroups(
-                        tagIds.stream().map(RowExpr.Stored::new).toList(), compiler, groupsMax);
+                        grouped.tagIds().stream().map(RowExpr.Stored::new).toList(),
+                        compiler,
+                        groupsMax);
+        this.spans = grouped.spans().orElse(null);
+        ExprCompiler.check(spans == null || spans.length() > 0, grouped);
         this.keys = shape.keys().stream().map(key -> key(key, compiler)).toList();
         this.limit = shape.count();
         this.ties = shape.ties();
@@ -173,12 +183,19 @@ final class TopOutput implements PieceOutput {
 
     @Override
     public boolean wants(RowBlock series) throws IOException {
-        int group = groups.of(series);
+        tagGroup = groups.of(series);
+        if (spans != null) {
+            return limit > 0;
+        }
+        moveTo(tagGroup);
+        return limit > 0 && !hasWorseTag(series);
+    }
+
+    private void moveTo(int group) {
         if (group == heaps.size()) {
             heaps.add(new Heap());
         }
         best = heaps.get(group);
-        return limit > 0 && !hasWorseTag(series);
     }
 
     /// Whether the first key is a tag, whose value keeps all rows of a series out.
@@ -197,7 +214,7 @@ final class TopOutput implements PieceOutput {
 
     @Override
     public boolean wants(TimeRange times) {
-        if (!isFull() || groups.hasKeys()) {
+        if (!isFull() || groups.hasKeys() || spans != null) {
             return true;
         }
         return limit > 0
@@ -222,6 +239,23 @@ final class TopOutput implements PieceOutput {
 
     @Override
     public void add(RowBlock block, @Nullable RowVector condition) throws IOException {
+        if (spans == null) {
+            add(block, condition, 0, block.count());
+        } else {
+            for (int from = 0; from < block.count(); ) {
+                long time = block.time(from);
+                int to = block.firstAfter(from, spans.last(time));
+                moveTo(groups.part(tagGroup, spans.of(time)));
+                add(block, condition, from, to);
+                from = to;
+            }
+        }
+        collect(block);
+    }
+
+    /// Offers some rows of a block to the group at hand.
+    private void add(RowBlock block, @Nullable RowVector condition, int from, int to)
+            throws IOException {
         var first = keys.isEmpty() ? Optional.<CompiledExpr>empty() : keys.getFirst().numbers();
         var leading = first.isPresent() ? first.get().of(block) : null;
         if (leading != null
@@ -239,15 +273,14 @@ final class TopOutput implements PieceOutput {
         }
         long[] passed = condition == null ? null : condition.longs();
         int step = isBackward ? -1 : 1;
-        int end = isBackward ? -1 : block.count();
-        int row = skip(leading, isBackward ? block.count() - 1 : 0, step, end);
+        int end = isBackward ? from - 1 : to;
+        int row = skip(leading, isBackward ? to - 1 : from, step, end);
         while (row != end) {
             if ((passed == null || passed[row] == 1) && !offer(block, values, row) && isInOrder) {
                 break;
             }
             row = skip(leading, row + step, step, end);
         }
-        collect(block);
     }
 
     /// Whether the bounds of a block's keys show that none of its rows is better than the last one
@@ -368,6 +401,9 @@ final class TopOutput implements PieceOutput {
 
     /// Reads the columns of the block's rows that are still among the best.
     private void collect(RowBlock block) throws IOException {
+        if (entered.isEmpty()) {
+            return;
+        }
         int[] places = new int[entered.size()];
         int count = 0;
         for (var candidate : entered) {

@@ -310,6 +310,10 @@ public final class QueryPlanner {
                 excluded.containsKey(Method.PUSHDOWN)
                         ? Optional.<CutSelect>empty()
                         : found(cut(select, mayHaveWindows), Method.PUSHDOWN, excluded);
+        if (cut.filter(CutSelect::hasTopOfSpans).isPresent()
+                && !cache.level().hasIfAvailable(FormatLevel.TOP_OF_SPANS)) {
+            cut = cut.map(CutSelect::withoutTopOfSpans);
+        }
         var leaders = new HashMap<String, List<LeaderHint>>();
         for (var piece : cut.map(CutSelect::pieces).orElse(List.of())) {
             var known = leaders(piece.table(), piece.request().rows().predicates());

@@ -28,6 +28,19 @@ public record CutSelect(
         return pieces.stream().anyMatch(piece -> piece.request().servesWindows());
     }
 
+    public boolean hasTopOfSpans() {
+        return pieces.stream().anyMatch(piece -> piece.request().hasTopOfSpans());
+    }
+
+    /// Asks for all rows instead of the first ones of each span.
+    public CutSelect withoutTopOfSpans() {
+        var others =
+                pieces.stream()
+                        .map(piece -> piece.request().hasTopOfSpans() ? piece.withAllRows() : piece)
+                        .toList();
+        return new CutSelect(sql, others, shared, guess);
+    }
+
     /// Whether a scan is narrowed by other relations, which no other method does.
     public boolean isNarrowedLate() {
         return pieces.stream()

@@ -23,8 +23,15 @@ public record PieceText(CutSelect.Piece piece) {
                 switch (request.shape()) {
                     case Shape.Grouped grouped -> groups(grouped);
                     case Shape.Top top -> top(top);
-                    case Shape.TopOfGroups(var tagIds, var top) ->
-                            top(top) + list(" for each ", tagIds.stream().map(this::name));
+                    case Shape.TopOfGroups(var tagIds, var spans, var top) ->
+                            top(top)
+                                    + list(
+                                            " for each ",
+                                            Stream.concat(
+                                                    tagIds.stream().map(this::name),
+                                                    spans.stream()
+                                                            .map(each ->
+                                                                    "span of " + length(each))));
                     case Shape.Filtered _ -> "rows";
                 };
         var filters =
@@ -76,14 +83,14 @@ public record PieceText(CutSelect.Piece piece) {
                         list(" by ", keys));
     }
 
-    private String groups(Shape.Grouped shape) {
+    private String length(PieceRequest.TimeSpans spans) {
         long units = piece.table().schema().timeIndex().type().unitsPerSecond();
-        var spans =
-                shape.spans().stream()
-                        .map(each -> Duration.ofSeconds(each.length()).dividedBy(units))
-                        .map(length ->
-                                "spans of "
-                                        + length.toString().substring(2).toLowerCase(Locale.ROOT));
+        var length = Duration.ofSeconds(spans.length()).dividedBy(units);
+        return length.toString().substring(2).toLowerCase(Locale.ROOT);
+    }
+
+    private String groups(Shape.Grouped shape) {
+        var spans = shape.spans().stream().map(each -> "spans of " + length(each));
         var partials =
                 shape.partials().stream()
                         .map(each ->

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 /// Sends today's build the statements, requests and commands that each release took, and compares
 /// the replies, their fields and the names of metrics with those of the release.
 class ReleaseInterfacesE2E {
-    /// The few statements that came with levels 8 and 9 are recorded with their folders.
+    /// The few statements that came with levels 8 to 10 are recorded with their folders.
     static Stream<Release> releases() {
         return Release.ALL.stream()
-                .filter(release -> release.format() != 8 && release.format() != 9);
+                .filter(release -> release.format() < 8 || release.format() > 10);
     }
 
     /// Level 7 has all their requests too.

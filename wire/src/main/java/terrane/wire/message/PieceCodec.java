@@ -54,8 +54,7 @@ final class PieceCodec {
         switch (piece.shape()) {
             case Shape.Grouped(var keys, var spans, var partials) -> {
                 out.u8(1).list(keys, PieceCodec::expression);
-                out.optional(
-                        spans, (o, s) -> o.signed(s.length()).signed(s.phase()).signed(s.since()));
+                out.optional(spans, PieceCodec::spans);
                 out.list(
                         partials,
                         (o, p) ->
@@ -63,11 +62,15 @@ final class PieceCodec {
                                         .list(p.operands(), PieceCodec::expression));
             }
             case Shape.Top top -> top(out.u8(top.ties() == Ties.ANY ? 2 : 6), top);
-            case Shape.TopOfGroups(var tagIds, var top) ->
-                    top(
-                            out.u8(top.ties() == Ties.ANY ? 4 : 7)
-                                    .list(tagIds, (o, id) -> o.varint(id)),
-                            top);
+            case Shape.TopOfGroups(var tagIds, var spans, var top) -> {
+                boolean hasTies = top.ties() != Ties.ANY;
+                if (spans.isPresent()) {
+                    spans(out.u8(hasTies ? 9 : 8), spans.get());
+                } else {
+                    out.u8(hasTies ? 7 : 4);
+                }
+                top(out.list(tagIds, (o, id) -> o.varint(id)), top);
+            }
             case Shape.Filtered _ -> out.u8(3);
         }
     }
@@ -115,7 +118,7 @@ final class PieceCodec {
             case 1 ->
                     new Shape.Grouped(
                             expressions(in, 0),
-                            in.optional(s -> new TimeSpans(s.signed(), s.signed(), s.signed())),
+                            in.optional(PieceCodec::spans),
                             in.list(p ->
                                     new Partial(
                                             constant(p, PieceRequest.Reduction.values()),
@@ -123,8 +126,21 @@ final class PieceCodec {
             case 2, 6 -> top(in, tag == 6);
             case 3 -> new Shape.Filtered();
             case 4, 7 -> new Shape.TopOfGroups(in.list(ByteReader::varint32), top(in, tag == 7));
+            case 8, 9 -> {
+                var spans = Optional.of(spans(in));
+                yield new Shape.TopOfGroups(
+                        in.list(ByteReader::varint32), spans, top(in, tag == 9));
+            }
             default -> throw in.corrupt("unknown shape " + tag);
         };
+    }
+
+    private static void spans(ByteWriter out, TimeSpans spans) {
+        out.signed(spans.length()).signed(spans.phase()).signed(spans.since());
+    }
+
+    private static TimeSpans spans(ByteReader in) {
+        return new TimeSpans(in.signed(), in.signed(), in.signed());
     }
 
     private static void top(ByteWriter out, Shape.Top top) {

@@ -18,6 +18,8 @@ import terrane.core.table.ColumnType;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 class PieceCodecTest {
     @Test
@@ -68,6 +70,27 @@ class PieceCodecTest {
         assertThat(Arrays.toString(Windows.Kind.values()))
                 .startsWith(
                         "[FIRST, LAST, FIRST_PRESENT, LAST_PRESENT, COUNT, SUM, MIN, MAX, SPREAD");
+    }
+
+    @Test
+    void bytesOfFirstRowsOfSpansNeverChange() {
+        var rows = new ScanRequest(List.of(1), new TimeRange(0, 9), List.of(), 1);
+        var spans = Optional.of(new PieceRequest.TimeSpans(6, 2, -1));
+        var pieces =
+                Stream.of(PieceRequest.Ties.ANY, PieceRequest.Ties.RANK)
+                        .map(ties -> new PieceRequest.Shape.Top(List.of(), 3, ties))
+                        .map(top -> new PieceRequest.Shape.TopOfGroups(List.of(7), spans, top))
+                        .map(shape -> new PieceRequest(rows, List.of(), shape))
+                        .toList();
+        var some =
+                (RegionRequest.Compute) new RandomMessages(1).message(RegionRequest.Compute.class);
+        var request = new RegionRequest.Compute(some.region(), some.epoch(), some.leader(), pieces);
+        var out = new ByteWriter();
+        MessageCodec.encode(out, request);
+
+        assertThat(HexFormat.of().formatHex(out.toBytes()))
+                .endsWith("0201010012000100080c04010107000301010012000100090c04010107000301");
+        assertThat(MessageCodec.decode(new ByteReader(out.toBytes()))).isEqualTo(request);
     }
 
     @Test

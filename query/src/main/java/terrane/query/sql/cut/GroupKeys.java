@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Chooses the keys of a piece's groups, so that some expressions have one value in each. DuckDB
 /// then computes them from the one row that stands for the group.
@@ -104,8 +105,25 @@ final class GroupKeys {
     }
 
     PieceRequest.Shape shape(List<PieceRequest.Partial> partials) {
+        return new PieceRequest.Shape.Grouped(List.copyOf(keys), spans(), partials);
+    }
+
+    /// Empty if no expression reads the time, or only within a key.
+    Optional<PieceRequest.TimeSpans> spans() {
         var type = relation.scan().table().schema().timeIndex().type();
-        return new PieceRequest.Shape.Grouped(
-                List.copyOf(keys), grain.map(each -> each.spans(type)), partials);
+        return grain.map(each -> each.spans(type));
+    }
+
+    /// @return empty if a key is something else than a tag
+    Optional<List<Integer>> tagIds() {
+        var tagIds = relation.scan().table().schema().tags().stream().map(Column::id).toList();
+        var ids =
+                keys.stream()
+                        .flatMap(key ->
+                                key instanceof RowExpr.Stored(int id) && tagIds.contains(id)
+                                        ? Stream.of(id)
+                                        : Stream.empty())
+                        .toList();
+        return Optional.of(ids).filter(_ -> ids.size() == keys.size());
     }
 }

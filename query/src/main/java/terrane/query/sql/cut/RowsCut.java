@@ -25,6 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Cuts below a SELECT that needs rows as they are: the scan filters them, and leaves out those
@@ -126,19 +127,16 @@ final class RowsCut {
         var orders =
                 Trees.modifier(select, "ORDER_MODIFIER").stream()
                         .flatMap(each -> each.path("orders").valueStream());
-        var keys =
-                orders.map(order -> key(order, named(Expr.of(order.path("expression"))))).toList();
+        Function<JsonNode, Expr> valueOf = order -> named(Expr.of(order.path("expression")));
         if (isDistinctOn()) {
             var targets =
                     Trees.modifier(select, "DISTINCT_MODIFIER")
                             .orElseThrow()
                             .path("distinct_on_targets");
-            return ofGroups(
-                    targets.valueStream().map(each -> named(Expr.of(each))).toList(),
-                    keys,
-                    1,
-                    Ties.ANY);
+            var groups = targets.valueStream().map(each -> named(Expr.of(each))).toList();
+            return ofGroups(groups, keys(orders, valueOf, groups), 1, Ties.ANY);
         }
+        var keys = keys(orders, valueOf, List.of());
         var count = Trees.rowLimit(select);
         unless(count.isPresent(), "it needs all of its rows");
         if (!isEachKept(conditions) && count.orElseThrow() <= TopGuess.NEEDED_MAX) {
@@ -209,30 +207,35 @@ final class RowsCut {
                 window.node()
                         .path("partitions")
                         .valueStream()
-                        .map(each -> source.resolve(Expr.of(each)));
+                        .map(each -> source.resolve(Expr.of(each)))
+                        .toList();
         var keys =
-                window.node()
-                        .path("orders")
-                        .valueStream()
-                        .map(order ->
-                                key(order, source.resolve(Expr.of(order.path("expression")))));
-        return ofGroups(partitions.toList(), keys.toList(), bound.orElseThrow(), ties);
+                keys(
+                        window.node().path("orders").valueStream(),
+                        order -> source.resolve(Expr.of(order.path("expression"))),
+                        partitions);
+        return ofGroups(partitions, keys, bound.orElseThrow(), ties);
+    }
+
+    /// Leaves out those that have one value in a group, which the scan may not be able to compute.
+    private List<SortKey> keys(
+            Stream<JsonNode> orders, Function<JsonNode, Expr> valueOf, List<Expr> groups) {
+        var fixed = groups.stream().map(Expr::unnamed).toList();
+        return orders.filter(order -> !fixed.contains(valueOf.apply(order).unnamed()))
+                .map(order -> key(order, valueOf.apply(order)))
+                .toList();
     }
 
     /// @param groups resolved. The scan's groups may be finer
     private Shape ofGroups(List<Expr> groups, List<SortKey> keys, long count, Ties ties) {
         unless(count <= LIMIT_MAX, "it keeps more than %d rows".formatted(LIMIT_MAX));
-        groups.forEach(scope::checkPure);
-        var tags =
-                groups.stream()
-                        .flatMap(each -> source.relation().storedIn(each).stream())
-                        .distinct()
-                        .toList();
+        var groupKeys = new GroupKeys(source.relation(), scope, builder);
+        groups.forEach(groupKeys::require);
         unless(
-                tags.stream().allMatch(tag -> tag.semantic() == Column.Semantic.TAG),
-                "it keeps the first rows for each value of a field or time");
+                groupKeys.tagIds().isPresent(),
+                "it keeps the first rows for each value of a field or of a number");
+        var ids = groupKeys.tagIds().orElseThrow();
         // A tag has one value in a group, and the first key should decide about most rows.
-        var ids = tags.stream().map(Column::id).toList();
         var top =
                 new Shape.Top(
                         keys.stream()
@@ -242,7 +245,8 @@ final class RowsCut {
                                 .toList(),
                         (int) count,
                         ties);
-        return ids.isEmpty() ? top : new Shape.TopOfGroups(ids, top);
+        var spans = groupKeys.spans();
+        return ids.isEmpty() && spans.isEmpty() ? top : new Shape.TopOfGroups(ids, spans, top);
     }
 
     /// Resolves a part of ORDER BY or DISTINCT ON, where an alias hides a column.
