@@ -35,6 +35,5 @@ CREATE MACRO __geo_path(points) AS struct_pack(
 CREATE MACRO __json_path_of(points) AS
   to_json(list_transform(points, lambda p: [p[3], p[2]]))::VARCHAR;
 
--- Aggregates of partial ones, which are lists of numbers: see PartialFunctions.
+-- An aggregate of partial ones, which are lists of numbers: see PartialFunctions.
 CREATE MACRO __covariance(parts, less) AS __covariance_of_text(parts::VARCHAR, less);
-CREATE MACRO __quantile(parts, fraction) AS __quantile_of_text(parts::VARCHAR, fraction);

@@ -5,6 +5,7 @@ import static org.duckdb.DuckDBColumnType.VARCHAR;
 
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.NavigableMap;
@@ -23,14 +24,17 @@ public final class PartialFunctions {
                 .register(c, row -> covariance(numbers(row.text(0)), row.real(1)));
         new Signature("__quantile_of_text", DOUBLE, VARCHAR, DOUBLE)
                 .register(c, row -> quantile(numbers(row.text(0)), row.real(1)));
+        new Signature("__discrete_quantile_of_text", DOUBLE, VARCHAR, DOUBLE, VARCHAR)
+                .register(
+                        c, row -> discreteQuantile(numbers(row.text(0)), row.real(1), row.text(2)));
     }
 
     private static double[] numbers(String list) {
         var numbers = DoubleStream.builder();
         int from = 0;
         boolean isWhole = true;
-        for (int at = 0; at < list.length(); at++) {
-            char next = list.charAt(at);
+        for (int at = 0; at <= list.length(); at++) {
+            char next = at < list.length() ? list.charAt(at) : ',';
             if (next != ',' && next != ' ' && next != '[' && next != ']') {
                 isWhole &= next >= '0' && next <= '9' && at - from < WHOLE_DIGITS_MAX;
                 continue;
@@ -82,16 +86,44 @@ public final class PartialFunctions {
     ///
     /// @param parts of each a value, and how often it occurs
     private static double quantile(double[] parts, double fraction) {
-        var counts = new TreeMap<Double, Long>();
-        long total = 0;
-        for (int i = 0; i < parts.length; i += 2) {
-            counts.merge(parts[i], (long) parts[i + 1], Long::sum);
-            total += (long) parts[i + 1];
-        }
+        var counts = counts(parts);
+        long total = total(counts);
         double rank = (double) (total - 1) * fraction;
         double low = at(counts, (long) Math.floor(rank));
         double share = rank - Math.floor(rank);
         return share == 0 ? low : low * (1 - share) + at(counts, (long) Math.ceil(rank)) * share;
+    }
+
+    /// Chooses a value as `quantile_disc` does.
+    ///
+    /// @param decimal the fraction once more if it is a DECIMAL, which is not rounded; else empty
+    private static double discreteQuantile(double[] parts, double fraction, String decimal) {
+        var counts = counts(parts);
+        long total = total(counts);
+        long above =
+                decimal.isEmpty()
+                        ? (long) Math.floor((double) total - (double) total * fraction)
+                        : BigDecimal.ONE
+                                .subtract(new BigDecimal(decimal))
+                                .multiply(BigDecimal.valueOf(total))
+                                .longValue();
+        double value = at(counts, Math.max(1, total - above) - 1);
+        if (Double.isFinite(value) && Math.abs(value) >= 0x1p53) {
+            throw Arguments.refused("a value may have lost digits"); // the next method answers
+        }
+        return value;
+    }
+
+    private static NavigableMap<Double, Long> counts(double[] parts) {
+        var counts = new TreeMap<Double, Long>();
+        for (int i = 0; i < parts.length; i += 2) {
+            counts.merge(parts[i], (long) parts[i + 1], Long::sum);
+        }
+        return counts;
+    }
+
+    private static long total(NavigableMap<Double, Long> counts) {
+        return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 
     private static double at(NavigableMap<Double, Long> counts, long rank) {

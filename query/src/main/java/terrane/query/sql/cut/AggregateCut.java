@@ -8,9 +8,9 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
-import terrane.duckdb.function.PartialFunctions;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.OtherQueryException;
+import terrane.query.sql.cut.relation.CountedQuantiles;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.Trees;
@@ -194,7 +194,8 @@ final class AggregateCut {
                                         covariance(0, 0, 0),
                                         covariance(1, 1, 0));
                 case "median:1" -> quantile(written.argument(0), Expr.ofNumber("0.5"));
-                case "quantile_cont:2" -> quantile(written.argument(0), all.getLast());
+                case "quantile_cont:2", "quantile_disc:2", "quantile:2" ->
+                        quantile(written.argument(0), all.getLast());
                 case "arg_min:2", "argmin:2", "min_by:2" -> at(true, all.getLast(), false);
                 case "arg_max:2", "argmax:2", "max_by:2" -> at(false, all.getLast(), false);
                 case "arg_min_null:2" -> at(true, all.getLast(), true);
@@ -217,7 +218,7 @@ final class AggregateCut {
             String name = call.function();
             boolean isDescending = Trees.isDescending(orders.getFirst());
             unless(call.arguments().size() == 1, name + " needs all rows in order");
-            if (name.equals("quantile_cont") && orders.size() == 1 && !isDescending) {
+            if (name.matches("quantile_(cont|disc)") && orders.size() == 1 && !isDescending) {
                 var value =
                         written.node().path("order_bys").path("orders").path(0).path("expression");
                 return quantile(Expr.of(value), call.argument(0));
@@ -398,15 +399,16 @@ final class AggregateCut {
         /// @param value as it is written
         private String quantile(Expr value, Expr fraction) {
             var type = builder.type(source.resolve(value));
-            var number = scope.binder().value(fraction.cast("DOUBLE")).map(PartialFunctions::parse);
-            unless(
-                    (type.sql().isInteger() || type.equals(ScanType.DOUBLE))
-                            && number.filter(each -> each >= 0 && each <= 1).isPresent(),
-                    call.function() + " needs all rows");
+            var quantiles =
+                    CountedQuantiles.of(
+                            call.function(),
+                            type.sql(),
+                            fraction,
+                            builder.sqlType(fraction),
+                            scope.binder());
+            unless(quantiles.isPresent(), call.function() + " needs all rows");
             keep(value);
-            return ("__quantile(list([%1$s, %2$s]) FILTER"
-                            + " (%1$s IS NOT NULL AND %2$s > 0), '%3$s'::DOUBLE)")
-                    .formatted(VALUE, rowCount(), number.orElseThrow());
+            return quantiles.orElseThrow().sql(VALUE, rowCount());
         }
 
         /// The first argument in the row where another value is least or greatest.

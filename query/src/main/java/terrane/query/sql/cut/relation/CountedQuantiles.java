@@ -1,0 +1,73 @@
+package terrane.query.sql.cut.relation;
+
+import terrane.core.Quoting;
+import terrane.duckdb.function.PartialFunctions;
+import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.tree.Expr;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Computes percentiles from rows that each have a value, and how often it occurs.
+///
+/// @param discrete the type of the result, if that is one of the values
+/// @param isList whether the result is a list, with an element for each fraction
+public record CountedQuantiles(
+        Optional<SqlType> discrete, List<Fraction> fractions, boolean isList) {
+    /// Each takes a pass over the counts.
+    private static final int FRACTIONS_MAX = 16;
+
+    /// @param decimal its digits if it is a DECIMAL; otherwise empty
+    public record Fraction(double value, String decimal) {}
+
+    /// @param function `median`, or one of DuckDB's exact quantiles
+    /// @param type of the values
+    /// @param fractionType of the fraction, or of the list of them
+    /// @return empty if DuckDB must compute it from all rows
+    public static Optional<CountedQuantiles> of(
+            String function, SqlType type, Expr fraction, SqlType fractionType, Binder binder) {
+        boolean isList = fraction.function().equals("list_value");
+        boolean isDecimal = fractionType.name().startsWith("DECIMAL");
+        var written = isList ? fraction.arguments() : List.of(fraction);
+        var fractions = new ArrayList<Fraction>();
+        for (var each : written) {
+            binder.value(each.cast("DOUBLE"))
+                    .map(PartialFunctions::parse)
+                    .filter(value -> value >= 0 && value <= 1)
+                    .map(value ->
+                            new Fraction(value, isDecimal ? binder.value(each).orElse("") : ""))
+                    .ifPresent(fractions::add);
+        }
+        boolean isPossible =
+                (type.isInteger() || type.name().equals("DOUBLE"))
+                        && !fractions.isEmpty()
+                        && fractions.size() == written.size()
+                        && fractions.size() <= FRACTIONS_MAX;
+        var discrete = Optional.of(type).filter(_ -> function.matches("quantile(_disc)?"));
+        return Optional.of(new CountedQuantiles(discrete, fractions, isList))
+                .filter(_ -> isPossible);
+    }
+
+    /// The aggregate, in DuckDB's SQL.
+    public String sql(String value, String count) {
+        String counts =
+                ("string_agg(%1$s::VARCHAR || ',' || %2$s::VARCHAR, ',')"
+                                + " FILTER (%1$s IS NOT NULL AND %2$s > 0)")
+                        .formatted(value, count);
+        String all =
+                fractions.stream().map(each -> one(counts, each)).collect(Collectors.joining(", "));
+        return isList ? "CASE WHEN %s IS NOT NULL THEN [%s] END".formatted(counts, all) : all;
+    }
+
+    private String one(String counts, Fraction fraction) {
+        String arguments = "%s, '%s'::DOUBLE".formatted(counts, fraction.value());
+        return discrete.isEmpty()
+                ? "__quantile_of_text(%s)".formatted(arguments)
+                : "CAST(__discrete_quantile_of_text(%s, %s) AS %s)"
+                        .formatted(
+                                arguments, Quoting.text(fraction.decimal()), discrete.get().name());
+    }
+}
