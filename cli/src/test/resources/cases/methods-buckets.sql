@@ -57,3 +57,16 @@ WITH r AS (SELECT * FROM range(1, 201) AS a(size), range(1, 201) AS b(v) WHERE v
 SELECT size, quantile_disc(v, 0.55), percentile_disc(0.07) WITHIN GROUP (ORDER BY v), quantile_disc(v, [0.28, 0.55, 0.95]), quantile_disc(v, 0.14::FLOAT), quantile_disc(v + 1, 0.55e0), quantile_disc(v + 2, [0.55, 1e0]) FROM n GROUP BY 1
 EXCEPT SELECT size, quantile_disc(v, 0.55), percentile_disc(0.07) WITHIN GROUP (ORDER BY v), quantile_disc(v, [0.28, 0.55, 0.95]), quantile_disc(v, 0.14::FLOAT), quantile_disc(v + 1, 0.55e0), quantile_disc(v + 2, [0.55, 1e0]) FROM r GROUP BY 1;
 methods: PUSHDOWN
+
+-- PIVOT groups by all other columns of its source, so only a subquery spares the scan some.
+SELECT * FROM (SELECT host, v FROM t) PIVOT (sum(v) FOR host IN ('a', 'z'));
+| 11 | 6 |
+
+SELECT count(*) FROM t PIVOT (sum(v) FOR host IN ('a', 'z'));
+| 7 |
+
+SELECT count(*) FROM (t JOIN (VALUES (1)) AS o(one) ON true) PIVOT (sum(v) FOR host IN ('a', 'z'));
+| 7 |
+
+SELECT count(*) FROM (SELECT * FROM t) PIVOT (sum(v) FOR host IN ('a', 'z'));
+| 7 |

@@ -128,6 +128,10 @@ public final class QueryAnalyzer {
             return;
         }
         String type = node.path("type").asString("");
+        if (type.equals("PIVOT")) {
+            pivot(node, hidden);
+            return;
+        }
         switch (node.path("class").asString("")) {
             case "" -> relation(node, type, hidden);
             case "FUNCTION", "WINDOW" -> checkFunction(node);
@@ -136,6 +140,16 @@ public final class QueryAnalyzer {
             default -> {}
         }
         children(node, hidden);
+    }
+
+    /// It passes on the columns of its source that it does not name. A subquery there has chosen
+    /// its own.
+    private void pivot(ObjectNode node, Set<String> hidden) {
+        int first = mentions.size();
+        children(node, hidden);
+        new FromClause(node.path("source"), mentions.subList(first, mentions.size()))
+                .mentions()
+                .forEach(mention -> mention.allColumns = true);
     }
 
     private void children(ObjectNode node, Set<String> hidden) {
@@ -211,7 +225,6 @@ public final class QueryAnalyzer {
                 node.path("using_columns").forEach(part -> name(part.asString("")));
                 everyColumn |= node.path("ref_type").asString("").equals("NATURAL");
             }
-            case "PIVOT" -> everyColumn = true;
             case "TABLE_FUNCTION" -> {
                 String function = function(node.path("function"));
                 if (!TABLE_FUNCTIONS.contains(function)) {
