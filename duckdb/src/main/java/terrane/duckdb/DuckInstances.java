@@ -18,9 +18,12 @@ import java.util.stream.Collectors;
 ///
 /// @param serial has no threads of its own and little memory; the same as `parallel` if there is
 ///   only one
-/// @param spill the folder for what does not fit into memory
+/// @param limits of `parallel`
 record DuckInstances(
-        DuckDBConnection parallel, DuckDBConnection serial, LentRowsFunction lentRows, Path spill) {
+        DuckDBConnection parallel,
+        DuckDBConnection serial,
+        LentRowsFunction lentRows,
+        DuckDatabase.Limits limits) {
     private static final long SERIAL_BYTES_MIN = 16L << 20;
     private static final long SERIAL_BYTES_MAX = 128L << 20;
 
@@ -28,7 +31,7 @@ record DuckInstances(
     static DuckInstances one(DuckDatabase.Limits limits, List<Path> folders) {
         var lentRows = new LentRowsFunction();
         var only = start(properties(limits), folders, lentRows);
-        return new DuckInstances(only, only, lentRows, limits.folder());
+        return new DuckInstances(only, only, lentRows, limits);
     }
 
     /// Their statements can use no files.
@@ -44,7 +47,7 @@ record DuckInstances(
                 first.parallel,
                 start(properties, List.of(), first.lentRows),
                 first.lentRows,
-                first.spill);
+                limits);
     }
 
     static Properties properties(DuckDatabase.Limits limits) {

@@ -144,9 +144,14 @@ public final class DuckSession implements AutoCloseable {
         return resource;
     }
 
+    /// How many threads a statement has after [#useAllThreads].
+    public int threadCount() {
+        return instances.limits().threads();
+    }
+
     /// Within a step: an empty file, which is closed with this session.
     public ScratchFile scratchFile() throws IOException {
-        return keep(new ScratchFile(instances.spill()));
+        return keep(new ScratchFile(instances.limits().folder()));
     }
 
     /// Lets the statements of this session read some rows, as often as they need.

@@ -35,8 +35,9 @@ public final class ScratchFile implements Closeable {
                         StandardOpenOption.DELETE_ON_CLOSE);
     }
 
+    /// @return the size of the file
     /// @throws TerraneException.Rejected with code TOO_LARGE if the disk has no room
-    public void append(List<ByteBuffer> parts) throws IOException {
+    public long append(List<ByteBuffer> parts) throws IOException {
         long bytes = parts.stream().mapToLong(ByteBuffer::remaining).sum();
         if (disk.getUsableSpace() - bytes < sparedBytes) {
             throw TerraneException.rejected(
@@ -50,18 +51,29 @@ public final class ScratchFile implements Closeable {
                 channel.write(left);
             }
         }
+        return channel.position();
     }
 
-    /// Reads from the start. Closing the result leaves the file open.
-    public ReadableByteChannel read() {
+    /// Reads some bytes, and then a range of the file. Closing the result leaves the file open.
+    public ReadableByteChannel read(ByteBuffer first, long from, long to) {
+        var head = first.duplicate();
         return new ReadableByteChannel() {
-            private long position;
+            private long position = from;
 
             @Override
             public int read(ByteBuffer into) throws IOException {
-                int count = channel.read(into, position);
-                position += Math.max(0, count);
-                return count;
+                long left = head.hasRemaining() ? head.remaining() : to - position;
+                int count = (int) Math.min(into.remaining(), left);
+                var part = into.slice(into.position(), count);
+                if (head.hasRemaining()) {
+                    part.put(0, head, head.position(), count);
+                    head.position(head.position() + count);
+                } else {
+                    count = channel.read(part, position);
+                    position += Math.max(0, count);
+                }
+                into.position(into.position() + Math.max(0, count));
+                return left == 0 ? -1 : count;
             }
 
             @Override

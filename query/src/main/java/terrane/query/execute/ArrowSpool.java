@@ -15,6 +15,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Joins parts with one schema, each an Arrow stream of its own, into a stream that can be read
 /// many times. It lies on the heap until it is spilled.
@@ -24,12 +25,16 @@ final class ArrowSpool {
 
     private final DuckSession session;
     private final List<ByteBuffer> messages = new ArrayList<>();
+    private final ByteBuffer schema;
     private @Nullable ScratchFile file;
+
+    /// Places in the file at which a message begins, and its end.
+    private final List<Long> bounds = new ArrayList<>(List.of(0L));
 
     /// @param schema see [#schemaOf]
     ArrowSpool(DuckSession session, ByteBuffer schema) {
         this.session = session;
-        messages.add(schema);
+        this.schema = schema;
     }
 
     /// A copy of the first message of a part.
@@ -52,21 +57,37 @@ final class ArrowSpool {
 
     /// Within a step: moves what is on the heap to the disk.
     void spill() throws IOException {
+        if (messages.isEmpty()) {
+            return;
+        }
         var open = file == null ? session.scratchFile() : file;
         file = open;
-        open.append(messages);
+        bounds.add(open.append(messages));
         messages.clear();
     }
 
-    /// Within a step, if it was spilled. Call it after the last [#add].
-    ArrowReader read() throws IOException {
+    /// Divides the rows into some streams, in their order. Call it after the last [#add], and
+    /// within a step if it was spilled.
+    List<ArrowReader> read(int countMax) throws IOException {
         var open = file;
-        if (open != null) {
-            spill();
-            return new ArrowStreamReader(open.read(), session.allocator());
+        if (open == null) {
+            return List.of(readHeap());
         }
+        spill();
+        int ranges = bounds.size() - 1;
+        int count = Math.min(countMax, ranges);
+        var readers = new ArrayList<ArrowReader>();
+        for (long i = 0; i < count; i++) {
+            long from = bounds.get((int) (i * ranges / count));
+            long to = bounds.get((int) ((i + 1) * ranges / count));
+            readers.add(new ArrowStreamReader(open.read(schema, from, to), session.allocator()));
+        }
+        return readers;
+    }
+
+    private ArrowReader readHeap() {
         var parts =
-                messages.stream()
+                Stream.concat(Stream.of(schema), messages.stream())
                         .map(each ->
                                 new ByteArrayInputStream(
                                         each.array(), each.position(), each.remaining()))

@@ -85,7 +85,7 @@ final class FetchedRows {
 
     /// For some rows of one schema that are not large.
     ArrowReader read() throws IOException {
-        return spools.firstEntry().getValue().read();
+        return spools.firstEntry().getValue().read(1).getFirst();
     }
 
     /// Within a step: makes the relation a table. Nothing else may be called afterwards.
@@ -106,17 +106,18 @@ final class FetchedRows {
                         .formatted(relation, select(), needsEstimate ? estimate : ""));
     }
 
-    /// A query that can run once.
+    /// A query that can run once. DuckDB gives each stream only one thread, so there are several.
     private String select() throws SQLException, IOException {
         var selects = new ArrayList<String>();
         for (var spool : spools.values()) {
-            var stream = ArrowArrayStream.allocateNew(session.allocator());
-            session.<AutoCloseable>keep(stream);
-            Data.exportArrayStream(session.allocator(), spool.read(), stream);
-            session.<AutoCloseable>keep(stream::release); // unless DuckDB has taken it
-            String view = relation + "_" + selects.size();
-            session.connection().registerArrowStream(view, stream);
-            selects.add("SELECT %s FROM %s".formatted(items(true), view));
+            for (var reader : spool.read(session.threadCount())) {
+                var stream = session.keep(ArrowArrayStream.allocateNew(session.allocator()));
+                Data.exportArrayStream(session.allocator(), reader, stream);
+                session.<AutoCloseable>keep(stream::release); // unless DuckDB has taken it
+                String view = relation + "_" + selects.size();
+                session.connection().registerArrowStream(view, stream);
+                selects.add("SELECT %s FROM %s".formatted(items(true), view));
+            }
         }
         return selects.isEmpty()
                 ? "SELECT %s LIMIT 0".formatted(items(false))

@@ -62,7 +62,8 @@ class FetchedRelationsTest {
                 assertThat(query.value(sql)).as(sql).isEqualTo("" + MANY);
                 assertThat(query.value(KIND)).as(sql).isEqualTo("VIEW");
             }
-            assertThat(query.value("SELECT n FROM temp.main.r LIMIT 1 OFFSET 7")).isEqualTo("7");
+            assertThat(query.value("SELECT n FROM temp.main.r LIMIT 1 OFFSET 1000007"))
+                    .isEqualTo("1000007");
             assertThat(folder).isEmptyDirectory();
         }
     }
