@@ -89,3 +89,7 @@ INSERT INTO fresh SELECT 'h' || (i % 2), i / 2, i FROM range(300000) AS r(i);
 SELECT count(*), sum(a.v - b.v) FROM fresh a ASOF JOIN (SELECT * FROM fresh WHERE v % 4 < 2 AND v >= 0) b ON a.host = b.host AND a.ts >= b.ts;
 methods: DATANODE FRONTEND
 | 300000 | 300000 |
+
+SELECT count(*) FROM (SELECT host FROM fresh LIMIT 3) a JOIN fresh b ON a.host <> b.host AND b.v < 2;
+methods: DATANODE
+| 3 |

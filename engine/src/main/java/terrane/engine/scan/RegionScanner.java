@@ -61,7 +61,7 @@ public final class RegionScanner {
                                 relation.regions().get(i),
                                 streams.size(),
                                 caches);
-                selects.add(plan.relation());
+                selects.add("(" + plan.relation() + ")"); // it may end with a LIMIT
                 plan.stream().ifPresent(streams::add);
                 if (isReadOnce && relations.size() > 1) {
                     plan.estimate().ifPresent(selects::add);
