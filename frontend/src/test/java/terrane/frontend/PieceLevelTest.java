@@ -1,0 +1,36 @@
+package terrane.frontend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import terrane.core.FormatLevel;
+
+import java.nio.file.Path;
+
+/// A datanode of an earlier release gets no piece that it cannot read.
+class PieceLevelTest {
+    private static final String RANKED =
+            "EXPLAIN SELECT * FROM cpu WHERE usage > 0 QUALIFY rank()"
+                    + " OVER (PARTITION BY %s ORDER BY usage) = 1";
+
+    @ParameterizedTest
+    @CsvSource({"9, false, false", "10, true, false", "11, true, true"})
+    void firstRowsNeedTheirLevels(
+            int level, boolean hasTies, boolean hasSpans, @TempDir Path folder) throws Exception {
+        var cluster = new FakeCluster();
+        cluster.level = new FormatLevel(level);
+        try (var frontend = new FakeFrontend(cluster, folder)) {
+            assertThat(frontend.post("/write?db=public", "cpu,host=a usage=1 7").statusCode())
+                    .isEqualTo(204);
+
+            String ofHosts = frontend.sql(RANKED.formatted("host"));
+            String ofDays = frontend.sql(RANKED.formatted("greptime_timestamp::DATE"));
+
+            assertThat(ofHosts.contains("and their ties")).as(ofHosts).isEqualTo(hasTies);
+            assertThat(ofDays.contains("for each span of")).as(ofDays).isEqualTo(hasSpans);
+        }
+    }
+}
