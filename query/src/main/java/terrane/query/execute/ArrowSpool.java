@@ -90,7 +90,9 @@ final class ArrowSpool {
                 Stream.concat(Stream.of(schema), messages.stream())
                         .map(each ->
                                 new ByteArrayInputStream(
-                                        each.array(), each.position(), each.remaining()))
+                                        each.array(),
+                                        each.arrayOffset() + each.position(),
+                                        each.remaining()))
                         .toList();
         return new ArrowStreamReader(
                 new SequenceInputStream(Collections.enumeration(parts)), session.allocator());
