@@ -3,6 +3,7 @@ package terrane.core.scan;
 import terrane.core.histogram.NativeHistogram;
 
 import java.util.List;
+import java.util.Optional;
 
 /// Gets the rows of a scan as samples: times in milliseconds, and the values of one field.
 public interface SampleSink {
@@ -34,6 +35,11 @@ public interface SampleSink {
     /// more series reads them in turns, each with new sinks.
     default long openSeriesMax() {
         return Long.MAX_VALUE;
+    }
+
+    /// The samples outside these may be left out; empty if all are needed.
+    default Optional<StepWindows> windows() {
+        return Optional.empty();
     }
 
     /// Whether [#open] will want no more series, nor take note of any.

@@ -2,6 +2,8 @@ package terrane.engine.parquet;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// Decoded rows of one column, as [terrane.core.rows.ColumnValues] has them: by the column's type
@@ -103,6 +105,9 @@ public final class ColumnPage {
         /// Null if no row is null.
         private final long @Nullable [] validity;
 
+        /// For each word of the validity, how many rows before it have a value.
+        private final int[] valuesBeforeWord;
+
         /// Where the values or their codes begin, and the bits of each.
         private final int valuesAt;
 
@@ -142,6 +147,7 @@ public final class ColumnPage {
                 present = PageValidity.decode(bytes, Integer.BYTES, rows, bits);
             }
             this.validity = present < rows ? bits : null;
+            this.valuesBeforeWord = validity == null ? new int[0] : countValues(validity);
             this.width = hasDictionary() ? bytes[at] : Long.SIZE;
             this.valuesAt = hasDictionary() ? behindHead(at + 1, present) : at;
             boolean hasDeltas = encoding == ColumnChunk.Encoding.DELTA_BINARY_PACKED;
@@ -150,6 +156,14 @@ public final class ColumnPage {
             if (hasDeltas) {
                 findStretches(rows);
             }
+        }
+
+        private static int[] countValues(long[] validity) {
+            int[] before = new int[validity.length];
+            for (int word = 1; word < before.length; word++) {
+                before[word] = before[word - 1] + Long.bitCount(validity[word - 1]);
+            }
+            return before;
         }
 
         /// The writer packs all codes of a page in one run.
@@ -205,7 +219,7 @@ public final class ColumnPage {
                     validity == null
                             ? null
                             : Arrays.copyOfRange(validity, word, word + STRETCH_WORDS);
-            long bit = (long) Byte.SIZE * valuesAt + (long) width * valuesBefore(word);
+            long bit = (long) Byte.SIZE * valuesAt + (long) width * valuesBefore(first - firstRow);
             long mask = -1L >>> -width;
             for (int i = 0; i < rows; i++) {
                 if (bits == null || (bits[i >> 6] & (1L << i)) != 0) {
@@ -218,23 +232,68 @@ public final class ColumnPage {
             return new Stretch(first, first + rows, bits, values);
         }
 
-        /// How many rows before a word of the validity have a value.
-        private int valuesBefore(int word) {
-            if (validity == null) {
-                return word * Long.SIZE;
+        /// Puts the doubles of some rows at the start of an array.
+        ///
+        /// @param dictionary as for [#stretch]
+        /// @param absent stands for null
+        public void read(int from, int to, long[] dictionary, double absent, double[] into) {
+            int first = from - firstRow;
+            int number = valuesBefore(first);
+            if (valuesBefore(to - firstRow) - number == to - from) {
+                readPresent(number, to - from, dictionary, into);
+                return;
             }
-            int count = 0;
-            for (int i = 0; i < word; i++) {
-                count += Long.bitCount(validity[i]);
+            for (int i = 0; i < to - from; i++) {
+                into[i] = isNull(first + i) ? absent : number(number++, dictionary);
             }
-            return count;
+        }
+
+        private void readPresent(int number, int count, long[] dictionary, double[] into) {
+            if (!hasDictionary()) {
+                ByteBuffer.wrap(bytes, valuesAt + Long.BYTES * number, Long.BYTES * count)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .asDoubleBuffer()
+                        .get(into, 0, count);
+                return;
+            }
+            int mask = (1 << width) - 1;
+            int bit = Byte.SIZE * valuesAt + width * number;
+            for (int i = 0; i < count; i++, bit += width) {
+                int code = (int) (PageBuffer.getLong(bytes, bit >>> 3) >>> (bit & 7)) & mask;
+                into[i] = Double.longBitsToDouble(dictionary[code]);
+            }
+        }
+
+        /// As [#read], for one row.
+        public double value(int row, long[] dictionary, double absent) {
+            int place = row - firstRow;
+            return isNull(place) ? absent : number(valuesBefore(place), dictionary);
+        }
+
+        /// @param number counts only the rows that have a value
+        private double number(int number, long[] dictionary) {
+            int bit = Byte.SIZE * valuesAt + width * number;
+            long stored = (PageBuffer.getLong(bytes, bit >>> 3) >>> (bit & 7)) & (-1L >>> -width);
+            return Double.longBitsToDouble(hasDictionary() ? dictionary[(int) stored] : stored);
+        }
+
+        private boolean isNull(int place) {
+            return validity != null && PageValidity.bit(validity, place) == 0;
+        }
+
+        /// How many rows before a place in the page have a value.
+        private int valuesBefore(int place) {
+            return validity == null
+                    ? place
+                    : valuesBeforeWord[place >> 6]
+                            + Long.bitCount(validity[place >> 6] & ((1L << place) - 1));
         }
 
         public long sizeBytes() {
             return 100
                     + bytes.length
                     + 12L * firsts.length
-                    + (validity == null ? 0 : 8L * validity.length);
+                    + (validity == null ? 0 : 12L * validity.length);
         }
     }
 }

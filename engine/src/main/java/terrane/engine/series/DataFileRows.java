@@ -2,9 +2,11 @@ package terrane.engine.series;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.scan.SampleSink;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.page.SamplePage;
 import terrane.engine.page.ScanCache;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
@@ -47,10 +49,29 @@ public final class DataFileRows implements SortedSource {
     private int pageEnd;
     private final boolean isSparse;
 
-    /// By column, the page from which a stretch was decoded last.
+    /// By column, the undecoded page that was read last.
     private final Map<Integer, OpenPage> unpacked = new HashMap<>();
 
-    private record OpenPage(ColumnPage.Unpacked page, long[] dictionary) {}
+    private record OpenPage(ColumnPage.Unpacked page, long[] dictionary) implements SamplePage {
+        @Override
+        public boolean has(int row) {
+            return page.has(row);
+        }
+
+        @Override
+        public void read(int from, int to, double[] into) {
+            page.read(from, to, dictionary, SampleSink.ABSENT, into);
+        }
+
+        @Override
+        public int gather(int[] rows, int from, int count, double[] into) {
+            int at = from;
+            for (; at < count && page.has(rows[at]); at++) {
+                into[at] = page.value(rows[at], dictionary, SampleSink.ABSENT);
+            }
+            return at;
+        }
+    }
 
     private record UnpackedPage(ColumnPage.Unpacked page) implements ScanCache.Entry {
         @Override
@@ -216,7 +237,27 @@ public final class DataFileRows implements SortedSource {
         return values;
     }
 
+    /// Leaves doubles undecoded, so that the cache holds several times as many.
+    @Override
+    public SamplePage samples(Column field, int row) throws IOException {
+        if (field.type() != ColumnType.FLOAT64) {
+            return SortedSource.super.samples(field, row);
+        }
+        var known = unpacked.get(field.id());
+        if (known != null && known.has(row)) {
+            return known;
+        }
+        return cache.find(key(field.id(), row)) instanceof ValuePage decoded
+                ? new SamplePage.Decoded(decoded, field.type())
+                : open(field.id(), row);
+    }
+
     private ColumnPage.Unpacked.Stretch stretch(int columnId, int row) throws IOException {
+        var open = open(columnId, row);
+        return open.page().stretch(row, open.dictionary());
+    }
+
+    private OpenPage open(int columnId, int row) throws IOException {
         var open = unpacked.get(columnId);
         if (open == null || !open.page().has(row)) {
             var page = unpacked(columnId, row);
@@ -225,7 +266,7 @@ public final class DataFileRows implements SortedSource {
                             page, page.hasDictionary() ? dictionary(columnId, row) : new long[0]);
             unpacked.put(columnId, open);
         }
-        return open.page().stretch(row, open.dictionary());
+        return open;
     }
 
     private ColumnPage.Unpacked unpacked(int columnId, int row) throws IOException {

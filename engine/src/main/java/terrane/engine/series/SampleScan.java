@@ -13,6 +13,9 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
 import terrane.engine.index.SeriesKeys;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.page.MilliScale;
+import terrane.engine.page.PagedSamples;
+import terrane.engine.page.SamplePage;
 
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -39,6 +42,9 @@ public final class SampleScan {
     private final FileCaches files;
     private final ChosenSeries chosen;
 
+    /// Null for a listing, and with histograms.
+    private final @Nullable PagedSamples paged;
+
     /// The tags of the series that the sink has wanted, and its number for each.
     private final SeriesKeys keys;
 
@@ -64,6 +70,11 @@ public final class SampleScan {
         this.sink = sink;
         this.files = files;
         this.chosen = new ChosenSeries(selector);
+        var columns = request.columns();
+        this.paged =
+                columns.size() == 2
+                        ? new PagedSamples(columns.getFirst(), columns.getLast(), sink)
+                        : null;
     }
 
     /// @param slices in order of time
@@ -84,7 +95,7 @@ public final class SampleScan {
             }
         }
         sink.end();
-        return rows;
+        return rows + (paged == null ? 0 : paged.rowCount());
     }
 
     private void list(SeriesSlice slice) throws IOException {
@@ -137,10 +148,11 @@ public final class SampleScan {
         return hash >>> 8;
     }
 
+    /// @return how many rows it has read without [#paged]
     private long read(SeriesSlice slice) throws IOException {
         long rows = 0;
         try (var reader = SliceReader.open(request, slice, chosen, files)) {
-            for (var run = reader.next(); run.isPresent(); run = reader.next()) {
+            for (var run = next(reader); run.isPresent(); run = next(reader)) {
                 pass(run.get());
                 rows += run.get().to() - run.get().from();
             }
@@ -148,8 +160,25 @@ public final class SampleScan {
         return rows;
     }
 
+    private Optional<SeriesRun> next(SliceReader reader) throws IOException {
+        return reader.next((_, _) -> true, this::passFromPages);
+    }
+
+    private boolean passFromPages(SourceRows rows) throws IOException {
+        if (paged == null) {
+            return false;
+        }
+        var source = rows.source().paged(request.columns().getLast());
+        if (source.isEmpty()) {
+            return false;
+        }
+        int series = chosen.number(rows.source().series(), rows.number());
+        paged.read(source.get(), rows.from(), rows.to(), series);
+        return true;
+    }
+
     private void pass(SeriesRun run) throws IOException {
-        int series = chosen.number(run);
+        int series = chosen.number(run.series(), run.number());
         var times = (ColumnValues.Longs) run.values(SeriesRequest.TIME);
         var values = run.values(1);
         long perSecond = times.type().unitsPerSecond();
@@ -161,11 +190,8 @@ public final class SampleScan {
         }
         long[] millis = Arrays.copyOfRange(times.values(), run.from(), run.to());
         double[] samples = new double[millis.length];
+        MilliScale.of(times.type()).toMillis(millis, millis.length);
         for (int i = 0; i < millis.length; i++) {
-            millis[i] =
-                    perSecond == 1
-                            ? millis[i] * 1_000
-                            : Math.floorDiv(millis[i], perSecond / 1_000);
             samples[i] =
                     values.isNull(run.from() + i)
                             ? SampleSink.ABSENT
@@ -202,11 +228,7 @@ public final class SampleScan {
         if (values instanceof ColumnValues.Doubles doubles) {
             return doubles.values()[row];
         }
-        long whole = ((ColumnValues.Longs) values).values()[row];
-        var type = values.type();
-        return type.kind() == ColumnType.Kind.DECIMAL
-                ? whole / Math.pow(10, type.scale())
-                : whole + (whole < 0 && type == ColumnType.UINT64 ? 0x1p64 : 0);
+        return SamplePage.number(values.type(), ((ColumnValues.Longs) values).values()[row]);
     }
 
     /// Asks the sink, unless it has wanted the same series in another source.
@@ -303,9 +325,10 @@ public final class SampleScan {
             return new Numbers(own, found);
         }
 
-        int number(SeriesRun run) {
-            var found = Objects.requireNonNull(known.get(run.series()));
-            int key = found.keys()[Arrays.binarySearch(found.own(), run.number())];
+        /// The sink's number for a series of a source.
+        int number(SeriesTable.View series, int own) {
+            var found = Objects.requireNonNull(known.get(series));
+            int key = found.keys()[Arrays.binarySearch(found.own(), own)];
             return sink.remembersSeries() ? key : numbers[key];
         }
 

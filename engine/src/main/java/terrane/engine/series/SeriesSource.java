@@ -3,10 +3,13 @@ package terrane.engine.series;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.ColumnValues;
+import terrane.core.table.Column;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.page.PagedRows;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.Optional;
 
 /// The rows that a data file or memtable has of some times, sorted by series and time. Columns are
 /// named by their places in [SeriesRequest#columns].
@@ -47,6 +50,11 @@ interface SeriesSource extends Closeable {
     /// The values of all rows that are decoded together with a row. They may change when another
     /// row is asked for.
     ColumnValues values(int column, int row) throws IOException;
+
+    /// Empty unless the rows lie in pages that have a column.
+    default Optional<PagedRows> paged(Column column) throws IOException {
+        return Optional.empty();
+    }
 
     /// See [SeriesRun#pages].
     default @Nullable SourcePages pages() {

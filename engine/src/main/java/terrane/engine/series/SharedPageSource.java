@@ -7,6 +7,7 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType.Physical;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.page.PagedRows;
 import terrane.engine.parquet.FileColumn;
 
 import java.io.IOException;
@@ -99,6 +100,11 @@ final class SharedPageSource implements SeriesSource {
             copied[column] = known;
         }
         return known.values();
+    }
+
+    @Override
+    public Optional<PagedRows> paged(Column column) throws IOException {
+        return rows.hasColumn(column.id()) ? Optional.of(rows) : Optional.empty();
     }
 
     @Override

@@ -98,17 +98,31 @@ public final class SliceReader implements Closeable {
 
     /// As [#next()], but it leaves out the series that fail a test.
     public Optional<SeriesRun> next(SeriesTest test) throws IOException {
-        while (waiting.isEmpty()) {
-            if (nextSeries >= endSeries) {
-                return Optional.empty();
-            }
-            var merged = beginSeries(nextSeries, test);
-            nextSeries = open.nextSeries(nextSeries + 1);
-            if (merged.isPresent()) {
-                return merged;
+        return next(test, _ -> false);
+    }
+
+    /// May read rows where they lie.
+    interface RowTaker {
+        boolean takes(SourceRows rows) throws IOException;
+    }
+
+    /// As [#next(SeriesTest)], but it offers rows that need no merge to a taker first, each in its
+    /// turn.
+    Optional<SeriesRun> next(SeriesTest test, RowTaker taker) throws IOException {
+        while (!waiting.isEmpty() || nextSeries < endSeries) {
+            if (waiting.isEmpty()) {
+                var merged = beginSeries(nextSeries, test);
+                nextSeries = open.nextSeries(nextSeries + 1);
+                if (merged.isPresent()) {
+                    return merged;
+                }
+            } else if (taker.takes(waiting.getFirst())) {
+                waiting.removeFirst();
+            } else {
+                return Optional.of(nextBlock(waiting.removeFirst()));
             }
         }
-        return Optional.of(nextBlock(waiting.removeFirst()));
+        return Optional.empty();
     }
 
     private SeriesRun nextBlock(SourceRows rows) throws IOException {

@@ -2,9 +2,9 @@ package terrane.engine.series;
 
 import terrane.core.rows.ColumnValues;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.page.PagedRows;
 import terrane.engine.page.ScanCache;
 import terrane.engine.page.TimePage;
-import terrane.engine.page.ValuePage;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /// Rows sorted by series and time, of a data file or of a part of a memtable. Each thread needs its
 /// own; all share the [ScanCache].
-public interface SortedSource extends Closeable {
+public interface SortedSource extends PagedRows, Closeable {
     SeriesTable.View series();
 
     int firstRow(int series);
@@ -23,18 +23,10 @@ public interface SortedSource extends Closeable {
     /// Whether some row may have a value.
     boolean hasColumn(int columnId) throws IOException;
 
-    /// The page with the time of a row. Cheap if it is the same as at the last call.
-    TimePage times(int row) throws IOException;
-
     /// As [TimePage#endRow] of [#times], but it may spare decoding them.
     default int pageEnd(int row) throws IOException {
         return times(row).endRow();
     }
-
-    /// The page with a row of a field.
-    ///
-    /// @param columnId of a column that the source has
-    ValuePage values(int columnId, int row) throws IOException;
 
     /// All values of a column of texts, if the source can have such columns and some row has a
     /// value.

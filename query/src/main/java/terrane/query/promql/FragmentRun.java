@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.SeriesChoice;
+import terrane.core.scan.StepWindows;
 import terrane.core.scan.ThinnedTimes;
 import terrane.query.promql.histogram.PromAnnotations;
 import terrane.query.promql.histogram.StepSink;
@@ -158,6 +159,11 @@ public final class FragmentRun implements SampleSink {
         }
         long results = isFiltered() ? 8L * operands.length : 0;
         return Math.max(1, memory.limitBytes() / (OPEN_SERIES_BYTES + results));
+    }
+
+    @Override
+    public Optional<StepWindows> windows() {
+        return window == null ? Optional.empty() : window.windows();
     }
 
     /// Whether the task sends series, but mostly few of those that it reads.

@@ -6,6 +6,7 @@ import static terrane.core.scan.SampleSink.isAbsent;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.histogram.NativeHistogram;
+import terrane.core.scan.StepWindows;
 import terrane.core.scan.ThinnedTimes;
 import terrane.query.promql.PromExpr.Edges;
 import terrane.query.promql.histogram.HistogramWindow;
@@ -17,6 +18,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -111,6 +113,21 @@ final class SampleWindow {
             steps--;
         }
         this.thinnedSteps = steps;
+    }
+
+    /// Empty if the correction for thinned times needs the samples between the windows.
+    Optional<StepWindows> windows() {
+        var ends = rollup.ends();
+        boolean isFixed = ends.interval() == 0;
+        return thinnedMargin > 0
+                ? Optional.empty()
+                : Optional.of(
+                        new StepWindows(
+                                ends.start() + rollup.after(),
+                                isFixed ? 1 : ends.interval(),
+                                isFixed ? 1 : ends.count(),
+                                rollup.before() + rollup.after(),
+                                needsOnlyLast));
     }
 
     /// @param keepsStaleMarkers whether an absent value ends the series, or is skipped
@@ -268,10 +285,13 @@ final class SampleWindow {
         long after = rollup.after();
         int from = 0;
         int to = 0;
+        int stride = 0;
         int step = firstStep;
         for (; step < results.length && from < limit && ends.time(step) + after < known; step++) {
-            from = behind(from, ends.time(step) - before);
-            to = behind(to, ends.time(step) + after);
+            int next = behind(from, from + stride, ends.time(step) - before);
+            stride = next - from;
+            from = next;
+            to = behind(to, to + stride, ends.time(step) + after);
             firstSamples[step] = from;
             endSamples[step] = to;
         }
@@ -306,6 +326,13 @@ final class SampleWindow {
                                     ? results[0]
                                     : value(from, to, ends.time(step), step);
         }
+    }
+
+    /// As [#behind(int, long)]. Samples are mostly evenly spaced, so the last step tells about
+    /// where that one is.
+    private int behind(int from, int guess, long time) {
+        int before = Math.min(guess, count) - 2;
+        return behind(before > from && times[before] <= time ? before + 1 : from, time);
     }
 
     /// The first sample from `from` on that is later than a time.
