@@ -3,6 +3,7 @@ package terrane.engine.series;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.table.Column;
+import terrane.engine.index.DistinctSeries;
 import terrane.engine.memtable.SeriesTable;
 
 import java.io.IOException;
@@ -41,8 +42,6 @@ public final class SeriesShare {
         this.before = before;
     }
 
-    /// Judges by the source that has most of the wanted series.
-    ///
     /// @param openSeriesMax beyond so many series there are more shares than threads
     /// @return shares that have each series once
     public static List<SeriesShare> divide(
@@ -53,21 +52,32 @@ public final class SeriesShare {
             SeriesSelector selector)
             throws IOException {
         var tags = request.schema().tags();
-        var keys = new ArrayList<byte[][]>();
         var wanted = new WantedSeries(selector);
-        int seriesCount = 0;
+        long sourceCount =
+                slices.stream()
+                        .mapToInt(each -> each.files().size() + each.memtables().size())
+                        .sum();
+        var ofLargest = new ArrayList<byte[][]>();
+        int largest = 0;
+        var ofAll = new DistinctSeries();
         for (var slice : slices) {
             for (var series : sources(slice, selector)) {
                 var own = wanted.of(series);
-                if (own.cardinality() > seriesCount) {
-                    keys.clear();
-                    seriesCount = sample(tags, series, own, SAMPLES, keys);
+                if (own.cardinality() > largest) {
+                    ofLargest.clear();
+                    largest = sample(tags, series, own, SAMPLES, ofLargest);
+                }
+                // All smaller sources together fit.
+                if (sourceCount > 1 && own.cardinality() * sourceCount > openSeriesMax) {
+                    var views = views(tags, series);
+                    own.stream().forEach(number -> ofAll.add(key(views, number)));
                 }
             }
         }
+        long seriesCount = Math.max(largest, ofAll.estimate());
         long rounds = Math.max(1, Math.ceilDiv(seriesCount, openSeriesMax));
         int count = Math.clamp(seriesCount / SERIES_MIN, 1, Math.toIntExact(rounds * threads));
-        return between(tags, keys, count);
+        return between(tags, ofAll.estimate() > 0 ? ofAll.sample() : ofLargest, count);
     }
 
     /// Divides by some of the tags, so that series which agree in them stay together. Judges by the

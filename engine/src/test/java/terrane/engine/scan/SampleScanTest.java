@@ -116,6 +116,23 @@ class SampleScanTest {
         assertThat(mostOpen.get()).isLessThan(2 * OPEN_SERIES_MAX);
     }
 
+    @Test
+    void seriesThatReplaceEachOtherAreReadInTurns() throws Exception {
+        for (int scrape = 0; scrape < 8; scrape++) {
+            for (int host = 0; host < 1_500; host++) {
+                write(1_000 * scrape + host, scrape);
+            }
+            flush();
+        }
+        var region = new RegionEngine.RegionSources(SCHEMA, files, List.of());
+
+        try (var scanner = new AggregateScanner(new FileCaches())) {
+            check(scanner, region, TimeRange.ALL);
+        }
+
+        assertThat(mostOpen.get()).isLessThan(2 * OPEN_SERIES_MAX);
+    }
+
     private void write(int host, int scrape) {
         var name = "host_" + host;
         long[] time = {scrape * INTERVAL + host * 7_919L % INTERVAL};
