@@ -27,7 +27,7 @@ public record SeriesChoice(List<Condition> conditions, Optional<String> distinct
 
     public record Listed(List<String> texts) implements Values {}
 
-    /// @param prefix with which all of the texts begin
+    /// @param prefixes each of the texts begins with one of them, and none of them with another
     /// @param test for many threads
-    public record Tested(String prefix, Predicate<String> test) implements Values {}
+    public record Tested(List<String> prefixes, Predicate<String> test) implements Values {}
 }

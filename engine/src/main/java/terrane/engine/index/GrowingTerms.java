@@ -78,13 +78,30 @@ class GrowingTerms implements Terms, Terms.Term {
 
     @Override
     public void scan(byte[] prefix, Consumer<Term> visitor) {
-        candidates(prefix)
+        scan(new byte[][] {prefix}, visitor);
+    }
+
+    /// The keys have no order, so it passes over them only once.
+    @Override
+    public void scan(byte[][] prefixes, Consumer<Term> visitor) {
+        candidates(prefixes[0])
                 .forEach(each -> {
-                    if (KeyCondition.startsWith(keys[each], keys[each].length, prefix)) {
+                    if (beginsWithAny(keys[each], prefixes)) {
                         code = each;
                         visitor.accept(this);
                     }
                 });
+    }
+
+    private static boolean beginsWithAny(byte[] key, byte[][] prefixes) {
+        int found = Arrays.binarySearch(prefixes, key, Arrays::compareUnsigned);
+        return found >= 0
+                || (found < -1 && KeyCondition.startsWith(key, key.length, prefixes[-found - 2]));
+    }
+
+    @Override
+    public long scanCost(byte[][] prefixes) {
+        return scanCost(prefixes[0]);
     }
 
     @Override

@@ -7,6 +7,7 @@ import terrane.core.scan.SeriesChoice;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -17,28 +18,28 @@ final class KeyCondition {
     /// What stands before the value in each key.
     private final byte[] name;
 
-    /// Sorted; null if each key that begins with `prefix` must be tested.
+    /// Sorted; null if each key that begins with one of `prefixes` must be tested.
     private final byte @Nullable [][] keys;
 
-    private final byte[] prefix;
+    private final byte[][] prefixes;
     private final Predicate<String> test;
     private final boolean isNegated;
 
     private KeyCondition(
             byte[] name,
             byte @Nullable [][] keys,
-            byte[] prefix,
+            byte[][] prefixes,
             Predicate<String> test,
             boolean isNegated) {
         this.name = name;
         this.keys = keys;
-        this.prefix = prefix;
+        this.prefixes = prefixes;
         this.test = test;
         this.isNegated = isNegated;
     }
 
     static KeyCondition ofTag(Collection<byte[]> values) {
-        return new KeyCondition(new byte[0], sorted(values), new byte[0], _ -> false, false);
+        return new KeyCondition(new byte[0], sorted(values), new byte[0][], _ -> false, false);
     }
 
     static KeyCondition ofTag(SeriesChoice.Condition condition) {
@@ -51,13 +52,20 @@ final class KeyCondition {
 
     private static KeyCondition of(byte[] name, SeriesChoice.Condition condition) {
         return switch (condition.values()) {
-            case SeriesChoice.Listed(var texts) -> {
-                var keys = sorted(texts.stream().map(text -> key(name, text)).toList());
-                yield new KeyCondition(name, keys, name, _ -> false, condition.isNegated());
-            }
-            case SeriesChoice.Tested(var prefix, var test) ->
-                    new KeyCondition(name, null, key(name, prefix), test, condition.isNegated());
+            case SeriesChoice.Listed(var texts) ->
+                    new KeyCondition(
+                            name,
+                            keys(name, texts),
+                            new byte[0][],
+                            _ -> false,
+                            condition.isNegated());
+            case SeriesChoice.Tested(var prefixes, var test) ->
+                    new KeyCondition(name, null, keys(name, prefixes), test, condition.isNegated());
         };
+    }
+
+    private static byte[][] keys(byte[] name, List<String> texts) {
+        return sorted(texts.stream().map(text -> key(name, text)).toList());
     }
 
     private static byte[] key(byte[] name, String text) {
@@ -92,8 +100,8 @@ final class KeyCondition {
     }
 
     /// About how many keys [#visit] looks at.
-    int cost(Terms terms) {
-        return keys != null ? keys.length : terms.scanCost(prefix);
+    long cost(Terms terms) {
+        return keys != null ? keys.length : terms.scanCost(prefixes);
     }
 
     /// Visits the keys that the condition names, also if it is negated.
@@ -103,7 +111,7 @@ final class KeyCondition {
             return;
         }
         terms.scan(
-                prefix,
+                prefixes,
                 term -> {
                     if (passes(term.key())) {
                         visitor.accept(term);

@@ -70,7 +70,7 @@ final class LabelSearch {
 
     private long cost(KeyCondition condition) {
         if (!condition.isListed()) {
-            return (long) KEY_COST * condition.cost(terms) + textCount;
+            return KEY_COST * condition.cost(terms) + textCount;
         }
         long[] count = {0};
         condition.visit(terms, term -> count[0] += term.count());

@@ -1,5 +1,6 @@
 package terrane.engine.index;
 
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.Consumer;
 
@@ -12,6 +13,19 @@ interface Terms {
 
     /// Visits the keys that begin with some bytes, in any order.
     void scan(byte[] prefix, Consumer<Term> visitor);
+
+    /// Visits the keys that begin with one of some prefixes, in any order.
+    ///
+    /// @param prefixes sorted, of one tag or label; none begins with another
+    default void scan(byte[][] prefixes, Consumer<Term> visitor) {
+        for (byte[] prefix : prefixes) {
+            scan(prefix, visitor);
+        }
+    }
+
+    default long scanCost(byte[][] prefixes) {
+        return Arrays.stream(prefixes).mapToLong(this::scanCost).sum();
+    }
 
     /// About how many keys [#scan] looks at.
     int scanCost(byte[] prefix);

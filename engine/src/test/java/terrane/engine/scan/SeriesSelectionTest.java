@@ -393,15 +393,18 @@ class SeriesSelectionTest {
     }
 
     private SeriesChoice.Condition condition(String name) {
-        var prefix = name.equals("host") ? any(List.of("", "h", "h1", "h59", "i")) : "";
+        var ofHosts = any(List.of("", "h", "h1", "h59", "i", "h1 h3 h59 i", "g h10 h11 h9"));
+        var prefixes = List.of((name.equals("host") ? ofHosts : "").split(" "));
         int rest = random.nextInt(3);
         var values =
                 random.nextBoolean()
                         ? new SeriesChoice.Listed(
                                 Stream.generate(() -> value(name)).limit(1 + rest * rest).toList())
                         : new SeriesChoice.Tested(
-                                prefix,
-                                text -> text.startsWith(prefix) && text.hashCode() % 3 != rest);
+                                prefixes,
+                                text ->
+                                        prefixes.stream().anyMatch(text::startsWith)
+                                                && text.hashCode() % 3 != rest);
         return new SeriesChoice.Condition(name, values, random.nextInt(3) == 0);
     }
 

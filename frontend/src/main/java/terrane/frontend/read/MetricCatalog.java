@@ -19,7 +19,7 @@ import terrane.query.promql.Fragment;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
-import terrane.query.promql.select.MatcherPushdown;
+import terrane.query.promql.select.LabelRegex;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -240,7 +240,7 @@ public record MetricCatalog(TableLookup tables, String schema) {
     private static Optional<List<String>> listed(LabelMatcher matcher) {
         var texts =
                 matcher.isRegex()
-                        ? MatcherPushdown.alternatives(matcher.value())
+                        ? new LabelRegex(matcher.value()).values()
                         : Optional.of(List.of(matcher.value()));
         return texts.filter(all -> !matcher.isNegated() && !all.contains(""));
     }

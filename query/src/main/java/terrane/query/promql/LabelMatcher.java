@@ -5,12 +5,10 @@ import com.google.re2j.PatternSyntaxException;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.query.promql.select.MatcherPushdown;
+import terrane.query.promql.select.LabelRegex;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -47,13 +45,8 @@ public record LabelMatcher(String name, boolean isRegex, boolean isNegated, Stri
         if (!isRegex) {
             return text -> text.equals(value) != isNegated;
         }
-        var listed = MatcherPushdown.alternatives(value).map(HashSet::new).orElse(null);
-        if (listed != null) {
-            return text -> listed.contains(text) != isNegated;
-        }
-        var pattern = regex(value);
-        var known = new HashMap<String, Boolean>();
-        return text -> known.computeIfAbsent(text, pattern::matches) != isNegated;
+        var accepts = new LabelRegex(value).test();
+        return isNegated ? accepts.negate() : accepts;
     }
 
     /// @return whether labels meet all conditions; for one thread

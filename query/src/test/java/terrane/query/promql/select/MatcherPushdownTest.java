@@ -1,6 +1,7 @@
 package terrane.query.promql.select;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
@@ -10,15 +11,19 @@ import terrane.query.promql.LabelMatcher;
 
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 class MatcherPushdownTest {
-    private static final List<String> LETTERS = List.of("a", "b", "A", ".", "😀");
+    private static final List<String> LETTERS =
+            List.of("a", "a", "b", "1", "-", "A", ".", "\n", "😀");
     private static final List<String> PARTS =
             List.of(
-                    "a", "a", "b", "b", "😀", ".", "\\.", "\\|", "|", "|", "*", "+", "?", "(", ")",
-                    "{0}", "[ab]", "(?i)", "\\Q\\E", "\\w", "^", "$", ".*", ".+");
+                    "a", "a", "a", "b", "b", "b", "1", "😀", ".", "\\.", "\\|", "|", "|", "*", "+",
+                    "?", "(", "(?:", ")", "(a|b)", "(a|1.|)", "{0}", "{2}", "{1,}", "{", "[ab]",
+                    "[^a]", "[0-9]", "[b-a]", "[a-]", "[.-a]", "[a-b-1]", "(?i)", "\\Q\\E", "\\w",
+                    "\\d", "^", "$", ".*", ".*", ".+");
 
     private final Random random = new Random(3);
 
@@ -29,38 +34,77 @@ class MatcherPushdownTest {
     }
 
     @Test
-    void aConditionHoldsWhereItsMatcherDoes() {
-        var values = Stream.generate(() -> text(LETTERS, 3)).limit(300).distinct().toList();
+    void aMatcherAndItsConditionHoldWhereRe2Does() {
+        var values = Stream.generate(() -> text(LETTERS, 4)).limit(600).distinct().toList();
         int checked = 0;
-        for (int i = 0; i < 2_000; i++) {
+        for (int i = 0; i < Integer.getInteger("terrane.promql.rounds", 5_000); i++) {
             boolean isRegex = i % 8 > 0;
             var text = isRegex ? text(PARTS, 5) : text(LETTERS, 2);
             var matcher = new LabelMatcher("x", isRegex, random.nextBoolean(), text);
-            if (isValid(matcher)) {
-                var condition = MatcherPushdown.condition(matcher);
-                assertThat(values.stream().filter(value -> holds(condition, value)).toList())
-                        .as("%s", matcher)
-                        .isEqualTo(values.stream().filter(matcher.compile()).toList());
-                checked++;
+            if (isRegex && !isValid(text)) {
+                assertThatThrownBy(matcher::compile, "%s", matcher)
+                        .isInstanceOf(TerraneException.Rejected.class);
+                continue;
             }
+            Predicate<String> accepts = isRegex ? LabelMatcher.regex(text)::matches : text::equals;
+            var expected =
+                    values.stream()
+                            .filter(value -> accepts.test(value) != matcher.isNegated())
+                            .toList();
+            var condition = MatcherPushdown.condition(matcher);
+            assertThat(values.stream().filter(value -> holds(condition, value)).toList())
+                    .as("%s", matcher)
+                    .isEqualTo(expected);
+            assertThat(values.stream().filter(matcher.compile()).toList())
+                    .as("%s", matcher)
+                    .isEqualTo(expected);
+            checked++;
         }
-        assertThat(checked).isGreaterThan(1_000);
+        assertThat(checked).isGreaterThan(2_000);
     }
 
     @Test
-    void alternativesOfADashboardAreLookedUpAndABeginningNarrowsTheSearch() {
-        assertThat(condition("(a\\.b:80|c)").values())
-                .isEqualTo(new SeriesChoice.Listed(List.of("a.b:80", "c")));
-        assertThat(((SeriesChoice.Tested) condition("web-.*").values()).prefix()).isEqualTo("web-");
+    void fewValuesAreLookedUp() {
+        assertThat(values("(a\\.b:80|c)")).isEqualTo(listed("a.b:80", "c"));
+        assertThat(values("^(?:a|b):9100$")).isEqualTo(listed("a:9100", "b:9100"));
+        assertThat(values("db-[1-3]s?"))
+                .isEqualTo(listed("db-1s", "db-1", "db-2s", "db-2", "db-3s", "db-3"));
     }
 
-    private static SeriesChoice.Condition condition(String regex) {
-        return MatcherPushdown.condition(new LabelMatcher("x", true, false, regex));
+    @Test
+    void beginningsNarrowTheSearch() {
+        assertThat(prefixes("web-.*")).containsExactly("web-");
+        assertThat(prefixes("(web|db|web-1):.+|api.*"))
+                .containsExactly("api", "db:", "web-1:", "web:");
+        assertThat(prefixes("10.0.0.1")).containsExactly("10");
     }
 
-    private static boolean isValid(LabelMatcher matcher) {
+    @Test
+    void manyCombinationsAreNotWrittenOut() {
+        var regex = "a" + "\\d".repeat(30);
+
+        assertThat(prefixes(regex)).hasSizeBetween(10, 1_000);
+        assertThat(new LabelRegex(regex).test()).accepts("a" + "7".repeat(30)).rejects("a777");
+        assertThat(new LabelRegex("(a)".repeat(9_000)).test())
+                .accepts("a".repeat(9_000))
+                .rejects("a".repeat(18_000));
+    }
+
+    private static SeriesChoice.Values values(String regex) {
+        return MatcherPushdown.condition(new LabelMatcher("x", true, false, regex)).values();
+    }
+
+    private static SeriesChoice.Values listed(String... texts) {
+        return new SeriesChoice.Listed(List.of(texts));
+    }
+
+    private static List<String> prefixes(String regex) {
+        return ((SeriesChoice.Tested) values(regex)).prefixes();
+    }
+
+    private static boolean isValid(String regex) {
         try {
-            var _ = matcher.compile();
+            var _ = LabelMatcher.regex(regex);
             return true;
         } catch (TerraneException.Rejected e) {
             return false;
@@ -72,8 +116,9 @@ class MatcherPushdownTest {
         boolean isNamed =
                 switch (condition.values()) {
                     case SeriesChoice.Listed(var texts) -> texts.contains(value);
-                    case SeriesChoice.Tested(var prefix, var test) ->
-                            value.startsWith(prefix) && test.test(value);
+                    case SeriesChoice.Tested(var prefixes, var test) ->
+                            prefixes.stream().filter(value::startsWith).count() == 1
+                                    && test.test(value);
                 };
         return (isNamed && !value.isEmpty()) != condition.isNegated();
     }
