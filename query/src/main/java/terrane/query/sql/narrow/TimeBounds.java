@@ -69,6 +69,10 @@ public record TimeBounds(Column timeIndex, Predicate<JsonNode> isTimeIndex, Inst
             }
             case "COMPARE_BETWEEN" -> isNegated ? TimeRange.ALL : between(node);
             case "COMPARE_IN" -> isNegated ? TimeRange.ALL : in(children);
+            case "OPERATOR_IS_NULL" ->
+                    isNegated || !isTimeIndex.test(children.getFirst())
+                            ? TimeRange.ALL
+                            : new TimeRange(Long.MAX_VALUE, Long.MIN_VALUE);
             default -> TimeRange.ALL;
         };
     }

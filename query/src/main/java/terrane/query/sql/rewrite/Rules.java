@@ -7,6 +7,7 @@ import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.Rewriter;
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.dialect.Dialect;
+import terrane.query.sql.narrow.RowComparisons;
 import terrane.query.sql.range.RangeRewriter;
 import terrane.query.sql.range.RangeSource;
 import terrane.query.sql.tree.Expr;
@@ -51,15 +52,14 @@ public final class Rules implements Rewriter {
                     case FUNCTION, WINDOW -> call(expression, site);
                     case CAST -> Casts.apply(expression, site);
                     case COLUMN_REF -> keyword(expression, site);
+                    case COMPARISON, OPERATOR -> RowComparisons.expanded(expression);
                     case BETWEEN,
                             CASE,
                             COLLATE,
-                            COMPARISON,
                             CONJUNCTION,
                             CONSTANT,
                             DEFAULT,
                             LAMBDA,
-                            OPERATOR,
                             PARAMETER,
                             POSITIONAL_REFERENCE,
                             STAR,

@@ -13,7 +13,7 @@ public final class SqlNodes {
 
     private SqlNodes() {}
 
-    private static ObjectNode expression(String kind, String type) {
+    public static ObjectNode expression(String kind, String type) {
         return NODES.objectNode().put("class", kind).put("type", type);
     }
 

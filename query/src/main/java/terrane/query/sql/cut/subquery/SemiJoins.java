@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Turns conditions with a subquery that uses columns of its SELECT into joins with a subquery that
@@ -28,9 +29,17 @@ import java.util.stream.Stream;
 /// | --- | --- |
 /// | `[NOT] EXISTS (SELECT …)` | the distinct values that the subquery compares |
 /// | `x > (SELECT max(y) … WHERE tag = outer.tag)` | that aggregate for each value of the tag |
+///
+/// Arithmetic may stand around the aggregates, and around the subquery.
 public final class SemiJoins {
     /// They are null without rows, which meets no comparison.
-    private static final Set<String> AGGREGATES = Set.of("min", "max", "avg", "sum");
+    private static final Pattern AGGREGATES =
+            Pattern.compile(
+                    "min|max|avg|mean|sum|median|mad|variance|stddev|(var|stddev)_(pop|samp)"
+                            + "|(approx_)?quantile(_cont|_disc)?|arg_(min|max)(_null)?|first|last");
+
+    /// They are null if an operand is.
+    private static final Set<String> ARITHMETIC = Set.of("+", "-", "*", "/", "//", "abs", "round");
 
     private final QueryNode select;
     private final Map<String, TableScan> scans;
@@ -89,13 +98,15 @@ public final class SemiJoins {
             return false;
         }
         var compared = Trees.copy(condition);
-        var sides = compared.operands();
-        var ordered = sides.getFirst().isScalarSubquery() ? sides : sides.reversed();
+        var subqueries = Trees.parts(compared).filter(part -> part.is(Kind.SUBQUERY)).toList();
+        var scalar =
+                compared.operands().stream()
+                        .flatMap(SemiJoins::decisive)
+                        .filter(part -> subqueries.size() == 1 && part.isScalarSubquery())
+                        .findFirst();
         var inner =
-                Optional.of(ordered.getFirst())
-                        .filter(side -> side.isScalarSubquery() && canMove(ordered.getLast()))
-                        .flatMap(side -> inner(side.subquery()))
-                        .filter(this::hasOneAggregate)
+                scalar.flatMap(side -> inner(side.subquery()))
+                        .filter(this::isNullWithoutRows)
                         .filter(found ->
                                 found.correlated().stream()
                                         .allMatch(each -> isEqualKey(each, found.table())));
@@ -105,7 +116,14 @@ public final class SemiJoins {
         var query = inner.get().query();
         var items = new ArrayList<Expr>();
         var conditions = new ArrayList<>(onKeys(inner.get(), items));
-        ordered.getFirst().become(key(query.items().getFirst(), items));
+        var value = Trees.copy(query.items().getFirst());
+        for (var aggregate : Trees.parts(value).filter(this::isAggregate).toList()) {
+            aggregate.become(key(aggregate, items));
+        }
+        scalar.orElseThrow().become(value);
+        if (!canMove(compared)) {
+            return false;
+        }
         conditions.add(compared);
         var grouped = Trees.select(items, query.from(), inner.get().own());
         grouped.node().put("aggregate_handling", "FORCE_AGGREGATES"); // GROUP BY ALL
@@ -150,13 +168,29 @@ public final class SemiJoins {
                 && !Trees.hasAlias(expression, select);
     }
 
-    /// One of other columns would belong to the query around it.
-    private boolean hasOneAggregate(Inner inner) {
+    /// The parts of an expression that make it null if they are.
+    private static Stream<Expr> decisive(Expr expression) {
+        boolean isStrict =
+                expression.is(Kind.CAST)
+                        || (expression.is(Kind.FUNCTION)
+                                && ARITHMETIC.contains(expression.function()));
+        return isStrict
+                ? expression.operands().stream().flatMap(SemiJoins::decisive)
+                : Stream.of(expression);
+    }
+
+    private boolean isAggregate(Expr part) {
+        return Trees.isAggregate(part, binder.functions());
+    }
+
+    /// An aggregate of other columns would belong to the query around it.
+    private boolean isNullWithoutRows(Inner inner) {
         var item = inner.query().items().getFirst();
         return inner.query().items().size() == 1
-                && item.is(Kind.FUNCTION)
-                && AGGREGATES.contains(item.function())
-                && item.operands().stream()
+                && decisive(item).allMatch(part -> isAggregate(part) || part.is(Kind.CONSTANT))
+                && decisive(item).anyMatch(part -> AGGREGATES.matcher(part.function()).matches())
+                && decisive(item)
+                        .flatMap(part -> part.operands().stream())
                         .allMatch(each -> Trees.isFixed(each, binder.functions()))
                 && inner.table()
                         .resolveColumns(item)
