@@ -19,8 +19,9 @@ public final class DuckSetup {
                     "SET TimeZone = 'UTC'",
                     "SET default_null_order = 'nulls_last_on_asc_first_on_desc'",
                     "SET order_by_non_integer_literal = true",
-                    // It mixes columns up when it turns `sum(x) OVER (PARTITION BY …)` into a join.
-                    "SET disabled_optimizers = 'window_self_join'",
+                    // The first mixes columns up when it turns `sum(x) OVER (PARTITION BY …)` into
+                    // a join. The second drops a LIMIT over joins whose rows it miscounts.
+                    "SET disabled_optimizers = 'window_self_join, statistics_propagation'",
                     // It would compare all pairs of rows if it wrongly expects few on the left.
                     "SET asof_loop_join_threshold = 0",
                     // DuckDB ends the process if its stack is full; bin/terrane gives it 8 MiB.
