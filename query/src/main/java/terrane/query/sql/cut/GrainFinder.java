@@ -10,6 +10,7 @@ import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
@@ -24,6 +25,9 @@ final class GrainFinder {
 
     /// DuckDB's `time_bucket` counts from Monday, 3 January 2000.
     private static final long MONDAY = 946_857_600_000_000_000L;
+
+    /// A longer one could lead back to the odd offsets that zones had before 1980.
+    private static final Duration SHIFT_MAX = Duration.ofDays(31);
 
     /// Parts of a time, which are also the names of functions.
     private static final Map<Pattern, ChronoUnit> PARTS =
@@ -51,7 +55,21 @@ final class GrainFinder {
                             ChronoUnit.HOURS),
                     Map.entry(
                             Pattern.compile("(" + DATE_PATTERN + "|%-?[HIpM]){0,99}"),
-                            ChronoUnit.MINUTES));
+                            ChronoUnit.MINUTES),
+                    Map.entry(
+                            Pattern.compile("(" + DATE_PATTERN + "|%-?[HIpMS]){0,99}"),
+                            ChronoUnit.SECONDS));
+
+    /// The keywords of `to_char` that show a part below a unit; the longest unit first. Text in
+    /// quotes may look like one, which makes the spans finer than they need be.
+    private static final List<Map.Entry<Pattern, ChronoUnit>> FINER_KEYWORDS =
+            List.of(
+                    Map.entry(
+                            Pattern.compile("(?i)HH|[AP]\\.?M|MI|SS|MS|US|FF|TZ|OF"),
+                            ChronoUnit.DAYS),
+                    Map.entry(Pattern.compile("(?i)MI|SS|MS|US|FF|TZ|OF"), ChronoUnit.HOURS),
+                    Map.entry(Pattern.compile("(?i)SS|MS|US|FF|TZ|OF"), ChronoUnit.MINUTES),
+                    Map.entry(Pattern.compile("(?i)MS|US|FF"), ChronoUnit.SECONDS));
 
     private final FlatRelation relation;
     private final Binder binder;
@@ -60,9 +78,23 @@ final class GrainFinder {
     /// The time index in another form.
     ///
     /// @param zone if it is a local time
-    private record View(Optional<ZoneId> zone, boolean hasNanos) {
+    /// @param grid before that, it was moved by whole spans of this, and alike within each
+    private record View(Optional<ZoneId> zone, Optional<TimeGrain> grid, boolean hasNanos) {
         TimeGrain of(TimeGrain local) {
-            return zone.map(local::in).orElse(local);
+            var own = zone.map(local::in).orElse(local);
+            return grid.map(own::and).orElse(own);
+        }
+
+        View withNanos(boolean has) {
+            return new View(zone, grid, has);
+        }
+
+        View in(ZoneId local) {
+            return new View(Optional.of(local), grid, false);
+        }
+
+        View moved(TimeGrain by) {
+            return new View(zone, Optional.of(grid.map(by::and).orElse(by)), false);
         }
     }
 
@@ -95,8 +127,18 @@ final class GrainFinder {
                     of(
                             all.get(1),
                             origin(all.get(2)).flatMap(origin -> buckets(all.get(0), origin)));
-            case "strftime:2" ->
-                    of(all.get(0), binder.value(all.get(1)).flatMap(GrainFinder::format));
+            case "strftime:2" -> // it does not round nanoseconds
+                    view(all.get(0))
+                            .flatMap(view ->
+                                    binder.value(all.get(1))
+                                            .flatMap(GrainFinder::format)
+                                            .map(view::of));
+            case "__time_to_char:4" ->
+                    of(
+                            all.get(0),
+                            binder.value(all.get(3))
+                                    .flatMap(GrainFinder::keywords)
+                                    .flatMap(local -> zone(all.get(2)).map(local::in)));
             case "__offset:2" -> of(all.get(0), offsets(all.get(1)));
             case "__window_start:3" ->
                     find(all.get(0))
@@ -123,6 +165,13 @@ final class GrainFinder {
         return FORMATS.stream()
                 .filter(format -> format.getKey().matcher(pattern).matches())
                 .map(format -> TimeGrain.of(format.getValue()))
+                .findFirst();
+    }
+
+    private static Optional<TimeGrain> keywords(String pattern) {
+        return FINER_KEYWORDS.stream()
+                .filter(finer -> !finer.getKey().matcher(pattern).find())
+                .map(finer -> TimeGrain.of(finer.getValue()))
                 .findFirst();
     }
 
@@ -192,10 +241,11 @@ final class GrainFinder {
             return Optional.of(
                     new View(
                             Optional.empty(),
+                            Optional.empty(),
                             stored.get().type() == ColumnType.TIMESTAMP_NANOSECOND));
         }
         if (time.is(Kind.CAST) && time.typeName().equalsIgnoreCase(SqlType.NANOS.name())) {
-            return view(time.child()).map(view -> new View(view.zone(), true));
+            return view(time.child()).map(view -> view.withNanos(true));
         }
         if (time.is(Kind.CAST)) {
             boolean isMicros =
@@ -205,19 +255,43 @@ final class GrainFinder {
         }
         var all = time.arguments();
         return switch (time.function() + ":" + all.size()) {
-            case "__cut_nanos:1" -> view(all.getFirst()).map(view -> new View(view.zone(), false));
+            case "__cut_nanos:1" -> view(all.getFirst()).map(view -> view.withNanos(false));
             case "__to_local:2" ->
-                    view(all.getFirst())
-                            .filter(view -> view.zone().isEmpty() && !view.hasNanos())
-                            .flatMap(_ -> zone(all.getLast()))
-                            .map(zone -> new View(Optional.of(zone), false));
-            case "+:2" ->
-                    view(all.getFirst())
-                            .filter(view -> view.zone().isEmpty() && !view.hasNanos())
-                            .flatMap(_ -> offset(all.getLast()))
-                            .map(offset -> new View(Optional.of(offset), false));
+                    plain(all.getFirst()).flatMap(view -> zone(all.getLast()).map(view::in));
+            case "timezone:2" ->
+                    plain(all.getLast()).flatMap(view -> grid(all.getFirst()).map(view::moved));
+            case "+:2", "-:2" ->
+                    plain(all.getFirst())
+                            .flatMap(view ->
+                                    offset(all.getLast())
+                                            .filter(_ -> time.function().equals("+"))
+                                            .map(view::in)
+                                            .or(() -> shift(all.getLast()).map(view::moved)));
             default -> Optional.empty();
         };
+    }
+
+    private Optional<View> plain(Expr time) {
+        return view(time).filter(view -> view.zone().isEmpty() && !view.hasNanos());
+    }
+
+    /// At most quarter hours, because DuckDB may know other changes of a zone than Java does.
+    private Optional<TimeGrain> grid(Expr zone) {
+        return offsets(zone).map(TimeGrain.of(Duration.ofMinutes(15).toNanos(), 0)::and);
+    }
+
+    /// The length of an interval without months.
+    private Optional<TimeGrain> shift(Expr interval) {
+        return Optional.of(interval)
+                .filter(_ ->
+                        !interval.has(Kind.COLUMN_REF)
+                                && types.sqlType(interval).equals(SqlType.INTERVAL))
+                .flatMap(_ -> number(Expr.call("__months", interval)))
+                .filter(months -> months == 0)
+                .flatMap(_ -> number(Expr.call("epoch_us", interval)))
+                .map(micros -> Math.absExact(Math.multiplyExact(micros, MICRO)))
+                .filter(nanos -> nanos > 0 && nanos <= SHIFT_MAX.toNanos())
+                .map(nanos -> TimeGrain.of(nanos, 0));
     }
 
     /// The rules add the offset of a zone that has only one.

@@ -136,13 +136,30 @@ final class RowsCut {
             var groups = targets.valueStream().map(each -> named(Expr.of(each))).toList();
             return ofGroups(groups, keys(orders, valueOf, groups), 1, Ties.ANY);
         }
-        var keys = keys(orders, valueOf, List.of());
+        var all = orders.toList();
+        var ofTags = all.stream().map(valueOf).filter(this::isFunctionOfTags).toList();
+        var keys = keys(all.stream(), valueOf, ofTags);
         var count = Trees.rowLimit(select);
         unless(count.isPresent(), "it needs all of its rows");
-        if (!isEachKept(conditions) && count.orElseThrow() <= TopGuess.NEEDED_MAX) {
+        if (!isEachKept(conditions)
+                && ofTags.isEmpty()
+                && count.orElseThrow() <= TopGuess.NEEDED_MAX) {
             guess = guess(keys, count.orElseThrow().intValue());
         }
-        return ofGroups(deciding(conditions), keys, count.orElseThrow(), Ties.ANY);
+        var groups = Stream.concat(deciding(conditions).stream(), ofTags.stream()).toList();
+        return ofGroups(groups, keys, count.orElseThrow(), Ties.ANY);
+    }
+
+    /// Whether a key reads only tags, but the scan cannot compute it. Then the first rows for each
+    /// of their values include the first of all.
+    private boolean isFunctionOfTags(Expr key) {
+        var relation = source.relation();
+        var columns = relation.storedIn(key);
+        return !columns.isEmpty()
+                && columns.stream().allMatch(column -> column.semantic() == Column.Semantic.TAG)
+                && relation.stored(key).isEmpty()
+                && !relation.hasForeignName(key)
+                && builder.attempt(() -> builder.build(key), _ -> {}).isEmpty();
     }
 
     /// @return empty if a key has a constant that would be computed twice
