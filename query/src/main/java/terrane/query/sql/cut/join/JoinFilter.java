@@ -8,6 +8,7 @@ import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Keeps a scan from rows that can have no partner in another relation, which is computed first.
 /// The condition that asks for the partner stays in the statement. All nodes are those of the tree,
@@ -35,6 +36,15 @@ public record JoinFilter(
                             Expr.call("epoch_us", Expr.call("min", Trees.copy(value))),
                             Expr.call("epoch_us", Expr.call("max", Trees.copy(value))));
             return Trees.select(items, from, conditions);
+        }
+        if (meaning instanceof Meaning.Numbers) {
+            var items =
+                    Stream.of("min", "max")
+                            .map(name ->
+                                    Expr.call(name, Trees.copy(value))
+                                            .cast("DOUBLE")
+                                            .cast("VARCHAR"));
+            return Trees.select(items.toList(), from, conditions);
         }
         return Trees.distinct(Trees.select(List.of(Trees.copy(value)), from, conditions));
     }

@@ -1,5 +1,6 @@
 package terrane.query.sql.cut.join;
 
+import terrane.core.scan.RowExpr;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.plan.CutSelect.Meaning;
@@ -204,6 +205,12 @@ public final class JoinFilters {
             var times = new Meaning.Times(comparison.isLower(), comparison.isUpper(), mayBeRounded);
             return Optional.<Meaning>of(times).filter(_ -> type.isTimestamp() && !type.hasZone());
         }
+        if (column.semantic() == Column.Semantic.FIELD && !column.type().isText()) {
+            return asDouble(column)
+                    .filter(_ -> type.isInteger() || type.isFractional())
+                    .map(field ->
+                            new Meaning.Numbers(field, comparison.isLower(), comparison.isUpper()));
+        }
         boolean isAlike =
                 column.type() == ColumnType.STRING
                         ? type.equals(SqlType.TEXT)
@@ -212,5 +219,15 @@ public final class JoinFilters {
                                 && type.isInteger();
         return Optional.<Meaning>of(new Meaning.Values(column.id(), false, false))
                 .filter(_ -> isAlike && comparison.isEquality());
+    }
+
+    private static Optional<RowExpr> asDouble(Column field) {
+        var stored = new RowExpr.Stored(field.id());
+        if (field.type().physical() == ColumnType.Physical.DOUBLE) {
+            return Optional.of(stored);
+        }
+        return Optional.<RowExpr>of(RowExpr.Operation.TO_REAL.of(stored))
+                .filter(_ ->
+                        SqlType.of(field.type()).isInteger() && field.type() != ColumnType.UINT64);
     }
 }
