@@ -49,3 +49,14 @@ methods: PUSHDOWN
 SELECT count(*) FROM t ANTI JOIN (VALUES (0)) AS limits (most) ON v < most;
 methods: PUSHDOWN
 | 4 |
+
+-- More hosts than classes of bounds.
+INSERT INTO t (host, ts, v) SELECT 'h' || (n % 100), n::TIMESTAMP, n % 100 * 3 + n // 100 FROM range(1000) AS numbers (n);
+
+SELECT count(*), sum(v) FROM t WHERE host LIKE 'h%' AND (host, v) IN (SELECT host, max(v) - 1 FROM t GROUP BY host);
+methods: PUSHDOWN
+| 100 | 15650 |
+
+SELECT count(*) FROM t AS o WHERE host LIKE 'h%' AND v > (SELECT avg(v) FROM t WHERE host = o.host);
+methods: PUSHDOWN
+| 500 |

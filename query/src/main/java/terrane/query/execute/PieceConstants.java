@@ -9,7 +9,6 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.duckdb.DuckSession;
-import terrane.duckdb.function.PartialFunctions;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.CutSelect.Meaning;
 
@@ -29,8 +28,6 @@ final class PieceConstants {
 
     private static final TimeRange NO_TIMES = new TimeRange(1, 0);
     private static final long MICROS_PER_SECOND = 1_000_000;
-
-    private static final double FLOAT_ERROR = 1e-6;
 
     private PieceConstants() {}
 
@@ -53,7 +50,7 @@ final class PieceConstants {
                                         bounds,
                                         schema.timeIndex());
                         case Meaning.Numbers bounds ->
-                                numbers(session.run(() -> firstRow(session, sql)), bounds);
+                                session.run(() -> NumberBounds.filter(session, sql, bounds));
                         case Meaning.LabelValues meaning -> {
                             var listed = session.run(() -> ListedValues.read(session, sql));
                             listed.predicate(meaning).ifPresent(late::add);
@@ -101,34 +98,6 @@ final class PieceConstants {
             throw new TerraneException.Rejected(
                     ErrorCode.UNSUPPORTED, "a constant has more than 64 bits", e);
         }
-    }
-
-    private static RowExpr numbers(List<Optional<String>> row, Meaning.Numbers bounds) {
-        if (row.getFirst().isEmpty()) {
-            return FALSE;
-        }
-        var lower =
-                row.getFirst()
-                        .filter(_ -> bounds.hasLower())
-                        .flatMap(text -> widened(text, -1))
-                        .map(least -> Operation.NOT.of(Operation.LESS.of(bounds.field(), least)));
-        var upper =
-                row.getLast()
-                        .filter(_ -> bounds.hasUpper())
-                        .flatMap(text -> widened(text, 1))
-                        .map(most -> Operation.NOT.of(Operation.LESS.of(most, bounds.field())));
-        return Stream.concat(lower.stream(), upper.stream()).reduce(Operation.AND::of).orElse(TRUE);
-    }
-
-    /// DuckDB may compare in a type that rounds, at worst as a float does.
-    ///
-    /// @return empty unless the number is finite
-    private static Optional<RowExpr> widened(String number, int sign) {
-        double bound = PartialFunctions.parse(number);
-        double wider = bound + sign * (Math.abs(bound) * FLOAT_ERROR + Float.MIN_NORMAL);
-        return Double.isFinite(wider)
-                ? Optional.of(new RowExpr.RealValue(wider))
-                : Optional.empty();
     }
 
     /// An infinite time has no number, and so is no bound.

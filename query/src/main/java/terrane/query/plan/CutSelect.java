@@ -138,11 +138,12 @@ public record CutSelect(
         /// @param mayBeRounded whether DuckDB compares them with times of another unit
         record Times(boolean hasLower, boolean hasUpper, boolean mayBeRounded) implements Meaning {}
 
-        /// A filter on a field that the rest implies. One row has the least and the greatest of
-        /// some numbers as texts, or nulls.
+        /// A filter on a field that the rest implies. A row has the least and the greatest of some
+        /// numbers as texts, or nulls; and with a tag, the value of it for which these hold.
         ///
         /// @param field as a double
-        record Numbers(RowExpr field, boolean hasLower, boolean hasUpper) implements Meaning {}
+        record Numbers(RowExpr field, boolean hasLower, boolean hasUpper, OptionalInt tagId)
+                implements Meaning {}
     }
 
     /// @param scale as that of a [Meaning.Scalar]

@@ -1,5 +1,8 @@
 package terrane.query.sql.cut.join;
 
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.core.table.TableSchema;
 import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.Trees;
@@ -8,6 +11,8 @@ import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /// Keeps a scan from rows that can have no partner in another relation, which is computed first.
@@ -16,6 +21,7 @@ import java.util.stream.Stream;
 ///
 /// @param mention of the table that is scanned
 /// @param value of the partner, with which a column is compared
+/// @param key of the partner, which equals the tag of [Meaning.Numbers]
 /// @param conditions that the partner must meet too
 /// @param visible for the partner
 public record JoinFilter(
@@ -23,8 +29,38 @@ public record JoinFilter(
         Meaning meaning,
         RelationNode partner,
         Expr value,
+        Optional<Expr> key,
         List<Expr> conditions,
         CommonTables visible) {
+
+    /// Gives the bounds of numbers for each value of a tag, if the same partner has a filter on
+    /// one.
+    ///
+    /// @param all of one scan and one partner
+    static List<JoinFilter> combine(List<JoinFilter> all, TableSchema schema) {
+        for (var ofTag : all) {
+            if (ofTag.meaning instanceof Meaning.Values values
+                    && isTextTag(schema.column(values.columnId()).orElseThrow())) {
+                return all.stream()
+                        .map(each -> each.forEach(values.columnId(), ofTag.value))
+                        .toList();
+            }
+        }
+        return all;
+    }
+
+    private static boolean isTextTag(Column column) {
+        return column.semantic() == Column.Semantic.TAG && column.type() == ColumnType.STRING;
+    }
+
+    private JoinFilter forEach(int tagId, Expr tag) {
+        if (!(meaning instanceof Meaning.Numbers(var field, var hasLower, var hasUpper, _))) {
+            return this;
+        }
+        var keyed = new Meaning.Numbers(field, hasLower, hasUpper, OptionalInt.of(tagId));
+        return new JoinFilter(
+                mention, keyed, partner, value, Optional.of(tag), conditions, visible);
+    }
 
     /// What the scan needs to know of the partner, in the form that [#meaning] asks for.
     public QueryNode query() {
@@ -44,7 +80,10 @@ public record JoinFilter(
                                     Expr.call(name, Trees.copy(value))
                                             .cast("DOUBLE")
                                             .cast("VARCHAR"));
-            return Trees.select(items.toList(), from, conditions);
+            var all = Stream.concat(items, key.map(Trees::copy).stream()).toList();
+            var grouped = Trees.select(all, from, conditions);
+            grouped.node().put("aggregate_handling", "FORCE_AGGREGATES"); // GROUP BY ALL
+            return grouped;
         }
         return Trees.distinct(Trees.select(List.of(Trees.copy(value)), from, conditions));
     }

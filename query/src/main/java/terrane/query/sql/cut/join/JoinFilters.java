@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /// Finds the [JoinFilter]s of one SELECT, in its joins and in `IN (SELECT …)`.
@@ -100,11 +101,12 @@ public final class JoinFilters {
                                 meaning.get(),
                                 partner,
                                 comparison.value(),
+                                Optional.empty(),
                                 List.copyOf(conditions),
                                 scope.commonTables()));
             }
         }
-        return found;
+        return JoinFilter.combine(found, leaf.table().orElseThrow().scan().table().schema());
     }
 
     /// Whether a row of the target has no effect on a join unless it meets the join's condition
@@ -143,6 +145,7 @@ public final class JoinFilters {
         var found = new ArrayList<JoinFilter>();
         for (var leaf : order.leaves()) {
             var flat = leaf.table().filter(_ -> JoinTree.isKept(leaf.node(), select.from()));
+            var own = new ArrayList<JoinFilter>();
             for (int i = 0; flat.isPresent() && i < subjects.size(); i++) {
                 var value = Expr.column(List.of(names.get(i)));
                 var comparison = new Comparison(subjects.get(i), value, true, true);
@@ -153,10 +156,13 @@ public final class JoinFilters {
                                         meaning,
                                         partner,
                                         value,
+                                        Optional.empty(),
                                         List.of(),
                                         scope.commonTables()))
-                        .ifPresent(found::add);
+                        .ifPresent(own::add);
             }
+            flat.ifPresent(
+                    table -> found.addAll(JoinFilter.combine(own, table.scan().table().schema())));
         }
         if (!found.isEmpty()) {
             condition.subquery().node().removeAll().setAll(QueryNode.allOf(partner).node());
@@ -209,7 +215,11 @@ public final class JoinFilters {
             return asDouble(column)
                     .filter(_ -> type.isInteger() || type.isFractional())
                     .map(field ->
-                            new Meaning.Numbers(field, comparison.isLower(), comparison.isUpper()));
+                            new Meaning.Numbers(
+                                    field,
+                                    comparison.isLower(),
+                                    comparison.isUpper(),
+                                    OptionalInt.empty()));
         }
         boolean isAlike =
                 column.type() == ColumnType.STRING
