@@ -20,7 +20,7 @@ public final class DuckSetup {
                     "SET default_null_order = 'nulls_last_on_asc_first_on_desc'",
                     "SET order_by_non_integer_literal = true",
                     // The first mixes columns up when it turns `sum(x) OVER (PARTITION BY …)` into
-                    // a join. The second drops a LIMIT over joins whose rows it miscounts.
+                    // a join. The second can drop a LIMIT (decision 0105).
                     "SET disabled_optimizers = 'window_self_join, statistics_propagation'",
                     // It would compare all pairs of rows if it wrongly expects few on the left.
                     "SET asof_loop_join_threshold = 0",
