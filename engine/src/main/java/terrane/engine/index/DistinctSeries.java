@@ -23,7 +23,7 @@ public final class DistinctSeries {
             hash = (hash + Arrays.hashCode(value)) * MULTIPLIER;
             hash ^= hash >>> 32;
         }
-        hash = hash * MULTIPLIER >>> 1;
+        hash = (hash * MULTIPLIER) >>> 1;
         if (hash < bound && kept.putIfAbsent(hash, tags) == null && kept.size() > KEPT_MAX) {
             bound = kept.pollLastEntry().getKey();
         }
