@@ -2,6 +2,7 @@ package terrane.datanode.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -109,8 +110,9 @@ class LongRangePropertyTest {
 
         /// The hosts differ in their intervals, their nulls, and whether their values repeat.
         void write(int host, long fromMillis, long toMillis, boolean repeats) {
-            int count = (int) ((toMillis - fromMillis) / (1_000L << 2 * (host % 3)));
-            long interval = perSecond << 2 * (host % 3);
+            int seconds = List.of(1, 4, 16).get(host % 3);
+            int count = (int) ((toMillis - fromMillis) / (1_000L * seconds));
+            long interval = perSecond * seconds;
             long[] times = new long[count];
             long[] wholes = new long[count];
             long[] validity = new long[(count + 63) / 64];
@@ -174,7 +176,7 @@ class LongRangePropertyTest {
     }
 
     /// @param scanner null for the plain model
-    private record Store(Region region, AggregateScanner scanner) implements MetricStore {
+    private record Store(Region region, @Nullable AggregateScanner scanner) implements MetricStore {
         @Override
         public List<RawSeries> read(
                 List<LabelMatcher> matchers, Fragment.Task task, QueryMemory memory)
