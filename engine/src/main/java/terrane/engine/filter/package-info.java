@@ -1,4 +1,4 @@
-/// Filters of pieces that are tested in whole pages, before any row is loaded. None of them can
-/// fail.
+/// Filters of pieces that are tested in whole pages, before any row is loaded, and their tests of
+/// texts. None of them can fail.
 @org.jspecify.annotations.NullMarked
 package terrane.engine.filter;
