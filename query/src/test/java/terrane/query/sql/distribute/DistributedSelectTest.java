@@ -241,7 +241,7 @@ class DistributedSelectTest {
         var found = runDivided(plan, select);
         String text = "%s%n%s%n%s".formatted(sql, select.datanodeSql(), select.frontendSql());
         assertThat(found.columns()).as(text).isEqualTo(expected.columns());
-        if (sql.contains("order by") && !sql.contains("over (")) {
+        if (sql.replaceAll("\\([^()]*\\)", "").contains("order by")) {
             assertThat(found.rows()).as(text).isEqualTo(expected.rows());
         } else {
             assertThat(found.rows()).as(text).containsExactlyInAnyOrderElementsOf(expected.rows());
