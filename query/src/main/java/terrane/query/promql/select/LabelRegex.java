@@ -38,7 +38,7 @@ public final class LabelRegex {
 
     public LabelRegex(String regex) {
         this.regex = regex;
-        this.tree = RegexReader.read(regex).orElse(new RegexTree.Unknown());
+        this.tree = RegexReader.read(regex).orElseGet(() -> RegexReader.readStart(regex));
         this.charsLeft = CHARS_MAX + (long) GROWTH_MAX * regex.length();
         this.starts = starts(tree);
     }

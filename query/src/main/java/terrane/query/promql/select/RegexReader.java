@@ -34,6 +34,18 @@ final class RegexReader {
         return Optional.of(tree).filter(_ -> reader.isKnown && reader.at == regex.length());
     }
 
+    /// For an expression on which [#read] gives up: the text that it begins with.
+    static RegexTree readStart(String regex) {
+        if (regex.contains("|")
+                || !(new RegexReader(regex).literal() instanceof RegexTree.Text(var text))) {
+            return UNKNOWN;
+        }
+        // What follows may repeat the last character, or make it optional.
+        var sure =
+                new RegexTree.Text(text.substring(0, text.offsetByCodePoints(text.length(), -1)));
+        return new RegexTree.Sequence(List.of(sure, UNKNOWN));
+    }
+
     private RegexTree choice(int depth) {
         var branches = new ArrayList<RegexTree>();
         do {

@@ -77,6 +77,7 @@ class MatcherPushdownTest {
         assertThat(prefixes("(web|db|web-1):.+|api.*"))
                 .containsExactly("api", "db:", "web-1:", "web:");
         assertThat(prefixes("10.0.0.1")).containsExactly("10");
+        assertThat(prefixes("web-\\pL{1,3}")).containsExactly("web");
     }
 
     @Test
