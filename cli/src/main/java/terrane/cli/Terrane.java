@@ -25,6 +25,7 @@ import terrane.cli.config.SettingKey;
 import terrane.cli.config.SettingTable;
 import terrane.cli.importing.ImportCommand;
 import terrane.cli.local.UpCommand;
+import terrane.cli.process.CarrierWatchdog;
 import terrane.cli.process.ExitCode;
 import terrane.cli.process.FileErrors;
 import terrane.cli.process.Logs;
@@ -62,6 +63,7 @@ public final class Terrane {
     public static void main(String[] arguments) {
         StandardText.install();
         Logs.disable();
+        var _ = new CarrierWatchdog(new SystemClock());
         var shutdownHandler = ShutdownHandler.install(new SystemClock());
         var damage = StandardText.damage(arguments);
         damage.ifPresent(advice -> System.err.println("terrane: " + advice));
