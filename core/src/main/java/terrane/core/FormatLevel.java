@@ -44,8 +44,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets scans find the first rows of each span of time.
     public static final FormatLevel TOP_OF_SPANS = new FormatLevel(11);
 
+    /// Lets many new regions store their first manifests in one object.
+    public static final FormatLevel BUNDLES = new FormatLevel(12);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = TOP_OF_SPANS;
+    public static final FormatLevel CURRENT = BUNDLES;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

@@ -294,10 +294,16 @@ public final class FakeCluster implements RpcClient {
             case FrontendRequest<?> question when to.equals(METASRV) -> (R) metasrv(question);
             case RegionRequest.Write write -> (R) write(to, write);
             case RegionRequest.WriteAll all -> (R) writeAll(to, all);
+            case RegionRequest.GetOffsets(var regions) -> (R) offsets(regions);
             case RegionRequest.Describe describe -> (R) describe(describe);
             case RegionRequest.AdmitSeries admit -> (R) admit(admit);
             default -> throw new IllegalArgumentException(to + " " + request);
         };
+    }
+
+    private synchronized Reply offsets(List<RegionId> regions) {
+        return new RegionRequest.Offsets(
+                regions.stream().map(region -> new WalOffset(logOf(region).size())).toList());
     }
 
     private synchronized Reply describe(RegionRequest.Describe request) {
@@ -373,6 +379,10 @@ public final class FakeCluster implements RpcClient {
         return switch (request) {
             case FrontendRequest.WatchCatalog watch -> watch(watch);
             case FrontendRequest.CreateTable create -> createTable(create);
+            case FrontendRequest.CreateTables(var all) -> {
+                all.forEach(this::createTable);
+                yield new Reply.Ack();
+            }
             case FrontendRequest.AlterTable alter -> addColumns(alter);
             case FrontendRequest.RenameTable _,
                     FrontendRequest.CloneTable _,

@@ -22,6 +22,7 @@ final class BackupStorageCheck {
     /// The folders of shared storage, in which a cluster lists, reads and deletes.
     private static final Set<String> CLUSTER_FOLDERS =
             Set.of(
+                    "first-manifests",
                     "regions",
                     "cluster",
                     "restores",

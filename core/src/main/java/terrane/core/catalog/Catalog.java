@@ -61,7 +61,7 @@ public final class Catalog {
     final LinkedHashMap<RegionId, RegionRecord> regions = new LinkedHashMap<>();
 
     final TreeMap<PeerId, NodeRecord> nodes = new TreeMap<>();
-    final LinkedHashMap<ProcedureId, Procedure> procedures = new LinkedHashMap<>();
+    final ProcedureChanges.ProcedureTable procedures = new ProcedureChanges.ProcedureTable();
     final LinkedHashMap<String, ProcedureId> requests = new LinkedHashMap<>();
     final TreeMap<ProcedureId, PrunePin> pins = new TreeMap<>();
     final TreeMap<Long, TableId> dropped = new TreeMap<>();
@@ -382,7 +382,7 @@ public final class Catalog {
 
     /// Oldest first, with the last finished ones.
     public Collection<Procedure> procedures() {
-        return Collections.unmodifiableCollection(procedures.values());
+        return procedures.values();
     }
 
     /// Whether the procedure has a pin on the log. It has one from its beginning until the cleanup

@@ -1,7 +1,13 @@
 package terrane.core.catalog;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.ProcedureId;
 
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /// Adds procedures to the catalog, and removes the oldest finished ones.
@@ -17,8 +23,7 @@ final class ProcedureChanges {
 
     static void add(Catalog catalog, Procedure procedure) {
         catalog.procedures.put(procedure.id(), procedure);
-        long finished = catalog.procedures.values().stream().filter(Procedure::finished).count();
-        if (finished > FINISHED_MAX) {
+        if (catalog.procedures.finishedCount() > FINISHED_MAX) {
             oldestFinished(catalog)
                     .ifPresent(id -> {
                         catalog.procedures.remove(id);
@@ -38,6 +43,41 @@ final class ProcedureChanges {
         catalog.requests.put(requestId, procedure);
         if (catalog.requests.size() > REQUEST_IDS_MAX) {
             catalog.requests.pollFirstEntry();
+        }
+    }
+
+    /// The procedures of a catalog, the oldest first. It counts the finished ones, because hundreds
+    /// may be added at once.
+    static final class ProcedureTable {
+        private final Map<ProcedureId, Procedure> byId = new LinkedHashMap<>();
+        private int finishedCount;
+
+        @Nullable Procedure get(ProcedureId id) {
+            return byId.get(id);
+        }
+
+        boolean containsKey(ProcedureId id) {
+            return byId.containsKey(id);
+        }
+
+        Collection<Procedure> values() {
+            return Collections.unmodifiableCollection(byId.values());
+        }
+
+        int finishedCount() {
+            return finishedCount;
+        }
+
+        void put(ProcedureId id, Procedure procedure) {
+            finishedCount += count(procedure) - count(byId.put(id, procedure));
+        }
+
+        void remove(ProcedureId id) {
+            finishedCount -= count(byId.remove(id));
+        }
+
+        private static int count(@Nullable Procedure procedure) {
+            return procedure != null && procedure.finished() ? 1 : 0;
         }
     }
 }

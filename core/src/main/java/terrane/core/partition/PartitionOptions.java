@@ -78,7 +78,8 @@ public record PartitionOptions(int regionsMax, double splitLoad, Duration mergeA
             TableSchema schema,
             boolean isPhysical,
             boolean hasBatches) {
-        int count = count(PARTITIONS, database.getOrDefault(PARTITIONS, "1"));
+        var given = database.get(PARTITIONS);
+        int count = given == null ? 1 : count(PARTITIONS, given);
         boolean isByBatch = hasBatches && !isPhysical && schema.mergeMode() == MergeMode.APPEND;
         if (count == 1 || (schema.tags().isEmpty() && !isByBatch)) {
             return PartitionRule.SINGLE;

@@ -126,6 +126,27 @@ public final class LeaseTable {
         now.run();
     }
 
+    /// As [#request], for the first epoch of new regions, which share the next heartbeat.
+    ///
+    /// @return those for which this datanode had never requested a lease; the others are left out
+    public Set<RegionId> requestFirst(List<RegionId> regions) {
+        var fresh = new LinkedHashSet<RegionId>();
+        lock.lock();
+        try {
+            for (var region : regions) {
+                if (!hasLeft && !finished.containsKey(region) && !requested.containsKey(region)) {
+                    requested.put(region, Epoch.NONE.next());
+                    fresh.add(region);
+                    version++;
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+        nudge();
+        return fresh;
+    }
+
     /// Gives up the lease for ever, and tells the metasrv that the epoch is final: under `epoch`
     /// this datanode will never acknowledge a write or serve a read again.
     public void finish(RegionId region, Epoch epoch) {

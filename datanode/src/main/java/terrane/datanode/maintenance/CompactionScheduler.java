@@ -222,9 +222,11 @@ public final class CompactionScheduler implements AutoCloseable {
         var due = new ArrayList<>(regionMap.leading());
         histories.keySet().retainAll(Set.copyOf(due));
         while (!due.isEmpty() && !isClosed) {
-            for (var replica : List.copyOf(due)) {
-                if (!compactQuietly(replica)) {
-                    due.remove(replica);
+            var round = List.copyOf(due);
+            due.clear();
+            for (var replica : round) {
+                if (compactQuietly(replica)) {
+                    due.add(replica);
                 }
             }
         }
@@ -329,7 +331,9 @@ public final class CompactionScheduler implements AutoCloseable {
                         && history.doneQuiet.equals(quiet)
                         && history.doneSchema == schema.version()
                         && !mayHaveAged;
-        if (isDone || (history.isPaused && !clock.passed(history.pausedUntilNanos))) {
+        if (isDone
+                || manifest.files().isEmpty()
+                || (history.isPaused && !clock.passed(history.pausedUntilNanos))) {
             return false;
         }
         history.isPaused = false;

@@ -12,6 +12,7 @@ import terrane.datanode.maintenance.CompactionScheduler;
 import terrane.datanode.maintenance.FlushScheduler;
 import terrane.datanode.maintenance.HoldManager;
 import terrane.datanode.repartition.RepartitionHandler;
+import terrane.datanode.replica.ClaimBundler;
 import terrane.datanode.replica.FollowerManager;
 import terrane.datanode.replica.OpeningQueue;
 import terrane.datanode.replica.RegionMap;
@@ -46,6 +47,7 @@ final class InstructionHandler implements RequestHandler {
     private final RegionOpener regionOpener;
     private final IdleRangeStore idleRanges;
     private final OpeningQueue openingQueue;
+    private final ClaimBundler claimBundler;
     private final LeaseTable leases;
     private final WalClientPool walClients;
     private final FlushScheduler flushScheduler;
@@ -94,6 +96,7 @@ final class InstructionHandler implements RequestHandler {
             RegionOpener regionOpener,
             IdleRangeStore idleRanges,
             OpeningQueue openingQueue,
+            ClaimBundler claimBundler,
             LeaseTable leases,
             WalClientPool walClients,
             FlushScheduler flushScheduler,
@@ -107,6 +110,7 @@ final class InstructionHandler implements RequestHandler {
         this.regionOpener = regionOpener;
         this.idleRanges = idleRanges;
         this.openingQueue = openingQueue;
+        this.claimBundler = claimBundler;
         this.leases = leases;
         this.walClients = walClients;
         this.flushScheduler = flushScheduler;
@@ -420,6 +424,14 @@ final class InstructionHandler implements RequestHandler {
             if (unreadable.isPresent()) {
                 return unreadable.get();
             }
+            var bundled =
+                    existing.isEmpty() && repartition.isEmpty()
+                            ? claimBundler.tryClaim(instruction)
+                            : Optional.<Manifest>empty();
+            if (bundled.isPresent()) {
+                return openClaimed(instruction, bundled.get())
+                        .awaitLead(epoch, INSTRUCTION_TIMEOUT);
+            }
             var turn = openingQueue.await(INSTRUCTION_TIMEOUT);
             if (turn.isEmpty()) {
                 // The metasrv waits as long as the number changes.
@@ -437,6 +449,14 @@ final class InstructionHandler implements RequestHandler {
             }
             // Without a turn: the regions of a partition share one replay.
             return replica.awaitLead(epoch, INSTRUCTION_TIMEOUT);
+        }
+    }
+
+    private RegionReplica openClaimed(Instruction.Claim instruction, Manifest claimed)
+            throws InterruptedException {
+        var log = walClients.distributor(instruction.wal());
+        try (var _ = log.announce()) {
+            return fenceAndOpen(instruction, claimed, log);
         }
     }
 
@@ -519,7 +539,7 @@ final class InstructionHandler implements RequestHandler {
             idleRanges.refresh();
         }
         return regionOpener.claim(
-                regionOpener.manifests(instruction.region()), instruction, repartition);
+                regionOpener.manifests(instruction, repartition), instruction, repartition);
     }
 
     private void fence(Instruction.Claim instruction, Manifest manifest)

@@ -140,6 +140,11 @@ public final class RegionRequestHandler implements RequestHandler {
             }
             case RegionRequest.AdmitSeries admit ->
                     series.admit(regionMap.get(admit.region()), admit);
+            case RegionRequest.GetOffsets(var regions) ->
+                    new RegionRequest.Offsets(
+                            regions.stream()
+                                    .map(id -> regionMap.get(id).describe().applied())
+                                    .toList());
             case RegionRequest.Describe describe -> regionMap.get(describe.region()).describe();
             default -> throw RequestHandler.unsupported(request);
         };

@@ -19,6 +19,7 @@ import terrane.datanode.DatanodeDependencies;
 import terrane.datanode.heartbeat.DatanodeHeartbeat;
 import terrane.datanode.heartbeat.LeaseTable;
 import terrane.datanode.heartbeat.MetasrvSession;
+import terrane.datanode.maintenance.BundleUnpacker;
 import terrane.datanode.maintenance.CompactionScheduler;
 import terrane.datanode.maintenance.DeadlineFlusher;
 import terrane.datanode.maintenance.FlushScheduler;
@@ -27,6 +28,7 @@ import terrane.datanode.maintenance.Housekeeping;
 import terrane.datanode.maintenance.IdleLogReleaser;
 import terrane.datanode.repartition.CutProposer;
 import terrane.datanode.repartition.RepartitionHandler;
+import terrane.datanode.replica.ClaimBundler;
 import terrane.datanode.replica.FollowerManager;
 import terrane.datanode.replica.OpeningQueue;
 import terrane.datanode.replica.RegionMap;
@@ -86,6 +88,7 @@ public final class RegionServer
     private final CompactionScheduler compactionScheduler;
     private final FollowerManager followerManager;
     private final Housekeeping housekeeping;
+    private final BundleUnpacker bundleUnpacker;
     private final IdleRangeStore idleRanges;
     private final IdleLogReleaser idleLogReleaser;
     private final DeadlineFlusher deadlineFlusher;
@@ -216,16 +219,20 @@ public final class RegionServer
         followerManager = createFollowerManager(config, regionOpener);
         filePrefetcher = new FilePrefetcher(regionMap, engine.cache(), engine.engine());
         requestHandler = createRequestHandler();
-        instructionHandler = createInstructionHandler(regionOpener, config.cleanup());
+        instructionHandler = createInstructionHandler(regionOpener, config);
+        bundleUnpacker = new BundleUnpacker(regionOpener.bundles(), dependencies.clock());
         housekeeping = createHousekeeping(config.cleanup());
-        loadMeter =
-                new LoadMeter(
-                        regionMap,
-                        engine.cache(),
-                        dependencies.platform(),
-                        config.limits().memtableBytesMax(),
-                        dependencies.clock());
+        loadMeter = createLoadMeter(config);
         start();
+    }
+
+    private LoadMeter createLoadMeter(DatanodeConfig config) {
+        return new LoadMeter(
+                regionMap,
+                engine.cache(),
+                dependencies.platform(),
+                config.limits().memtableBytesMax(),
+                dependencies.clock());
     }
 
     private Predicate<TableSchema> isNumbered(NumberedTables tables) {
@@ -311,12 +318,18 @@ public final class RegionServer
     }
 
     private InstructionHandler createInstructionHandler(
-            RegionOpener regionOpener, DatanodeConfig.Cleanup cleanup) {
+            RegionOpener regionOpener, DatanodeConfig config) {
         return new InstructionHandler(
                 regionMap,
                 regionOpener,
                 idleRanges,
                 new OpeningQueue(OpeningQueue.TURNS_MAX, dependencies.clock()),
+                new ClaimBundler(
+                        regionOpener,
+                        leases,
+                        dependencies.wal(),
+                        () -> config.ack() == AckMode.LEASE && level.hasNow(FormatLevel.BUNDLES),
+                        dependencies.clock()),
                 leases,
                 walClients,
                 flushScheduler,
@@ -331,7 +344,7 @@ public final class RegionServer
                         flushScheduler,
                         compactionScheduler.rewrites(),
                         new CutProposer(engine.engine(), engine.cache(), level::hasNow),
-                        cleanup.gracePeriod()));
+                        config.cleanup().gracePeriod()));
     }
 
     private Housekeeping createHousekeeping(DatanodeConfig.Cleanup cleanup) {
@@ -479,6 +492,7 @@ public final class RegionServer
         filePrefetcher.close();
         requestHandler.fetcher().stopDownloads();
         housekeeping.close();
+        bundleUnpacker.close();
         regionMap.close();
         walClients.close();
         engine.close();

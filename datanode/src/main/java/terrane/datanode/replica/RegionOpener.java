@@ -22,6 +22,7 @@ import terrane.datanode.wal.WalClientPool;
 import terrane.engine.manifest.InheritedFiles;
 import terrane.engine.manifest.Lineage;
 import terrane.engine.manifest.Manifest;
+import terrane.engine.manifest.ManifestBundleStore;
 import terrane.engine.manifest.ManifestStore;
 import terrane.engine.manifest.ManifestWriteResult;
 import terrane.engine.manifest.RegionCopy;
@@ -67,6 +68,7 @@ public final class RegionOpener {
     private final ClusterId cluster;
     private final Node node;
     private final ObjectStore store;
+    private final ManifestBundleStore bundles;
     private final Wal wal;
     private final Clock clock;
     private final Randomness randomness;
@@ -98,6 +100,7 @@ public final class RegionOpener {
         this.cluster = cluster;
         this.node = node;
         this.store = store;
+        this.bundles = new ManifestBundleStore(store);
         this.wal = wal;
         this.clock = clock;
         this.randomness = randomness;
@@ -197,7 +200,24 @@ public final class RegionOpener {
 
     // ------------------------------------------------------------ manifests
 
+    public ManifestBundleStore bundles() {
+        return bundles;
+    }
+
     public ManifestStore manifests(RegionId region) {
+        return inFolder(region).with(bundles);
+    }
+
+    /// Saves the search for a bundle if the region is a copy or a child, which none has.
+    public ManifestStore manifests(Instruction.Claim claim, Optional<Ancestry> repartition) {
+        boolean isChild =
+                repartition.filter(each -> each.children().contains(claim.region())).isPresent();
+        return isChild || claim.origin().isPresent()
+                ? inFolder(claim.region())
+                : manifests(claim.region());
+    }
+
+    private ManifestStore inFolder(RegionId region) {
         return new ManifestStore(
                 store, cluster, new RegionPaths(region), clock, randomness, MANIFEST_TIMEOUT);
     }
@@ -383,8 +403,7 @@ public final class RegionOpener {
     /// @return how far that is; empty if the region has a manifest, or all files for its first one
     public Optional<Instruction.Copying> copyFiles(Instruction.Claim instruction, Duration timeout)
             throws InterruptedException {
-        if (instruction.origin().isEmpty()
-                || manifests(instruction.region()).latest().isPresent()) {
+        if (instruction.origin().isEmpty() || inFolder(instruction.region()).latest().isPresent()) {
             return Optional.empty();
         }
         var progress = copy(instruction, instruction.origin().get()).run(timeout);
@@ -419,12 +438,27 @@ public final class RegionOpener {
         long last = files.stream().mapToLong(file -> file.lastOffset().value()).max().orElse(-1);
         var end =
                 endAbove(ancestry.isPresent() ? InheritedFiles.VERSIONS : last, region, partition);
+        return firstVersion(
+                instruction,
+                topicId,
+                end,
+                files,
+                ancestry.map(Lineage::pending).orElse(Lineage.NONE));
+    }
+
+    /// @param end of the log, at some time before the region's first fence
+    Manifest firstVersion(
+            Instruction.Claim instruction,
+            String topicId,
+            WalOffset end,
+            List<Manifest.DataFile> files,
+            Lineage lineage) {
         return new Manifest(
                 cluster,
-                region,
+                instruction.region(),
                 1,
                 new Manifest.Writer(Epoch.NONE, node.incarnation(), 0),
-                partition,
+                instruction.wal(),
                 topicId,
                 instruction.schema(),
                 end,
@@ -433,7 +467,7 @@ public final class RegionOpener {
                 new IdempotencyWindow.Image(end, List.of()),
                 List.of(),
                 List.of(),
-                ancestry.map(Lineage::pending).orElse(Lineage.NONE),
+                lineage,
                 List.of());
     }
 
@@ -490,6 +524,7 @@ public final class RegionOpener {
 
     /// Deletes all files and manifests of a dropped region.
     public void deleteAll(RegionId region) throws InterruptedException {
+        bundles.unpackAround(region);
         new RegionPaths(region).deleteAll(store);
     }
 

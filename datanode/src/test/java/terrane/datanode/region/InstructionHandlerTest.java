@@ -34,6 +34,7 @@ import terrane.datanode.maintenance.FlushScheduler;
 import terrane.datanode.maintenance.HoldManager;
 import terrane.datanode.repartition.CutProposer;
 import terrane.datanode.repartition.RepartitionHandler;
+import terrane.datanode.replica.ClaimBundler;
 import terrane.datanode.replica.FollowerManager;
 import terrane.datanode.replica.OpeningQueue;
 import terrane.datanode.replica.RegionMap;
@@ -147,12 +148,14 @@ class InstructionHandlerTest {
                         leases::isHeld);
         idleRanges = new IdleRangeStore(store, CLUSTER, random);
         followers = followerManager(FOLLOWER_BYTES, Duration.ZERO);
+        var cuts = new CutProposer(engine, cache, _ -> true);
         handler =
                 new InstructionHandler(
                         regionMap,
                         regionOpener,
                         idleRanges,
                         new OpeningQueue(OpeningQueue.TURNS_MAX, clock),
+                        new ClaimBundler(regionOpener, leases, wal, () -> true, clock),
                         leases,
                         walClients,
                         flushScheduler,
@@ -161,10 +164,7 @@ class InstructionHandlerTest {
                         new FilePrefetcher(regionMap, cache, engine),
                         new CacheWarmer((_, _) -> {}, new SystemClock()),
                         new HoldManager(flushScheduler, me),
-                        repartitions(
-                                flushScheduler,
-                                compactionScheduler,
-                                new CutProposer(engine, cache, _ -> true)));
+                        repartitions(flushScheduler, compactionScheduler, cuts));
     }
 
     private RepartitionHandler repartitions(

@@ -142,7 +142,7 @@ public record Manifest(
         return at(version + 1, newWriter);
     }
 
-    Manifest at(long newVersion, Writer newWriter) {
+    public Manifest at(long newVersion, Writer newWriter) {
         return new Manifest(
                 cluster,
                 region,

@@ -41,6 +41,7 @@ public final class ManifestStore {
     private final RegionPaths paths;
     private final Randomness randomness;
     private final Backoff backoff;
+    private final Optional<ManifestBundleStore> bundles;
 
     /// The version whose create has no known outcome yet; 0 if there is none.
     private volatile long pendingVersion;
@@ -56,7 +57,13 @@ public final class ManifestStore {
             Clock clock,
             Randomness randomness,
             Duration createTimeout) {
-        this(store, cluster, paths, randomness, new Backoff(clock, randomness, createTimeout));
+        this(
+                store,
+                cluster,
+                paths,
+                randomness,
+                new Backoff(clock, randomness, createTimeout),
+                Optional.empty());
     }
 
     private ManifestStore(
@@ -64,7 +71,9 @@ public final class ManifestStore {
             ClusterId cluster,
             RegionPaths paths,
             Randomness randomness,
-            Backoff backoff) {
+            Backoff backoff,
+            Optional<ManifestBundleStore> bundles) {
+        this.bundles = bundles;
         this.store = store;
         this.cluster = cluster;
         this.paths = paths;
@@ -72,9 +81,15 @@ public final class ManifestStore {
         this.backoff = backoff;
     }
 
+    /// The store for a region whose first version may still be in a bundle.
+    public ManifestStore with(ManifestBundleStore bundled) {
+        return new ManifestStore(store, cluster, paths, randomness, backoff, Optional.of(bundled));
+    }
+
     /// As [#latest], of another region of the cluster.
     public Optional<Manifest> latestOf(RegionId other) throws InterruptedException {
-        return new ManifestStore(store, cluster, new RegionPaths(other), randomness, backoff)
+        return new ManifestStore(
+                        store, cluster, new RegionPaths(other), randomness, backoff, bundles)
                 .latest();
     }
 
@@ -82,6 +97,10 @@ public final class ManifestStore {
     public Optional<Manifest> latest() throws InterruptedException {
         for (int i = 0; i < LATEST_ATTEMPTS_MAX; i++) {
             var versions = versions();
+            if (versions.isEmpty() && bundles.isPresent()) {
+                bundles.get().unpack(paths.region());
+                versions = versions(); // also without a bundle: it may just have been unpacked
+            }
             if (versions.isEmpty()) {
                 return Optional.empty();
             }
@@ -126,6 +145,9 @@ public final class ManifestStore {
     /// @throws TerraneException.Unavailable if the store denies the create and no earlier attempt
     ///   can still take effect: the version does not exist
     public ManifestWriteResult create(Manifest next) throws InterruptedException {
+        if (bundles.isPresent()) {
+            bundles.get().unpackKnown(paths.region());
+        }
         return create(next, backoff.deadlineNanos());
     }
 

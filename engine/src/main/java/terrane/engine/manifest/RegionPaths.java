@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,10 +39,13 @@ public record RegionPaths(RegionId region) {
 
     /// Finds the regions that have objects in a store, in order of their ids.
     public static List<RegionId> findAll(ObjectStore store) throws InterruptedException {
-        return findBelow(store, REGIONS);
+        // In this order, because a bundle is deleted once its regions have folders.
+        var regions = new TreeSet<>(ManifestBundle.regions(store));
+        regions.addAll(findBelow(store, REGIONS));
+        return List.copyOf(regions);
     }
 
-    /// As [#findAll(ObjectStore)], for one table.
+    /// The regions of one table that have a folder, in order of their ids.
     public static List<RegionId> findAll(ObjectStore store, TableId table)
             throws InterruptedException {
         return findBelow(store, REGIONS + table + "/");

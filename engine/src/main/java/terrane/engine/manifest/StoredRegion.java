@@ -59,7 +59,14 @@ public record StoredRegion(
                 }
             }
             if (versions.isEmpty()) {
-                throw missing(region, files.size() + unknown.size());
+                if (i > 0) {
+                    throw missing(region, files.size() + unknown.size());
+                }
+                var bundled = bundled(store, paths, files, unknown);
+                if (bundled.isPresent()) {
+                    return bundled.get();
+                }
+                continue; // its bundle may just have been unpacked
             }
             var latest = read(store, paths, versions.getLast().name());
             if (latest.isPresent()) {
@@ -72,6 +79,30 @@ public record StoredRegion(
                 ErrorCode.STORAGE_UNAVAILABLE,
                 "manifest versions are deleted while they are read, try again: region=%s",
                 region);
+    }
+
+    /// A new region, as it will be when its [ManifestBundle] is unpacked.
+    private static Optional<StoredRegion> bundled(
+            ObjectStore store,
+            RegionPaths paths,
+            Map<String, ObjectInfo> files,
+            List<ObjectInfo> unknown)
+            throws InterruptedException {
+        for (var created : ManifestBundle.list(store).entrySet()) {
+            var bundle = created.getKey();
+            var first =
+                    bundle.canHave(paths.region()) ? bundle.read(store).get(paths.region()) : null;
+            if (first != null) {
+                var version =
+                        new ObjectInfo(
+                                paths.manifest(1),
+                                ManifestCodec.encode(first).length,
+                                created.getValue());
+                return Optional.of(
+                        new StoredRegion(first, List.of(), List.of(version), files, unknown));
+            }
+        }
+        return Optional.empty();
     }
 
     private static void addInherited(

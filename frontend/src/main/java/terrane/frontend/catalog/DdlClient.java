@@ -20,6 +20,7 @@ import terrane.core.table.Table;
 import terrane.core.table.TableAlteration;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
+import terrane.core.table.ThinningOptions;
 import terrane.core.time.Clock;
 import terrane.query.sql.system.InformationSchemaTable;
 import terrane.wire.message.FrontendRequest;
@@ -60,6 +61,12 @@ public final class DdlClient {
 
     /// An entry of the Raft log has 512 KiB.
     private static final int REPLACEMENT_BYTES_MAX = 500 << 10;
+
+    /// Of the tables of one message: as many as two datanodes claim at once.
+    private static final int TABLES_MAX = 512;
+
+    /// Their columns take less than a megabyte with usual names.
+    private static final int COLUMNS_MAX = 10_000;
 
     private static final String HISTOGRAMS = "a column of native histograms";
 
@@ -114,6 +121,42 @@ public final class DdlClient {
                 request.ifNotExists() && cache.table(table.name()).isPresent()
                         ? List.of()
                         : List.of(creation(table)));
+    }
+
+    /// Creates many tables with few requests. It leaves out those that need more checks or are
+    /// refused, and all if the cluster's level is too low: call [#create] for each that is missing
+    /// then.
+    public void createPlain(List<CreateTable> requests) throws InterruptedException {
+        if (!level().has(FormatLevel.BUNDLES)) {
+            return;
+        }
+        var group = new ArrayList<CreateTable>();
+        int columns = 0;
+        for (var request : requests) {
+            if (isPlain(request)) {
+                group.add(completed(request));
+                columns += request.schema().columns().size();
+            }
+            if (group.size() == TABLES_MAX || columns >= COLUMNS_MAX) {
+                createGroup(group);
+                group.clear();
+                columns = 0;
+            }
+        }
+        createGroup(group);
+    }
+
+    private static boolean isPlain(CreateTable request) {
+        return !request.options().containsKey(MetricTables.LOGICAL)
+                && !request.options().containsKey(MetricTables.PHYSICAL)
+                && !ThinningOptions.areIn(request.options());
+    }
+
+    private void createGroup(List<CreateTable> group) throws InterruptedException {
+        if (!group.isEmpty()) {
+            metasrv.call(new FrontendRequest.CreateTables(List.copyOf(group)), atMost);
+            cache.refresh(atMost);
+        }
     }
 
     public ClusterLevel level() {

@@ -109,6 +109,7 @@ public final class MetasrvClient {
                     case FrontendRequest.WatchCatalogPage watch ->
                             watch.timeout().plus(ATTEMPT_TIMEOUT);
                     case FrontendRequest.CreateTable _,
+                            FrontendRequest.CreateTables _,
                             FrontendRequest.DropTable _,
                             FrontendRequest.CloneTable _,
                             FrontendRequest.RestoreTable _,

@@ -37,6 +37,9 @@ public final class AutoSchema {
     /// The same for one request, which leaves room for others.
     private static final int REQUEST_CHANGES_MAX = 256;
 
+    /// Fewer tables gain nothing from sharing a request.
+    private static final int TOGETHER_MIN = 8;
+
     private final CatalogCache cache;
     private final DdlClient changer;
     private final Semaphore permits = new Semaphore(CHANGES_MAX, true);
@@ -84,7 +87,8 @@ public final class AutoSchema {
                         "table '%s' changes all the time",
                         unfit.getFirst().table().table());
             }
-            changeAll(unfit, SchemalessRows::table, this::adapt, deadline);
+            createTogether(unfit, SchemalessRows::table, SchemalessRows::creation, deadline);
+            changeAll(unfit(unfit), SchemalessRows::table, this::adapt, deadline);
         }
     }
 
@@ -95,12 +99,13 @@ public final class AutoSchema {
     Map<TableName, TerraneException.Rejected> adaptEach(
             List<SchemalessRows> all, WriteDeadline deadline) throws InterruptedException {
         var failures = new ConcurrentHashMap<TableName, TerraneException.Rejected>();
-        var unfit = all.stream().filter(rows -> !isFitting(rows)).toList();
+        var unfit = unfit(all);
         if (unfit.isEmpty()) {
             return failures;
         }
+        createTogether(unfit, SchemalessRows::table, SchemalessRows::creation, deadline);
         changeAll(
-                unfit,
+                unfit(unfit),
                 SchemalessRows::table,
                 rows -> {
                     try {
@@ -115,6 +120,53 @@ public final class AutoSchema {
             deadline.await(() -> cache.refresh(deadline.remaining()));
         }
         return failures;
+    }
+
+    private List<SchemalessRows> unfit(List<SchemalessRows> all) {
+        return all.stream().filter(rows -> !isFitting(rows)).toList();
+    }
+
+    /// Creates the missing tables, if there are many. It leaves those that another request is
+    /// changing, and the reasons of refusals, to [#changeAll].
+    private <T> void createTogether(
+            List<T> needs,
+            Function<T, TableName> nameOf,
+            Function<T, CreateTable> creationOf,
+            WriteDeadline deadline)
+            throws InterruptedException {
+        var missing =
+                needs.stream().filter(need -> cache.table(nameOf.apply(need)).isEmpty()).toList();
+        if (missing.size() < TOGETHER_MIN) {
+            return;
+        }
+        deadline.await(() -> {
+            var ended = new CountDownLatch(1);
+            permits.acquire();
+            try {
+                var own = new ArrayList<CreateTable>();
+                for (var need : missing) {
+                    if (changing.putIfAbsent(nameOf.apply(need), ended) == null) {
+                        findCreation(need, creationOf).ifPresent(own::add);
+                    }
+                }
+                changer.createPlain(own);
+            } catch (TerraneException.Rejected e) {
+                // One table is too large. It is refused again, alone.
+            } finally {
+                permits.release();
+                missing.forEach(need -> changing.remove(nameOf.apply(need), ended));
+                ended.countDown();
+            }
+        });
+    }
+
+    private static <T> Optional<CreateTable> findCreation(
+            T need, Function<T, CreateTable> creationOf) {
+        try {
+            return Optional.of(creationOf.apply(need));
+        } catch (TerraneException.Rejected e) {
+            return Optional.empty();
+        }
     }
 
     private boolean isFitting(SchemalessRows rows) {
@@ -194,6 +246,7 @@ public final class AutoSchema {
             throws InterruptedException {
         var unfit = wanted.stream().filter(each -> findFitting(each).isEmpty()).toList();
         if (!unfit.isEmpty()) {
+            createTogether(unfit, CreateTable::name, each -> each, deadline);
             changeAll(unfit, CreateTable::name, this::change, deadline);
         }
         var tables = new ArrayList<Table>(wanted.size());

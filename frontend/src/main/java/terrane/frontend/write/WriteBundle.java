@@ -3,16 +3,19 @@ package terrane.frontend.write;
 import terrane.core.Address;
 import terrane.core.FormatLevel;
 import terrane.core.MemoryLimiter;
+import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.rows.RegionBatch;
 import terrane.frontend.catalog.RegionLeader;
 import terrane.frontend.write.Inserter.KeyedBatch;
 import terrane.frontend.write.PartialWriteReport.RegionReport;
+import terrane.wire.message.RegionRequest;
 import terrane.wire.message.RegionRequest.Write;
 import terrane.wire.message.RegionRequest.WriteAll;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +77,7 @@ final class WriteBundle {
         return all;
     }
 
-    /// @return empty unless the region has one batch, for which nothing must be asked or awaited
+    /// @return empty unless the region has one batch, for which nothing must be awaited
     private static Optional<RegionLeader> route(
             List<KeyedBatch> batches,
             int regionCount,
@@ -84,7 +87,8 @@ final class WriteBundle {
                 || batch.isUncut()
                 || batch.rowCount() == 0
                 || (regionCount < SMALL_BATCHES_MIN && WriteCoalescer.isSmall(batch))
-                || dependencies.traffic().apply(batch.region()).end().isEmpty()
+                || (lacksOffset(batch.region(), dependencies)
+                        && !dependencies.cache().level().isKnownToHave(FormatLevel.BUNDLES))
                 || dependencies.cache().lostLog(batch.region()).isPresent()) {
             return Optional.empty();
         }
@@ -92,6 +96,11 @@ final class WriteBundle {
                 .cache()
                 .leader(batch.region())
                 .filter(known -> known.leader().isPresent() && !known.handingOver());
+    }
+
+    private static boolean lacksOffset(
+            RegionId region, RegionBatchSender.Dependencies dependencies) {
+        return dependencies.traffic().apply(region).end().isEmpty();
     }
 
     private boolean hasRoomFor(RegionBatch batch) {
@@ -113,6 +122,7 @@ final class WriteBundle {
             if (dependencies.clock().passed(deadlineNanos) || !reserve(reservations)) {
                 return false;
             }
+            askForOffsets(deadlineNanos);
             send(reports, deadlineNanos);
             return true;
         } finally {
@@ -133,6 +143,39 @@ final class WriteBundle {
         } catch (TerraneException e) {
             return false;
         }
+    }
+
+    /// The first write of this frontend to a region needs its offset. After a failure each batch
+    /// asks alone.
+    private void askForOffsets(long deadlineNanos) throws InterruptedException {
+        var regions = new ArrayList<RegionId>();
+        for (var member : members) {
+            var region = member.keyed().batch().region();
+            if (!member.keyed().keys().ofClient() && lacksOffset(region, dependencies)) {
+                regions.add(region);
+            }
+        }
+        if (regions.isEmpty() || !dependencies.cache().level().isKnownToHave(FormatLevel.BUNDLES)) {
+            return;
+        }
+        try {
+            var reply =
+                    dependencies
+                            .rpcClient()
+                            .call(
+                                    leader,
+                                    new RegionRequest.GetOffsets(regions),
+                                    attemptTimeout(dependencies.clock().until(deadlineNanos)));
+            for (int i = 0; i < regions.size(); i++) {
+                dependencies.traffic().apply(regions.get(i)).advance(reply.applied().get(i));
+            }
+        } catch (TerraneException e) {
+            // The request has changed nothing.
+        }
+    }
+
+    private static Duration attemptTimeout(Duration left) {
+        return Collections.min(List.of(left, RegionBatchSender.ATTEMPT_TIMEOUT));
     }
 
     private void send(RegionReport[] reports, long deadlineNanos) throws InterruptedException {
@@ -166,10 +209,7 @@ final class WriteBundle {
 
     private void call(List<Write> writes, List<Begun> sent, Duration left)
             throws InterruptedException {
-        var atMost =
-                left.compareTo(RegionBatchSender.ATTEMPT_TIMEOUT) < 0
-                        ? left
-                        : RegionBatchSender.ATTEMPT_TIMEOUT;
+        var atMost = attemptTimeout(left);
         try {
             var outcomes =
                     dependencies.rpcClient().call(leader, new WriteAll(writes), atMost).outcomes();

@@ -176,6 +176,17 @@ class InserterTest {
     }
 
     @Test
+    void theFirstWritesToRegionsShareAMessageToo() throws InterruptedException {
+        assertThat(metasrv.level().has(FormatLevel.BUNDLES)).isTrue();
+
+        assertThat(writer(Duration.ofSeconds(10)).write(manyRows(), keys.fresh()).rows())
+                .isEqualTo(40);
+
+        assertThat(cluster.bundles()).containsExactly(2);
+        assertThat(cluster.log(first).getFirst().request().since()).isPresent();
+    }
+
+    @Test
     void aBundledWriteFollowsItsRegion() throws InterruptedException {
         var writer = writerOfBundles();
         cluster.lead(FakeCluster.hint(second, 2, 2), false);

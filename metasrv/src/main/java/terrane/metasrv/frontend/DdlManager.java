@@ -116,18 +116,61 @@ final class DdlManager {
         }
     }
 
+    /// Commits the tables together, so that their datanodes get all claims at once. Blocks until
+    /// those that exist then have leaders.
+    ///
+    /// @throws TerraneException.Uncertain if not all of them got leaders in time
+    Reply.Ack createAll(List<FrontendRequest.CreateTable> requests) throws InterruptedException {
+        long deadline = clock.nanosAfter(WAIT_TIMEOUT);
+        var missing =
+                store.read(catalog ->
+                        requests.stream()
+                                .filter(each -> catalog.table(each.name()).isEmpty())
+                                .toList());
+        peerAllocator.commitAll(
+                missing.stream().filter(DdlManager::isValid).toList(), this::creation);
+        var ids =
+                store.read(catalog ->
+                        requests.stream()
+                                .flatMap(each -> catalog.table(each.name()).stream())
+                                .map(record -> record.table().id())
+                                .toList());
+        // The last one mostly leads last, so this thread waits about once.
+        for (var id : ids.reversed()) {
+            if (!awaitRegions(id, catalog -> haveLeaders(catalog, id), deadline)) {
+                throw TerraneException.uncertain(
+                        ErrorCode.TIMED_OUT,
+                        "the tables were made, but not all of their regions lead yet");
+            }
+        }
+        return new Reply.Ack();
+    }
+
+    private static boolean isValid(FrontendRequest.CreateTable request) {
+        try {
+            SchemaRules.check(request);
+            checkSchema(request.name());
+            return true;
+        } catch (TerraneException.Rejected e) {
+            return false;
+        }
+    }
+
+    private Change creation(
+            FrontendRequest.CreateTable request, List<Change.Placement> placements) {
+        return new Change.CreateTable(
+                request.name(),
+                request.schema(),
+                request.partitions(),
+                request.options(),
+                placements,
+                clock.now());
+    }
+
     private Optional<TableId> tryCreate(FrontendRequest.CreateTable request)
             throws InterruptedException {
-        Function<List<Change.Placement>, Change> change =
-                placements ->
-                        new Change.CreateTable(
-                                request.name(),
-                                request.schema(),
-                                request.partitions(),
-                                request.options(),
-                                placements,
-                                clock.now());
-        return switch (peerAllocator.commit(request.partitions().regionCount(), change)) {
+        return switch (peerAllocator.commit(
+                request.partitions().regionCount(), placements -> creation(request, placements))) {
             case ChangeResult.Created created -> Optional.of(created.table());
             case ChangeResult.Done _, ChangeResult.Repeated _, ChangeResult.Stale _ ->
                     Optional.empty();
@@ -298,8 +341,7 @@ final class DdlManager {
 
     private TableDescription awaitLeaders(Table table, long deadline) throws InterruptedException {
         var id = table.id();
-        if (!awaitRegions(
-                id, catalog -> catalog.table(id).isEmpty() || haveLeaders(catalog, id), deadline)) {
+        if (!awaitRegions(id, catalog -> haveLeaders(catalog, id), deadline)) {
             throw TerraneException.uncertain(
                     ErrorCode.TIMED_OUT,
                     "the table was made, but not all of its regions lead yet: %s",
@@ -324,9 +366,11 @@ final class DdlManager {
         return true;
     }
 
+    /// Also true once the table is dropped.
     private static boolean haveLeaders(Catalog catalog, TableId id) {
-        return catalog.regions(id).stream()
-                .noneMatch(region -> region.leadership() instanceof Leadership.Reclaiming);
+        return catalog.table(id).isEmpty()
+                || catalog.regions(id).stream()
+                        .noneMatch(region -> region.leadership() instanceof Leadership.Reclaiming);
     }
 
     private TableDescription describe(TableId id, TableName name) {

@@ -105,6 +105,7 @@ public final class FrontendService {
         return switch (request) {
             case FrontendRequest.Heartbeat r -> heartbeat(r);
             case FrontendRequest.CreateTable r -> ddlManager.create(r);
+            case FrontendRequest.CreateTables r -> ddlManager.createAll(r.tables());
             case FrontendRequest.DropTable r -> ddlManager.drop(r);
             case FrontendRequest.CloneTable r -> ddlManager.clone(r);
             case FrontendRequest.UndropTable r -> ddlManager.undrop(r);

@@ -13,6 +13,7 @@ import terrane.core.catalog.NodeRecord;
 import terrane.core.catalog.RegionRecord;
 import terrane.metasrv.heartbeat.Mailbox;
 import terrane.metasrv.raft.CatalogStore;
+import terrane.wire.message.FrontendRequest;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -54,18 +56,44 @@ final class PeerAllocator {
     /// @throws TerraneException.Unavailable if no datanode is alive
     ChangeResult commit(int regionCount, Function<List<Change.Placement>, Change> change)
             throws InterruptedException {
-        List<Change.Placement> placements;
-        choosing.lockInterruptibly();
-        try {
-            placements = choose(regionCount);
-            pending.addAll(placements);
-        } finally {
-            choosing.unlock();
-        }
+        var placements = reserve(regionCount);
         try {
             return store.commit(change.apply(placements));
         } finally {
             placements.forEach(pending::remove);
+        }
+    }
+
+    /// As [#commit], for tables that share entries of the Raft log. The catalog shows which were
+    /// made.
+    void commitAll(
+            List<FrontendRequest.CreateTable> tables,
+            BiFunction<FrontendRequest.CreateTable, List<Change.Placement>, Change> change)
+            throws InterruptedException {
+        var placements =
+                reserve(tables.stream().mapToInt(table -> table.partitions().regionCount()).sum());
+        try {
+            var changes = new ArrayList<Change>(tables.size());
+            int from = 0;
+            for (var table : tables) {
+                int to = from + table.partitions().regionCount();
+                changes.add(change.apply(table, List.copyOf(placements.subList(from, to))));
+                from = to;
+            }
+            store.commitAll(changes);
+        } finally {
+            placements.forEach(pending::remove);
+        }
+    }
+
+    private List<Change.Placement> reserve(int regionCount) throws InterruptedException {
+        choosing.lockInterruptibly();
+        try {
+            var placements = choose(regionCount);
+            pending.addAll(placements);
+            return placements;
+        } finally {
+            choosing.unlock();
         }
     }
 

@@ -11,6 +11,7 @@ import terrane.core.catalog.Catalog;
 import terrane.core.catalog.Procedure;
 import terrane.core.lease.LeaseLedger;
 import terrane.core.lease.PhiAccrualFailureDetector;
+import terrane.core.migration.MigrationPlan;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.metasrv.failover.FailureDetector;
@@ -219,7 +220,7 @@ public final class ProcedureManager implements AutoCloseable {
         try {
             retryLoop.run(() -> {
                 switch (procedure) {
-                    case Procedure.Migrating _ -> migrate(id);
+                    case Procedure.Migrating migration -> migrate(id, migration.plan().cause());
                     case Procedure.Altering _ -> alters.run(id);
                     case Procedure.Dropping _ -> drops.run(id);
                     case Procedure.Repartitioning _ -> repartitions.run(id);
@@ -231,10 +232,15 @@ public final class ProcedureManager implements AutoCloseable {
         }
     }
 
-    private void migrate(ProcedureId id) throws InterruptedException {
+    private void migrate(ProcedureId id, MigrationPlan.Cause cause) throws InterruptedException {
         try {
             var finished = migrations.run(id);
-            LOG.log(Level.INFO, "finished procedure={0} state={1}", id, finished);
+            // One write may create hundreds of regions.
+            LOG.log(
+                    cause == MigrationPlan.Cause.CREATED ? Level.DEBUG : Level.INFO,
+                    "finished procedure={0} state={1}",
+                    id,
+                    finished);
         } catch (TerraneException.Rejected e) {
             // If the table was dropped, the region no longer exists and the procedure has ended.
             boolean isFinished =

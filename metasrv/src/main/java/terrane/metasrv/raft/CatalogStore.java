@@ -7,6 +7,7 @@ import terrane.core.catalog.Catalog;
 import terrane.core.catalog.Change;
 import terrane.core.catalog.ChangeResult;
 import terrane.core.time.Clock;
+import terrane.core.time.ParallelTasks;
 
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,12 @@ public interface CatalogStore extends AutoCloseable {
     ///   changed
     /// @throws terrane.core.TerraneException.Uncertain if the change may be applied, now or later
     ChangeResult commit(Change change) throws InterruptedException;
+
+    /// Commits independent changes at the same time, in any order. After a failure some may be
+    /// applied.
+    default void commitAll(List<Change> changes) throws InterruptedException {
+        ParallelTasks.forEach(changes, changes.size(), this::commit);
+    }
 
     /// Calls `reader` while the catalog does not change. The result must be a copy, not a view of
     /// the catalog. On the leader, `reader` sees everything that was committed before

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-import terrane.sim.cluster.RunFolder;
 import terrane.sim.cluster.SimCluster;
 import terrane.sim.cluster.SimulationRun;
+import terrane.sim.world.RunFolder;
 import terrane.sim.world.World;
 
 import java.io.IOException;

@@ -44,6 +44,10 @@ public sealed interface FrontendRequest<R extends Reply> extends Request<R> {
             boolean ifNotExists)
             implements FrontendRequest<TableDescription> {}
 
+    /// Creates those of the tables that it can, and replies when their regions have leaders. A
+    /// [CreateTable] tells why one was left out. From format level 12 on.
+    record CreateTables(List<CreateTable> tables) implements FrontendRequest<Reply.Ack> {}
+
     /// @param isFinal whether to delete the table now, so that it cannot come back
     record DropTable(TableName name, boolean ifExists, boolean isFinal)
             implements FrontendRequest<Reply.Ack> {}

@@ -94,26 +94,39 @@ final class FrontendRequestCodec {
                 in.string());
     }
 
+    private static void creation(ByteWriter out, FrontendRequest.CreateTable m) {
+        TableCodec.name(out, m.name());
+        m.schema().encode(out);
+        TableCodec.rule(out, m.partitions());
+        TableCodec.options(out, m.options());
+        out.bool(m.ifNotExists());
+    }
+
+    private static FrontendRequest.CreateTable creation(ByteReader in) {
+        return new FrontendRequest.CreateTable(
+                TableCodec.name(in),
+                TableSchema.decode(in),
+                TableCodec.rule(in),
+                TableCodec.options(in),
+                in.bool());
+    }
+
     private static Stream<MessageType<?>> tables() {
         return Stream.of(
                 MessageType.request(
                         81,
                         FrontendRequest.CreateTable.class,
                         FrontendRequest.TableDescription.class,
-                        (out, m) -> {
-                            TableCodec.name(out, m.name());
-                            m.schema().encode(out);
-                            TableCodec.rule(out, m.partitions());
-                            TableCodec.options(out, m.options());
-                            out.bool(m.ifNotExists());
-                        },
+                        FrontendRequestCodec::creation,
+                        in -> creation(in)),
+                MessageType.request(
+                        249,
+                        FrontendRequest.CreateTables.class,
+                        Reply.Ack.class,
+                        (out, m) -> out.list(m.tables(), FrontendRequestCodec::creation),
                         in ->
-                                new FrontendRequest.CreateTable(
-                                        TableCodec.name(in),
-                                        TableSchema.decode(in),
-                                        TableCodec.rule(in),
-                                        TableCodec.options(in),
-                                        in.bool())),
+                                new FrontendRequest.CreateTables(
+                                        in.list(FrontendRequestCodec::creation))),
                 MessageType.request(
                         82,
                         FrontendRequest.DropTable.class,

@@ -64,6 +64,18 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
         }
     }
 
+    /// Asks what [Describe] would say of `applied`, for regions that one datanode has. From format
+    /// level 12 on.
+    record GetOffsets(List<RegionId> regions) implements RegionRequest<Offsets> {
+        @Override
+        public RegionId region() {
+            return regions.getFirst();
+        }
+    }
+
+    /// @param applied one for each region
+    record Offsets(List<WalOffset> applied) implements Reply {}
+
     /// @param outcomes one for each write
     record WrittenAll(List<WriteOutcome> outcomes) implements Reply {}
 

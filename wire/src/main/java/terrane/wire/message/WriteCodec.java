@@ -12,7 +12,7 @@ import terrane.wire.message.RegionRequest.WrittenAll;
 
 import java.util.stream.Stream;
 
-/// Encodes and decodes writes and their replies: tags 40, 50, 245 and 246.
+/// Encodes and decodes writes and their replies: tags 40, 50, and 245 to 248.
 final class WriteCodec {
     private WriteCodec() {}
 
@@ -27,6 +27,17 @@ final class WriteCodec {
                         WrittenAll.class,
                         (out, m) -> out.list(m.writes(), WriteCodec::write),
                         in -> new WriteAll(in.list(WriteCodec::write))),
+                MessageType.request(
+                        247,
+                        RegionRequest.GetOffsets.class,
+                        RegionRequest.Offsets.class,
+                        (out, m) -> out.list(m.regions(), CoreTypeCodec::region),
+                        in -> new RegionRequest.GetOffsets(in.list(CoreTypeCodec::region))),
+                MessageType.reply(
+                        248,
+                        RegionRequest.Offsets.class,
+                        (out, m) -> out.list(m.applied(), CoreTypeCodec::offset),
+                        in -> new RegionRequest.Offsets(in.list(CoreTypeCodec::offset))),
                 MessageType.reply(
                         246,
                         WrittenAll.class,

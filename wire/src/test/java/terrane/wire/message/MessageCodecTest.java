@@ -41,7 +41,8 @@ class MessageCodecTest {
                     "messages-follower-reads.golden",
                     "messages-region-sizes.golden",
                     "messages-inherited-changes.golden",
-                    "messages-bundled-writes.golden");
+                    "messages-bundled-writes.golden",
+                    "messages-new-tables.golden");
 
     /// The golden file's labels of messages whose classes have other names now. Names are not sent.
     private static final Map<Class<?>, String> LABELS =

@@ -24,7 +24,8 @@ public record Release(int format, String commit) {
                     new Release(7, "de933d69"),
                     new Release(8, "7329bc9e"),
                     new Release(9, "67f2fbc5"),
-                    new Release(10, "cd5e7e46"));
+                    new Release(10, "cd5e7e46"),
+                    new Release(11, "2dee01dd"));
 
     private static final Path ROOT = Path.of(System.getProperty("terrane.root", "../.."));
 

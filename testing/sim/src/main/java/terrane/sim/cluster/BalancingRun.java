@@ -15,6 +15,7 @@ import terrane.core.table.TableName;
 import terrane.sim.history.History;
 import terrane.sim.history.HistoryChecker;
 import terrane.sim.history.Row;
+import terrane.sim.world.RunFolder;
 import terrane.sim.world.World;
 
 import java.time.Duration;

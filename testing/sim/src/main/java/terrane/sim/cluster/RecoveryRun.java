@@ -20,9 +20,9 @@ import terrane.metasrv.raft.CatalogStore;
 import terrane.sim.cluster.SimCluster.Shape;
 import terrane.sim.cluster.SimulationRun.Report;
 import terrane.sim.cluster.SimulationRun.Scenario;
-import terrane.sim.history.History;
 import terrane.sim.log.SimBroker;
 import terrane.sim.storage.SimStorage;
+import terrane.sim.world.RunFolder;
 import terrane.sim.world.World;
 import terrane.wire.message.FrontendRequest;
 
@@ -359,20 +359,7 @@ public final class RecoveryRun {
 
         /// @return whether the change is done
         private BooleanSupplier begin(SimClient.Change change) {
-            var done = new ArrayList<Boolean>();
-            var client = new SimClient(0, cluster, clients, new History());
-            clients.process()
-                    .spawn(
-                            "ddl",
-                            () -> {
-                                try {
-                                    client.retryUntilDone(change);
-                                    done.add(true);
-                                } catch (InterruptedException e) {
-                                    Thread.currentThread().interrupt();
-                                }
-                            });
-            return () -> !done.isEmpty();
+            return SimClient.begin(cluster, clients, change);
         }
 
         private void settle() {

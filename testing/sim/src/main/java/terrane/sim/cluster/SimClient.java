@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /// One client. It does one thing after the other and records all of it in the history.
 final class SimClient {
@@ -258,5 +259,25 @@ final class SimClient {
             attempts++;
             pause(RETRY_DELAY);
         }
+    }
+
+    /// Repeats a change in a new thread until it succeeds.
+    ///
+    /// @return whether it is done
+    static BooleanSupplier begin(SimCluster cluster, FrontendClient clients, Change change) {
+        var done = new ArrayList<Boolean>();
+        var client = new SimClient(0, cluster, clients, new History());
+        clients.process()
+                .spawn(
+                        "ddl",
+                        () -> {
+                            try {
+                                client.retryUntilDone(change);
+                                done.add(true);
+                            } catch (InterruptedException e) {
+                                Thread.currentThread().interrupt();
+                            }
+                        });
+        return () -> !done.isEmpty();
     }
 }

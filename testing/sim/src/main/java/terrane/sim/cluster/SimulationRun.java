@@ -1,6 +1,7 @@
 package terrane.sim.cluster;
 
 import terrane.core.catalog.Catalog;
+import terrane.sim.world.RunFolder;
 import terrane.sim.world.World;
 
 import java.time.Duration;

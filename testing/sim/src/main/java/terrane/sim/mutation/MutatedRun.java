@@ -1,6 +1,7 @@
 package terrane.sim.mutation;
 
 import terrane.sim.Scenarios;
+import terrane.sim.cluster.NewTablesRun;
 import terrane.sim.cluster.RecoveryRun;
 import terrane.sim.cluster.SimulationRun;
 import terrane.sim.repartition.RepartitionCase;
@@ -86,6 +87,9 @@ public final class MutatedRun {
         public static String[] run(String scenario, long seed, int number) {
             ActiveMutation.activate(number);
             try {
+                if (scenario.equals(NewTablesRun.SCENARIO)) {
+                    return result("", NewTablesRun.execute(seed));
+                }
                 var cell = RepartitionCase.named(scenario);
                 if (cell.isPresent()) {
                     return result("", new RepartitionCaseRun(cell.get(), seed).execute());

@@ -333,9 +333,41 @@ record Mutation(String name, List<MethodPatch> cuts) {
                                     WHOLE,
                                     "sameIndex")));
 
+    private static final List<Mutation> OF_BUNDLES =
+            List.of(
+                    of(
+                            "claims-look-into-bundles",
+                            cut(STORE, "latest", "ManifestBundleStore.unpack", new Nothing())),
+                    of(
+                            "first-version-first",
+                            cut(STORE, "create", "ManifestBundleStore.unpackKnown", new Nothing())),
+                    of(
+                            "bundles-stay-until-unpacked",
+                            cut(
+                                    "terrane.engine.manifest.ManifestBundleStore",
+                                    "drain",
+                                    "ManifestBundleStore.isUnpacked",
+                                    new True())),
+                    of(
+                            "drops-unpack-bundles",
+                            cut(
+                                    DATANODE + "replica.RegionOpener",
+                                    "deleteAll",
+                                    "ManifestBundleStore.unpackAround",
+                                    new Nothing())),
+                    of(
+                            "recoveries-look-into-bundles",
+                            cut(
+                                    "terrane.engine.manifest.StoredRegion",
+                                    "bundled",
+                                    "ManifestBundle.canHave",
+                                    new False())));
+
     /// One mutation for each check that the protocols need to be safe.
     static final List<Mutation> ALL =
-            Stream.concat(OF_REGIONS.stream(), RepartitionMutations.list().stream()).toList();
+            Stream.of(OF_REGIONS, OF_BUNDLES, RepartitionMutations.list())
+                    .flatMap(List::stream)
+                    .toList();
 
     Mutation {
         cuts = List.copyOf(cuts);

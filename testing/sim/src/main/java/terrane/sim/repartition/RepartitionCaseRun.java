@@ -8,12 +8,12 @@ import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.sim.cluster.FinalCheck;
 import terrane.sim.cluster.Operator;
-import terrane.sim.cluster.RunFolder;
 import terrane.sim.cluster.SimCluster;
 import terrane.sim.cluster.TestTables;
 import terrane.sim.cluster.Workload;
 import terrane.sim.table.FaultTarget;
 import terrane.sim.table.InjectedFault;
+import terrane.sim.world.RunFolder;
 import terrane.sim.world.World;
 
 import java.time.Duration;

@@ -3,10 +3,10 @@ package terrane.sim.table;
 import terrane.core.PeerId;
 import terrane.sim.cluster.FinalCheck;
 import terrane.sim.cluster.Operator;
-import terrane.sim.cluster.RunFolder;
 import terrane.sim.cluster.SimCluster;
 import terrane.sim.cluster.Workload;
 import terrane.sim.log.SimBroker;
+import terrane.sim.world.RunFolder;
 import terrane.sim.world.World;
 
 import java.time.Duration;

@@ -20,6 +20,7 @@ import terrane.datanode.DatanodeConfig.FlushLimits;
 import terrane.datanode.write.NumberedTables;
 import terrane.engine.manifest.IdleRangeCodec;
 import terrane.engine.manifest.IdleRangeStore;
+import terrane.engine.manifest.ManifestBundle;
 import terrane.frontend.protocol.influx.LineParser;
 import terrane.frontend.protocol.influx.MeasurementRows;
 import terrane.frontend.protocol.influx.Precision;
@@ -27,6 +28,7 @@ import terrane.frontend.write.AutoSchema;
 import terrane.frontend.write.IdempotencyKeyFactory;
 import terrane.frontend.write.WriteDeadline;
 import terrane.sim.cluster.FrontendClient.Reply;
+import terrane.sim.world.RunFolder;
 import terrane.sim.world.World;
 import terrane.wire.message.FrontendRequest;
 
@@ -147,7 +149,7 @@ class ManyTablesTest {
         long requests = cluster.storage().callCount();
         assertThat(write("many", 500, "v")).isLessThan(limit);
         assertThat(cluster.storage().callCount() - requests)
-                .as("one for each")
+                .as("one for each, below the format level of bundles")
                 .isBetween(500L, 520L);
         assertThat(write("many", 500, "added")).isLessThan(limit);
         var byLeader =
@@ -157,6 +159,20 @@ class ManyTablesTest {
                                         region -> region.leadership().leaseHolder(),
                                         Collectors.counting()));
         assertThat(byLeader.values()).containsExactlyInAnyOrder(254L, 255L);
+    }
+
+    @Test
+    void manyNewTablesShareFewRequestsAndGetTheirFoldersLater() {
+        new Workload(cluster).markStorage();
+        world.run(Duration.ofSeconds(1));
+        write("first", 8, "v");
+        long requests = cluster.storage().callCount();
+        write("many", 500, "v");
+        assertThat(cluster.storage().callCount() - requests).isLessThan(30);
+
+        world.run(Duration.ofMinutes(1));
+        assertThat(cluster.storage().names(ManifestBundle.FOLDER)).isEmpty();
+        assertThat(cluster.storage().names("regions/")).hasSize(508);
     }
 
     @Test

@@ -11,6 +11,7 @@ import terrane.core.partition.PartitionRule;
 import terrane.core.table.MergeMode;
 import terrane.sim.history.History;
 import terrane.sim.history.HistoryChecker;
+import terrane.sim.world.RunFolder;
 import terrane.sim.world.World;
 import terrane.wire.message.FrontendRequest;
 

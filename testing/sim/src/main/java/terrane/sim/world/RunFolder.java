@@ -1,4 +1,4 @@
-package terrane.sim.cluster;
+package terrane.sim.world;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
