@@ -36,7 +36,7 @@ public final class ClaimBundler {
     private static final Epoch FIRST = Epoch.NONE.next();
 
     /// While no more regions are being opened, none waits for others.
-    private static final int ALONE_MAX = 4;
+    private static final int ALONE_MAX = 2;
 
     /// A smaller bundle would cost more requests than it puts off.
     private static final int REGIONS_MIN = 8;

@@ -109,9 +109,11 @@ public final class WalEntryDistributor implements AutoCloseable {
         var subscription = new WalSubscription(this, region, from, receiver);
         lock.lock();
         try {
-            subscriptions().stream()
-                    .filter(other -> other.region().equals(region))
-                    .forEach(WalSubscription::end);
+            tail.find(region).ifPresent(WalSubscription::end);
+            Optional.ofNullable(backfill)
+                    .flatMap(pass -> pass.find(region))
+                    .ifPresent(WalSubscription::end);
+            Optional.ofNullable(waiting.get(region)).ifPresent(WalSubscription::end);
             if (!isClosed) {
                 place(subscription);
             }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Reads a partition once, with one consumer, for all regions that have joined.
@@ -71,6 +72,10 @@ final class WalReadPass {
 
     WalOffset position() {
         return position;
+    }
+
+    Optional<WalSubscription> find(RegionId region) {
+        return Optional.ofNullable(subscriptions.get(region));
     }
 
     List<WalSubscription> subscriptions() {

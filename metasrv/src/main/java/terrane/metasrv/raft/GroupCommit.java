@@ -89,11 +89,30 @@ final class GroupCommit implements AutoCloseable {
     /// @param change as encoded by [terrane.core.catalog.ChangeCodec]
     /// @throws TerraneException as [Log#append]
     ChangeResult commit(long term, byte[] change) throws InterruptedException {
+        return await(add(term, change));
+    }
+
+    /// As [#commit], for changes that are applied in their order and share entries.
+    void commitAll(long term, List<byte[]> changes) throws InterruptedException {
+        var all = new ArrayList<PendingChange>(changes.size());
+        for (byte[] change : changes) {
+            all.add(add(term, change));
+        }
+        for (var added : all) {
+            var _ = await(added);
+        }
+    }
+
+    private PendingChange add(long term, byte[] change) throws InterruptedException {
         var added = new PendingChange(term, change, new CompletableFuture<>());
         pending.put(added);
         if (closed) {
             failPending();
         }
+        return added;
+    }
+
+    private ChangeResult await(PendingChange added) throws InterruptedException {
         try {
             return clock.get(added.result, timeout);
         } catch (TimeoutException e) {

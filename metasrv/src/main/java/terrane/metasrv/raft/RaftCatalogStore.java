@@ -248,6 +248,16 @@ public final class RaftCatalogStore implements CatalogStore {
     @Override
     public ChangeResult commit(Change change) throws InterruptedException {
         long term = leadingTerm().orElseThrow(this::notLeader);
+        return groupCommit.commit(term, encode(change));
+    }
+
+    @Override
+    public void commitAll(List<Change> changes) throws InterruptedException {
+        long term = leadingTerm().orElseThrow(this::notLeader);
+        groupCommit.commitAll(term, changes.stream().map(RaftCatalogStore::encode).toList());
+    }
+
+    private static byte[] encode(Change change) {
         byte[] bytes = ChangeCodec.encode(change);
         if (bytes.length > RaftSettings.CHANGE_BYTES_MAX) {
             throw TerraneException.rejected(
@@ -256,7 +266,7 @@ public final class RaftCatalogStore implements CatalogStore {
                     bytes.length,
                     RaftSettings.CHANGE_BYTES_MAX);
         }
-        return groupCommit.commit(term, bytes);
+        return bytes;
     }
 
     private List<ChangeResult> append(long term, byte[] entry) throws InterruptedException {
