@@ -8,7 +8,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Random;
 
 @ExtendWith(CaseCluster.Shared.class)
 class CardinalityTest {
@@ -69,6 +71,44 @@ class CardinalityTest {
             session.execute("DROP TABLE \"load\"");
             assertThat(data(session, "end=7200", "seriesCountByMetricName"))
                     .isEqualTo("[{name:up,value:1}]");
+        }
+    }
+
+    /// A delete makes the region merge all rows, which it otherwise does not read.
+    @Test
+    void countsFromTimesAloneEqualThoseOfMergedRows(CaseCluster cluster)
+            throws IOException, InterruptedException {
+        try (var session = cluster.open("tsdb_presence")) {
+            new PromCommands(session).load("LOAD EVERY 1m up{job=\"a\",pod=\"0\"} 1");
+            var insert =
+                    "INSERT INTO up (job, pod, greptime_timestamp, greptime_value) SELECT 'j' || i"
+                            + " %% 3, 'p' || i %% 6000, to_timestamp(%d + i * 7919 %% 3001), 1 FROM"
+                            + " range(%d) r(i)";
+            for (int part = 0; part < 3; part++) {
+                session.execute("ADMIN flush_table('up')");
+                session.execute(insert.formatted(2_000 * part, 15_000 - 5_000 * part));
+            }
+            var random = new Random(1);
+            var replies = new LinkedHashMap<String, String>();
+            for (int i = 0; i < 12; i++) {
+                int start = random.nextInt(6_000);
+                var selector = i % 2 == 0 ? "up" : "{job=\"j1\",pod=~\"p1.*\"}";
+                var form =
+                        "start=%d&end=%d&match[]=%s"
+                                .formatted(start, start + 100 + random.nextInt(3_000), selector);
+                replies.put(form, status(session, form).body());
+            }
+            session.execute(
+                    "INSERT INTO up (job, greptime_timestamp, greptime_value)"
+                            + " SELECT 'gone', to_timestamp(i * 100), 1 FROM range(100) r(i)");
+            session.execute("DELETE FROM up WHERE job = 'gone'");
+
+            for (var reply : replies.entrySet()) {
+                assertThat(reply.getValue()).contains("job=j1");
+                assertThat(status(session, reply.getKey()).body())
+                        .as(reply.getKey())
+                        .isEqualTo(reply.getValue());
+            }
         }
     }
 

@@ -8,6 +8,9 @@ public final class KeyNumbers {
     private long[] keys = new long[16];
     private int size;
 
+    /// Keys mostly come again in the same order, which spares the misses of the processor's cache.
+    private int last = -1;
+
     /// Number + 1 at each taken place; at most half full.
     private int[] places = new int[32];
 
@@ -21,6 +24,11 @@ public final class KeyNumbers {
 
     /// Adds the key if it is new.
     public int number(long key) {
+        last = last + 1 < size && keys[last + 1] == key ? last + 1 : search(key);
+        return last;
+    }
+
+    private int search(long key) {
         int place = place(key);
         if (places[place] != 0) {
             return places[place] - 1;

@@ -9,7 +9,8 @@ import java.util.Arrays;
 ///
 /// @param buckets the begin of the group's span of time, divided by the length of a span
 /// @param tags the group's tags, see [GroupKey]
-/// @param counts for each aggregate how many values the group has; 1 for a first or last value
+/// @param counts for each aggregate how many values the group has; 1 for a first or last value. If
+///   only the least and greatest times are asked for, replaced rows may count
 /// @param values for each aggregate the result: an integer or the bits of a double; not defined
 ///   where the count is 0
 public record AggregateGroups(long[] buckets, byte[][] tags, long[][] counts, long[][] values) {

@@ -5,7 +5,7 @@ import terrane.core.cardinality.ActiveSeries;
 import terrane.core.cardinality.KeyNumbers;
 import terrane.core.cardinality.SeriesHash;
 import terrane.core.histogram.NativeHistogram;
-import terrane.core.scan.SampleSink;
+import terrane.core.scan.PresenceSink;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.MetricTables;
@@ -18,6 +18,7 @@ import terrane.engine.manifest.Manifest;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.scan.ScanStep;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -80,14 +81,19 @@ record StoredSeriesReader(RegionEngine engine, FileFetcher fetcher, Clock clock)
     }
 
     /// Finds the time of the last row of each series.
-    private static final class LastTimes implements SampleSink {
+    private static final class LastTimes implements PresenceSink {
         private static final long NO_ROW = Long.MIN_VALUE;
 
-        private final KeyNumbers numbers = new KeyNumbers();
-        private final Map<String, String> distinctIds = new HashMap<>();
+        private final Map<String, Integer> metricNumbers = new HashMap<>();
         private final List<String> dataIds = new ArrayList<>();
-        private long[] hashes = new long[16];
-        private long[] millis = new long[16];
+
+        /// By the hash of their text.
+        private final KeyNumbers labels = new KeyNumbers();
+
+        /// The number of the metric in the upper half of a key, that of the labels in the lower.
+        private final KeyNumbers numbers = new KeyNumbers();
+
+        private long[] millis = new long[0];
 
         @Override
         public boolean remembersSeries() {
@@ -95,46 +101,73 @@ record StoredSeriesReader(RegionEngine engine, FileFetcher fetcher, Clock clock)
         }
 
         @Override
+        public long sinceMillis() {
+            return Long.MIN_VALUE;
+        }
+
+        @Override
         public int open(List<String> tags) {
-            var dataId = tags.getFirst();
+            int metric = metricNumbers.computeIfAbsent(tags.getFirst(), this::addMetric);
+            return metric == UNWANTED
+                    ? UNWANTED
+                    : openSeries(metric, labels.number(SeriesHash.of(tags.getLast())));
+        }
+
+        @Override
+        public int openMetric(byte[] dataId) {
+            return metricNumbers.computeIfAbsent(
+                    new String(dataId, StandardCharsets.UTF_8), this::addMetric);
+        }
+
+        private int addMetric(String dataId) {
             if (ThinningOptions.nameOf(dataId).equals(MetricTables.METADATA)) {
                 return UNWANTED;
             }
-            long hash = SeriesHash.of(tags.getLast());
-            int number = numbers.number(SeriesHash.of(SeriesHash.of(dataId), hash));
-            if (number == hashes.length) {
-                hashes = Arrays.copyOf(hashes, 2 * number);
-                millis = Arrays.copyOf(millis, 2 * number);
-            }
-            if (number == dataIds.size()) {
-                dataIds.add(distinctIds.computeIfAbsent(dataId, id -> id));
-                hashes[number] = hash;
-                millis[number] = NO_ROW;
+            dataIds.add(dataId);
+            return dataIds.size() - 1;
+        }
+
+        @Override
+        public int openLabels(byte[] json) {
+            return labels.number(SeriesHash.of(json));
+        }
+
+        @Override
+        public int openSeries(int metric, int ofLabels) {
+            int number = numbers.number(((long) metric << 32) | ofLabels);
+            if (number == millis.length) {
+                millis = Arrays.copyOf(millis, Math.max(16, 2 * number));
+                Arrays.fill(millis, number, millis.length, NO_ROW);
             }
             return number;
         }
 
         @Override
+        public void addRow(int series, long time) {
+            millis[series] = Math.max(millis[series], time);
+        }
+
+        @Override
         public void add(int series, long[] times, double[] values, int from, int to) {
             if (from < to) {
-                millis[series] = times[to - 1];
+                addRow(series, times[to - 1]);
             }
         }
 
         @Override
         public void add(int series, long time, NativeHistogram histogram) {
-            millis[series] = time;
+            addRow(series, time);
         }
 
         @Override
         public void end() {}
 
         void pass(Instant now, Receiver receiver) {
-            for (int i = 0; i < dataIds.size(); i++) {
+            for (int i = 0; i < numbers.size(); i++) {
                 if (millis[i] != NO_ROW) {
                     receiver.accept(
-                            dataIds.get(i),
-                            hashes[i],
+                            dataIds.get((int) (numbers.key(i) >>> 32)),
+                            labels.key((int) numbers.key(i)),
                             Duration.ofMillis(now.toEpochMilli()).minusMillis(millis[i]));
                 }
             }

@@ -58,7 +58,7 @@ final class MergedRowCounter {
     /// only the times at which the series begin and end.
     Count count(LocalFile file, DataFileIndex index, TimeRange times) throws IOException {
         var key = new ScanCache.Key(file.name(), times, 0);
-        if (files.pages().find(key) instanceof Count known) {
+        if (files.answers().find(key) instanceof Count known) {
             return known;
         }
         long count = 0;
@@ -81,13 +81,13 @@ final class MergedRowCounter {
             }
         }
         var counted = new Count(count, new TimeRange(least, most));
-        files.pages().put(key, counted);
+        files.answers().put(key, counted);
         return counted;
     }
 
     /// Empty if the rows were never counted.
     Optional<Count> known(SeriesSlice slice) {
-        return Optional.ofNullable((Count) files.pages().find(key(slice)));
+        return Optional.ofNullable((Count) files.answers().find(key(slice)));
     }
 
     Count count(SeriesSlice slice, BooleanSupplier isCancelled) throws IOException {
@@ -113,7 +113,7 @@ final class MergedRowCounter {
             }
         }
         var counted = new Count(count, new TimeRange(least, most));
-        files.pages().put(key(slice), counted);
+        files.answers().put(key(slice), counted);
         return counted;
     }
 }

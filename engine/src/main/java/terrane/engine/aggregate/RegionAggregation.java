@@ -101,7 +101,7 @@ public final class RegionAggregation {
         this.tasks = new AggregationTasks(states, GroupStates::fork, SERIES_MIN);
         this.merges = new AggregationTasks(states, GroupStates::forkWithoutGroups, MERGED_ROWS_MIN);
         this.isCount = isCount(request, schema);
-        this.separation = new SourceSeparation(schema, files.pages(), wanted.selector());
+        this.separation = new SourceSeparation(schema, files, wanted.selector());
         this.counter = new MergedRowCounter(schema, files);
     }
 
@@ -135,6 +135,18 @@ public final class RegionAggregation {
             }
         }
         return true;
+    }
+
+    /// Whether the request is for the first and last times of series, which all versions of a row
+    /// have in common.
+    public boolean isBlindToVersions() {
+        return series.rowConditions().isEmpty()
+                && request.aggregates().stream()
+                        .allMatch(each ->
+                                each.columnId() == timeId
+                                        && (each.function() == AggregateRequest.Function.MIN
+                                                || each.function()
+                                                        == AggregateRequest.Function.MAX));
     }
 
     /// Whether no row has versions in two of these files and memtables.

@@ -1,22 +1,19 @@
 package terrane.engine.aggregate;
 
-import org.jspecify.annotations.Nullable;
-
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableSchema;
 import terrane.engine.aggregate.RegionAggregation.LocalFile;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.page.ScanCache;
 import terrane.engine.series.DataFileRows;
+import terrane.engine.series.FileCaches;
 import terrane.engine.series.SeriesSelector;
 
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /// Finds out whether two sources share rows, from the first and the last time of each series.
 /// Remembers the answer, because it takes a millisecond or more and most queries need it.
@@ -27,8 +24,7 @@ public final class SourceSeparation {
     private final ScanCache cache;
     private final SeriesSelector selector;
 
-    /// Those of this query: the spans of millions of series push them out of the cache.
-    private final Map<ScanCache.Key, Answer> answers = new HashMap<>();
+    private final ScanCache answers;
 
     /// By the name of a file, the two that were used last, whatever the cache has room for.
     private final LinkedHashMap<String, SeriesSpans> recent = new LinkedHashMap<>(4, 0.75f, true);
@@ -41,9 +37,10 @@ public final class SourceSeparation {
         }
     }
 
-    public SourceSeparation(TableSchema schema, ScanCache cache, SeriesSelector selector) {
+    public SourceSeparation(TableSchema schema, FileCaches files, SeriesSelector selector) {
         this.schema = schema;
-        this.cache = cache;
+        this.cache = files.pages();
+        this.answers = files.answers();
         this.selector = selector;
     }
 
@@ -94,11 +91,11 @@ public final class SourceSeparation {
 
     private boolean holds(LocalFile one, LocalFile other) throws IOException {
         var key = new ScanCache.Key(one.name(), other.name(), 0);
-        if (answer(key) instanceof Answer known) {
+        if (answers.find(key) instanceof Answer known) {
             return known.isSeparate;
         }
         boolean isSeparate = spans(one).isSeparateFrom(spans(other));
-        remember(key, new Answer(isSeparate, 0));
+        answers.put(key, new Answer(isSeparate, 0));
         return isSeparate;
     }
 
@@ -123,20 +120,10 @@ public final class SourceSeparation {
         return compared >= 0;
     }
 
-    private ScanCache.@Nullable Entry answer(ScanCache.Key key) {
-        var own = answers.get(key);
-        return own == null ? cache.find(key) : own;
-    }
-
-    private void remember(ScanCache.Key key, Answer answer) {
-        answers.put(key, answer);
-        cache.put(key, answer);
-    }
-
     /// @return how many series of a memtable are known to be separate; a negative number if one is
     ///   not
     private int compared(ScanCache.Key key) {
-        if (answer(key) instanceof Answer known) {
+        if (answers.find(key) instanceof Answer known) {
             return known.isSeparate ? known.seriesCount : -1;
         }
         return 0;
@@ -155,7 +142,7 @@ public final class SourceSeparation {
             long hash = SeriesSpans.hash(memtable.series(), series);
             isSeparate = earlier.isOutside(hash, memtable.firstTime(series), Long.MAX_VALUE);
         }
-        remember(key, new Answer(isSeparate, count));
+        answers.put(key, new Answer(isSeparate, count));
         return isSeparate ? count : -1;
     }
 

@@ -1,7 +1,8 @@
 package terrane.engine.index;
 
+import terrane.core.cardinality.SeriesHash;
+
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -20,7 +21,7 @@ public final class DistinctSeries {
     public void add(byte[][] tags) {
         long hash = 0;
         for (byte[] value : tags) {
-            hash = (hash + Arrays.hashCode(value)) * MULTIPLIER;
+            hash = (hash + SeriesHash.of(value)) * MULTIPLIER;
             hash ^= hash >>> 32;
         }
         hash = (hash * MULTIPLIER) >>> 1;

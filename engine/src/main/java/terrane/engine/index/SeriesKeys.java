@@ -46,7 +46,11 @@ public final class SeriesKeys {
         return -1;
     }
 
-    private boolean has(int number, byte[] @Nullable [] key) {
+    /// Whether the series has this number.
+    public boolean has(int number, byte[] @Nullable [] key) {
+        if (number >= size) {
+            return false;
+        }
         for (int tag = 0; tag < tagCount; tag++) {
             if (!Arrays.equals(values[number * tagCount + tag], key[tag])) {
                 return false;

@@ -80,6 +80,21 @@ final class BatchSeries {
         return firsts[run] + place - start(run);
     }
 
+    /// Ranges that contain all numbers, each as its first number and the one behind its last.
+    ///
+    /// @param countMax with more runs, there is one range
+    int[] ranges(int countMax) {
+        if (firsts.length > countMax) {
+            return new int[] {least, greatest + 1};
+        }
+        int[] bounds = new int[2 * firsts.length];
+        for (int run = 0; run < firsts.length; run++) {
+            bounds[2 * run] = firsts[run];
+            bounds[2 * run + 1] = firsts[run] + end(run) - start(run);
+        }
+        return bounds;
+    }
+
     void addTo(BitSet numbers) {
         for (int run = 0; run < firsts.length; run++) {
             numbers.set(firsts[run], firsts[run] + end(run) - start(run));

@@ -27,7 +27,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// One thread appends and alters; any thread takes snapshots and asks for figures meanwhile.
 public final class Memtable {
     /// What a batch takes besides its bytes and the numbers of its series.
-    private static final int BATCH_BYTES = 100;
+    private static final int BATCH_BYTES = 150;
 
     /// Its products with neighbouring offsets lie far apart: 2^64 over the golden ratio.
     private static final long SCATTER = 0x9E37_79B9_7F4A_7C15L;
@@ -52,6 +52,7 @@ public final class Memtable {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final List<Batch> batches = new ArrayList<>();
+    private RecordDirectory directory = new RecordDirectory();
     private SeriesTable series = new SeriesTable();
     private final SeriesDictionary dictionary = new SeriesDictionary();
     private TableSchema schema;
@@ -236,6 +237,7 @@ public final class Memtable {
         var batch = Batch.of(offset, rows, numbers, range(times), sample, stripped);
         strippedBytes += stripped;
         batches.add(batch);
+        directory.add(batch);
         addToPart(batches.size() - 1, rows, times);
         rowCount += batch.rowCount;
         batchBytes += batch.sizeBytes();
@@ -306,6 +308,8 @@ public final class Memtable {
             if (forgetSeries() || parts.size() > 1) {
                 findParts();
             }
+            directory = new RecordDirectory();
+            batches.forEach(directory::add);
         } finally {
             lock.unlock();
         }
@@ -447,7 +451,7 @@ public final class Memtable {
             if (taken == null) {
                 boolean ascends =
                         parts.isEmpty() || (parts.size() == 1 && parts.getFirst().ascends);
-                taken = snapshot(0, batches.size(), rowCount, ascends, firstTimes(), identity);
+                taken = snapshot(0, batches.size(), ascends, firstTimes(), identity);
                 snapshot = taken;
                 snapshots = parts.size() > 1 ? snapshotsOfParts() : List.of(taken);
             }
@@ -477,23 +481,27 @@ public final class Memtable {
         for (int i = 0; i < parts.size(); i++) {
             var part = parts.get(i);
             int end = i + 1 < parts.size() ? parts.get(i + 1).firstBatch : batches.size();
-            long rows = 0;
-            for (var batch : batches.subList(part.firstBatch, end)) {
-                rows += batch.rowCount;
-            }
+
             // The identity ends when records are dropped, and with it that of the part.
             var name = List.of(identity, part.firstBatch);
-            divided.add(snapshot(part.firstBatch, end, rows, part.ascends, part.firstTimes, name));
+            divided.add(snapshot(part.firstBatch, end, part.ascends, part.firstTimes, name));
         }
         return List.copyOf(divided);
     }
 
     private MemtableSnapshot snapshot(
-            int from, int to, long rows, boolean ascends, long[] firstTimes, Object name) {
+            int from, int to, boolean ascends, long[] firstTimes, Object name) {
         var some = List.copyOf(batches.subList(from, to));
         var footprint = new Footprint(lifetime, sizeBytes(), metricSeriesBytes());
         return new MemtableSnapshot(
-                schema, some, series.view(), rows, ascends, firstTimes, name, footprint);
+                schema,
+                some,
+                series.view(),
+                directory.view(from, to),
+                ascends,
+                firstTimes,
+                name,
+                footprint);
     }
 
     /// The offset of the first record with rows; empty if there are no rows.

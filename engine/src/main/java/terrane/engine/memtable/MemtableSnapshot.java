@@ -21,6 +21,7 @@ public final class MemtableSnapshot {
     private final TableSchema schema;
     private final List<Memtable.Batch> batches;
     private final SeriesTable.View series;
+    private final RecordDirectory.View directory;
     private final long rowCount;
     private final TimeRange times;
     private final boolean ascends;
@@ -37,7 +38,7 @@ public final class MemtableSnapshot {
             TableSchema schema,
             List<Memtable.Batch> batches,
             SeriesTable.View series,
-            long rowCount,
+            RecordDirectory.View directory,
             boolean ascends,
             long[] firstTimes,
             Object identity,
@@ -45,21 +46,14 @@ public final class MemtableSnapshot {
         this.schema = schema;
         this.batches = batches;
         this.series = series;
-        this.rowCount = rowCount;
+        this.directory = directory;
+        this.rowCount = directory.rowCount();
         this.ascends = ascends;
         this.firstTimes = firstTimes;
         this.identity = identity;
         this.footprint = footprint;
-        long least = Long.MAX_VALUE;
-        long most = Long.MIN_VALUE;
-        boolean deletes = false;
-        for (var batch : batches) {
-            deletes |= batch.isDelete();
-            least = Math.min(least, batch.times().from());
-            most = Math.max(most, batch.times().to());
-        }
-        this.times = new TimeRange(least, most);
-        this.hasDeletes = deletes;
+        this.times = directory.times();
+        this.hasDeletes = directory.hasDeletes();
     }
 
     /// The memtable's schema when the snapshot was taken.
@@ -145,12 +139,16 @@ public final class MemtableSnapshot {
     /// Only some records, by their places.
     public MemtableSnapshot part(int from, int to) {
         var some = batches.subList(from, to);
-        long rows = 0;
-        for (var batch : some) {
-            rows += batch.rowCount();
-        }
+
         return new MemtableSnapshot(
-                schema, some, series, rows, ascends, firstTimes, identity, footprint);
+                schema,
+                some,
+                series,
+                directory.part(from, to),
+                ascends,
+                firstTimes,
+                identity,
+                footprint);
     }
 
     /// Only the records below an offset.
@@ -219,10 +217,22 @@ public final class MemtableSnapshot {
         return sorted;
     }
 
+    /// Whether the records with some of these series are known to have at most so many rows.
+    public boolean hasFewRows(SeriesSet wanted, long rowsMax) {
+        long rows = 0;
+        for (int at = directory.next(0, wanted);
+                at >= 0 && rows <= rowsMax;
+                at = directory.next(at + 1, wanted)) {
+            rows += directory.part(at, at + 1).rowCount();
+        }
+        return rows <= rowsMax;
+    }
+
     /// The rows of each record that has some of these series, and may have some of these times.
     public List<BatchColumns> batches(TimeRange times, SeriesSet wanted) {
         var found = new ArrayList<BatchColumns>();
-        for (var batch : batches) {
+        for (int at = directory.next(0, wanted); at >= 0; at = directory.next(at + 1, wanted)) {
+            var batch = batches.get(at);
             if (batch.times().overlaps(times) && batch.series().hasAny(wanted)) {
                 found.add(new BatchColumns(batch, batch.packed(), series));
             }

@@ -10,7 +10,7 @@ public record MilliScale(long factor) {
         return new MilliScale(time.unitsPerSecond() / 1_000);
     }
 
-    long millis(long time) {
+    public long millis(long time) {
         return factor == 1 ? time : factor == 0 ? time * 1_000 : Math.floorDiv(time, factor);
     }
 
@@ -22,7 +22,7 @@ public record MilliScale(long factor) {
     }
 
     /// The first time that is not before a millisecond, or an earlier one if the unit has none.
-    long units(long millis) {
+    public long units(long millis) {
         if (factor <= 1) {
             return factor == 1 ? millis : Math.ceilDiv(millis, 1_000);
         }

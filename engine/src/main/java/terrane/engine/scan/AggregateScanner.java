@@ -12,7 +12,6 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
-import terrane.core.scan.SeriesChoice;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
@@ -20,16 +19,11 @@ import terrane.core.table.TableSchema;
 import terrane.core.time.Threads;
 import terrane.duckdb.DuckDatabase;
 import terrane.engine.aggregate.RegionAggregation;
-import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
 import terrane.engine.series.FileCaches;
-import terrane.engine.series.SampleScan;
-import terrane.engine.series.SeriesRequest;
-import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesShare;
-import terrane.engine.series.SeriesSlice;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,9 +31,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -60,9 +52,6 @@ public final class AggregateScanner implements AutoCloseable {
     private static final int SPANS_FACTOR = 8;
 
     private static final int SPANS_MAX = 1 << 17;
-
-    /// Each needs memory for all groups.
-    private static final int SAMPLE_THREADS_MAX = 4;
 
     /// For a query that is small enough for one thread.
     private static final Executor NO_THREADS = _ -> {};
@@ -112,83 +101,14 @@ public final class AggregateScanner implements AutoCloseable {
             ScanRequest request, RegionEngine.RegionSources region, Supplier<SampleSink> sinks)
             throws InterruptedException {
         var _ = RowScanner.columns(request, region.schema());
-        var groups = Overlap.groups(request.times(), region.files(), region.memtables());
         takePlace();
         try {
-            int threads = Math.min(SAMPLE_THREADS_MAX, Runtime.getRuntime().availableProcessors());
-            var series = SeriesRequest.of(request, region.schema());
-            var first = sinks.get();
-            // The one series that stands for a value in a listing could be a deleted one.
-            var choice =
-                    groups.stream().anyMatch(group -> group.hasDeletes(region.memtables()))
-                            ? new SeriesChoice(first.choice().conditions(), Optional.empty())
-                            : first.choice();
-            var selector =
-                    new SeriesSelector(region.schema(), series.tagConditions(), choice, files);
-            var slices = new ArrayList<SeriesSlice>();
-            Callable<List<SeriesShare>> begin =
-                    () -> {
-                        slices.addAll(slices(groups, region, selector));
-                        selector.keep(slices);
-                        var shares =
-                                SeriesShare.divide(
-                                        series, slices, threads, first.openSeriesMax(), selector);
-                        if (shares.size() > 1) {
-                            return shares;
-                        }
-                        // To wake another thread would take as long as many a query.
-                        var scan =
-                                new SampleScan(
-                                        request,
-                                        region.schema(),
-                                        shares.getFirst(),
-                                        selector,
-                                        first,
-                                        files);
-                        region.rowsRead().add(scan.run(slices));
-                        return List.of();
-                    };
-            var scans = new ConcurrentLinkedQueue<SampleScan>();
-            for (var share : runAll(List.of(begin)).getFirst()) {
-                var sink = scans.isEmpty() ? first : sinks.get();
-                scans.add(new SampleScan(request, region.schema(), share, selector, sink, files));
-            }
-            Callable<Long> work = () -> runEach(scans, slices);
-            runAll(Collections.nCopies(Math.min(threads, scans.size()), work))
-                    .forEach(region.rowsRead()::add);
+            var query = new SampleQuery(request, region, sinks.get(), files);
+            Callable<List<SeriesShare>> begin = query::begin;
+            var _ = runAll(query.workers(runAll(List.of(begin)).getFirst(), sinks));
         } finally {
             places.release();
         }
-    }
-
-    /// @return the number of rows read
-    private static long runEach(Queue<SampleScan> scans, List<SeriesSlice> slices)
-            throws IOException {
-        long rows = 0;
-        for (var scan = scans.poll(); scan != null; scan = scans.poll()) {
-            rows += scan.run(slices);
-        }
-        return rows;
-    }
-
-    /// The slices of a scan of samples. The fewer series it wants, the longer they are.
-    private static List<SeriesSlice> slices(
-            List<Overlap.Group> groups,
-            RegionEngine.RegionSources region,
-            SeriesSelector selector) {
-        var slices = new ArrayList<SeriesSlice>();
-        for (var part : Overlap.join(groups, SeriesFilter.hasLabels(region.schema()))) {
-            int rows =
-                    part.memtables().stream()
-                            .mapToInt(number ->
-                                    selector.rowsThatHold(
-                                            region.memtables().get(number),
-                                            RowScanner.MEMTABLE_ROWS))
-                            .min()
-                            .orElse(RowScanner.MEMTABLE_ROWS);
-            slices.addAll(RowScanner.slices(part, region.memtables(), rows));
-        }
-        return slices;
     }
 
     /// See [RegionEngine#piece].
@@ -434,7 +354,7 @@ public final class AggregateScanner implements AutoCloseable {
             if (mustMerge
                     || part.hasDeletes(region.memtables())
                     || !canRead(aggregation, part)
-                    || !isUnique(aggregation, region, part)) {
+                    || !(aggregation.isBlindToVersions() || isUnique(aggregation, region, part))) {
                 aggregation.addMerged(
                         RowScanner.slices(part, region.memtables(), RowScanner.MEMTABLE_ROWS));
             } else {

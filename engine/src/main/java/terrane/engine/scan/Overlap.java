@@ -141,7 +141,8 @@ final class Overlap {
     ///
     /// @param withMemtables whether to join those with memtables too, or only those with files
     ///   alone
-    static List<Group> join(List<Group> groups, boolean withMemtables) {
+    /// @param filesMax that fit into memory together
+    static List<Group> join(List<Group> groups, boolean withMemtables, long filesMax) {
         var joined = new ArrayList<Group>();
         for (var group : groups) {
             var before = joined.isEmpty() ? null : joined.getLast();
@@ -151,7 +152,7 @@ final class Overlap {
                 var files = new LinkedHashMap<String, SourceFile>();
                 Stream.concat(before.files().stream(), group.files().stream())
                         .forEach(source -> files.putIfAbsent(source.file().name(), source));
-                if (files.size() <= JOINED_FILES_MAX) {
+                if (files.size() <= Math.min(JOINED_FILES_MAX, filesMax)) {
                     var times = new TimeRange(before.times().from(), group.times().to());
                     var memtables = new TreeSet<>(before.memtables());
                     memtables.addAll(group.memtables());

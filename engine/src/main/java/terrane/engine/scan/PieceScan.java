@@ -91,7 +91,7 @@ final class PieceScan {
         this.columns = RowScanner.columns(request.rows(), schema);
         this.series = SeriesRequest.of(read, region.schema());
         this.wanted = new WantedSeries(SeriesSelector.of(series, files));
-        this.separation = new SourceSeparation(region.schema(), files.pages(), wanted.selector());
+        this.separation = new SourceSeparation(region.schema(), files, wanted.selector());
     }
 
     /// Makes the tasks, unless they are there.
@@ -130,6 +130,9 @@ final class PieceScan {
                 Overlap.groups(request.rows().times(), region.files(), region.memtables())) {
             if (isDirect(part)) {
                 direct.add(part);
+            } else if (SeriesFilter.hasLabels(region.schema())) {
+                RowScanner.slices(part, region.memtables(), wanted.selector())
+                        .forEach(this::addMerged);
             } else {
                 RowScanner.slices(part, region.memtables(), RowScanner.MEMTABLE_ROWS)
                         .forEach(this::addMerged);

@@ -26,6 +26,7 @@ import terrane.engine.series.RowCollector;
 import terrane.engine.series.RowsByTime;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesScan;
+import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
 
 import java.io.IOException;
@@ -207,6 +208,16 @@ public final class RowScanner implements AutoCloseable {
             Overlap.Group part, List<MemtableSnapshot> memtables, int memtableRows) {
         var slice = slice(part, memtables);
         return slice.hasBlocks() ? List.of(slice) : slice.divide(memtableRows);
+    }
+
+    /// As above, for a scan of few columns. The fewer series it wants, the longer the slices are.
+    static List<SeriesSlice> slices(
+            Overlap.Group part, List<MemtableSnapshot> memtables, SeriesSelector selector) {
+        int rows = Integer.MAX_VALUE;
+        for (int number : part.memtables()) {
+            rows = Math.min(rows, selector.rowsThatHold(memtables.get(number), MEMTABLE_ROWS));
+        }
+        return slices(part, memtables, rows);
     }
 
     private static SeriesSlice slice(Overlap.Group part, List<MemtableSnapshot> all) {

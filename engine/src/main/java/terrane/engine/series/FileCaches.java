@@ -20,6 +20,9 @@ public final class FileCaches {
     /// Ten million rows of ten small integers take 100 MB.
     private static final long BYTES_MAX = HeapLimit.of(8L << 30, 8);
 
+    /// Tens of thousands of answers.
+    private static final long ANSWER_BYTES_MAX = HeapLimit.of(16L << 20, 256);
+
     /// More series of one file would take much of the cache of indexes.
     private static final int PREPARED_SERIES_MAX = 1 << 18;
 
@@ -27,6 +30,7 @@ public final class FileCaches {
 
     private final DataFileIndexCache indexes = new DataFileIndexCache();
     private final ScanCache pages = new ScanCache(BYTES_MAX);
+    private final ScanCache answers = new ScanCache(ANSWER_BYTES_MAX);
     private final MemoryLimiter openFiles =
             new MemoryLimiter("open data files", HeapLimit.of(4L << 30, 3));
 
@@ -49,6 +53,7 @@ public final class FileCaches {
     public void clear() {
         indexes.clear();
         pages.clear();
+        answers.clear();
     }
 
     public DataFileIndexCache indexes() {
@@ -57,6 +62,12 @@ public final class FileCaches {
 
     public ScanCache pages() {
         return pages;
+    }
+
+    /// For a few bytes that took a scan to find. Among the pages, the next such scan would push
+    /// them out.
+    public ScanCache answers() {
+        return answers;
     }
 
     /// Counts the pages that running scans keep for themselves, one of each file and column.

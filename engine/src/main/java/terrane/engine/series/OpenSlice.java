@@ -40,7 +40,7 @@ final class OpenSlice implements Closeable {
     private static final long BLOCK_ROWS_MIN = 4;
 
     /// For the tags of the files of one slice. To match their series takes as much again.
-    private static final long TAG_BYTES_MAX = HeapLimit.of(Long.MAX_VALUE, 4);
+    static final long TAG_BYTES_MAX = HeapLimit.of(Long.MAX_VALUE, 4);
 
     private final SeriesRequest request;
     private final List<WordSearch> searches;
@@ -164,7 +164,7 @@ final class OpenSlice implements Closeable {
                         found,
                         request.columns(),
                         wanted(times, set),
-                        number -> Arrays.binarySearch(selection.numbers(), number)));
+                        selection.places()::placeOf));
     }
 
     private void add(MemtableSnapshot memtable, SeriesSlice slice, BitSet chosen, ScanCache pages) {

@@ -11,6 +11,7 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
+import terrane.engine.index.NumberPlaces;
 import terrane.engine.index.SeriesKeys;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.MilliScale;
@@ -49,6 +50,9 @@ public final class SampleScan {
     private final SeriesKeys keys;
 
     private int[] numbers = new int[64];
+
+    /// Files have their series in the same order, so this one is tried first.
+    private int nextKey;
 
     /// For a listing: the series of the sources with deletes, by [#hash]. These are listed only if
     /// they have a row left. Another series with the same hash is merely read too.
@@ -101,6 +105,9 @@ public final class SampleScan {
     private void list(SeriesSlice slice) throws IOException {
         for (var file : slice.files()) {
             chosen.of(chosen.selector().index(file.file().name(), file.path()).series());
+            if (sink.isFull()) {
+                return;
+            }
         }
         slice.memtables().forEach(memtable -> chosen.of(chosen.selector().series(memtable)));
         if (mayBeDeleted.isEmpty()) {
@@ -248,9 +255,13 @@ public final class SampleScan {
             int code = tag == null ? 0 : tag.codes()[series];
             key[i] = tag == null || code == 0 ? null : tag.values()[code - 1];
         }
+        if (keys.has(nextKey, key)) {
+            return nextKey++;
+        }
         int hash = SeriesKeys.hash(key);
         int known = keys.find(key, hash);
         if (known >= 0) {
+            nextKey = known + 1;
             return known;
         }
         int number = sink.open(texts(tags, series));
@@ -291,7 +302,7 @@ public final class SampleScan {
 
     /// @param own numbers of series in a source, ascending
     /// @param keys the key of each
-    private record Numbers(int[] own, int[] keys) {}
+    private record Numbers(int[] own, int[] keys, NumberPlaces places) {}
 
     /// The series that meet the conditions, and that the sink wants.
     private final class ChosenSeries extends WantedSeries {
@@ -322,13 +333,13 @@ public final class SampleScan {
                 found[i] = sink.isFull() ? SampleSink.UNWANTED : open(tags, own[i]);
                 wanted.set(own[i], found[i] != SampleSink.UNWANTED);
             }
-            return new Numbers(own, found);
+            return new Numbers(own, found, new NumberPlaces(own));
         }
 
         /// The sink's number for a series of a source.
         int number(SeriesTable.View series, int own) {
             var found = Objects.requireNonNull(known.get(series));
-            int key = found.keys()[Arrays.binarySearch(found.own(), own)];
+            int key = found.keys()[found.places().placeOf(own)];
             return sink.remembersSeries() ? key : numbers[key];
         }
 

@@ -8,8 +8,10 @@ import terrane.core.scan.SeriesChoice;
 import terrane.core.table.TableSchema;
 import terrane.engine.index.FileIndexWriter;
 import terrane.engine.index.IndexBlocks;
+import terrane.engine.index.NumberPlaces;
 import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.memtable.SeriesSet;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.ScanCache;
 import terrane.engine.parquet.PageLayout;
@@ -45,6 +47,12 @@ public final class SeriesSelector {
     /// Bounds the memory of a slice in which a few selected series have most of the rows.
     private static final int SLICE_ROWS_MAX = 1 << 22;
 
+    /// A row takes about 48 bytes while it is sorted.
+    private static final long SORTED_ROWS_MAX = HeapLimit.of(192L << 20, 32) / 48;
+
+    /// With so many, a series costs a slice less than its rows do.
+    private static final int ROWS_OF_SERIES = 16;
+
     private final TableSchema schema;
     private final SeriesFilter filter;
     private final FileCaches files;
@@ -59,7 +67,7 @@ public final class SeriesSelector {
     /// Some series that are in memory.
     ///
     /// @param numbers for each of them its number among all
-    record Selection(SeriesTable.View series, int[] numbers) {}
+    record Selection(SeriesTable.View series, int[] numbers, NumberPlaces places) {}
 
     private record Recent(Object selection, long sizeBytes) {}
 
@@ -119,6 +127,15 @@ public final class SeriesSelector {
         }
         var rows = all.index().select(selection.get().numbers());
         return new DataFileIndex(all.footer(), rows, selection.get().series());
+    }
+
+    /// How many files with as many wanted series as this one a slice may have, if the others have a
+    /// few more.
+    public long filesThatFit(String name, Path path) throws IOException {
+        var series = index(name, path).series();
+        return series.count() < DataFileIndexCache.MANY_SERIES
+                ? Long.MAX_VALUE
+                : OpenSlice.TAG_BYTES_MAX / 10 * 9 / Math.max(1, series.tagBytes());
     }
 
     /// Whether [#index] gives a selection.
@@ -198,11 +215,24 @@ public final class SeriesSelector {
     }
 
     /// How many rows of a memtable hold about `selectedRows` of the selected series, and at least
-    /// one of each.
+    /// one of each. It is several of each if the heap allows: a slice opens every series of every
+    /// source.
     public int rowsThatHold(MemtableSnapshot memtable, int selectedRows) {
+        if (memtable.rowCount() > SLICE_ROWS_MAX && hasFewRows(memtable, selectedRows)) {
+            return Integer.MAX_VALUE;
+        }
         long selected = Math.max(1, series(memtable).count());
-        long rows = Math.max(selectedRows, selected) * memtable.series().count() / selected;
+        long ample = Math.clamp(SORTED_ROWS_MAX, selected, ROWS_OF_SERIES * selected);
+        long rows = Math.max(selectedRows, ample) * memtable.series().count() / selected;
         return Math.clamp(rows, selectedRows, SLICE_ROWS_MAX);
+    }
+
+    private boolean hasFewRows(MemtableSnapshot memtable, int rowsMax) {
+        return select(memtable.series())
+                .map(Selection::numbers)
+                .filter(numbers ->
+                        numbers.length == 0 || memtable.hasFewRows(SeriesSet.of(numbers), rowsMax))
+                .isPresent();
     }
 
     /// @param all the series of a memtable, or of a file without an index
@@ -218,7 +248,7 @@ public final class SeriesSelector {
             return Optional.of(known);
         }
         int[] numbers = all.find(filter);
-        var selection = new Selection(all.select(numbers), numbers);
+        var selection = new Selection(all.select(numbers), numbers, new NumberPlaces(numbers));
         remember(all, selection, selection.series());
         return Optional.of(selection);
     }

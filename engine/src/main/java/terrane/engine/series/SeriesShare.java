@@ -2,15 +2,20 @@ package terrane.engine.series;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.scan.Predicate;
 import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.core.table.Literal;
 import terrane.engine.index.DistinctSeries;
 import terrane.engine.memtable.SeriesTable;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,14 +58,12 @@ public final class SeriesShare {
             throws IOException {
         var tags = request.schema().tags();
         var wanted = new WantedSeries(selector);
-        long sourceCount =
-                slices.stream()
-                        .mapToInt(each -> each.files().size() + each.memtables().size())
-                        .sum();
+        var sources = distinctSources(slices);
+        long sourceCount = sources.size();
         var ofLargest = new ArrayList<byte[][]>();
         int largest = 0;
         var ofAll = new DistinctSeries();
-        for (var slice : slices) {
+        for (var slice : sources) {
             for (var series : sources(slice, selector)) {
                 var own = wanted.of(series);
                 if (own.cardinality() > largest) {
@@ -98,6 +101,26 @@ public final class SeriesShare {
         return between(tags, keys, Math.max(1, Math.min(count, keys.size())));
     }
 
+    /// A slice for each source, so that its series are looked at once, and only one source's at a
+    /// time.
+    private static List<SeriesSlice> distinctSources(List<SeriesSlice> slices) {
+        var sources = new LinkedHashMap<Object, SeriesSlice>();
+        for (var slice : slices) {
+            var times = slice.times();
+            for (var file : slice.files()) {
+                sources.put(
+                        file.file().name(),
+                        new SeriesSlice(times, List.of(file), List.of(), false));
+            }
+            for (var memtable : slice.memtables()) {
+                sources.put(
+                        memtable.series(),
+                        new SeriesSlice(times, List.of(), List.of(memtable), false));
+            }
+        }
+        return List.copyOf(sources.values());
+    }
+
     private static List<SeriesTable.View> sources(SeriesSlice slice, SeriesSelector selector)
             throws IOException {
         var sources = new ArrayList<SeriesTable.View>();
@@ -122,6 +145,40 @@ public final class SeriesShare {
         }
         shares.add(new SeriesShare(tags, from, null));
         return shares;
+    }
+
+    /// Whether some conditions list several values of the first tag, as for several metrics.
+    public static boolean canNarrow(List<Column> tags, List<Predicate> conditions) {
+        return conditions.stream().anyMatch(condition -> listed(tags, condition).size() > 1);
+    }
+
+    /// The conditions without the values of the first tag that only other shares have. So the
+    /// indexes find hardly more than this share's series.
+    public List<Predicate> narrow(List<Predicate> conditions) {
+        var narrowed = new ArrayList<Predicate>();
+        for (var condition : conditions) {
+            var own = listed(tags, condition).stream().filter(this::mayBeginWith).toList();
+            narrowed.add(own.isEmpty() ? condition : new Predicate.In(condition.columnId(), own));
+        }
+        return narrowed;
+    }
+
+    private static List<Literal> listed(List<Column> tags, Predicate condition) {
+        return condition instanceof Predicate.In(int columnId, var values)
+                        && !tags.isEmpty()
+                        && columnId == tags.getFirst().id()
+                        && tags.getFirst().type() == ColumnType.STRING
+                ? values
+                : List.of();
+    }
+
+    private boolean mayBeginWith(Literal value) {
+        if (!(value instanceof Literal.Text(var text))) {
+            return true;
+        }
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return (from == null || Arrays.compareUnsigned(bytes, from[0]) >= 0)
+                && (before == null || Arrays.compareUnsigned(bytes, before[0]) <= 0);
     }
 
     /// The series of this share that meet the conditions.

@@ -577,6 +577,12 @@ class SeriesSelectionTest {
             Map<List<String>, NavigableMap<Long, Double>> found,
             List<NavigableMap<Long, Double>> byNumber)
             implements SampleSink {
+        /// So that wide selections are read in turns, each with its own search.
+        @Override
+        public long openSeriesMax() {
+            return 3_000;
+        }
+
         @Override
         public int open(List<String> tags) {
             var key = tags.stream().map(tag -> tag.isEmpty() ? "null" : tag).toList();

@@ -170,7 +170,7 @@ public final class Labels implements Comparable<Labels> {
 
     /// Reads the labels of many series as [#ofJson] does, and makes no text again that the series
     /// before had. For one thread.
-    static final class Reader {
+    public static final class Reader {
         private final UnaryOperator<String> share;
 
         /// The texts of the last series, as JSON has them and as they are.
@@ -179,12 +179,12 @@ public final class Labels implements Comparable<Labels> {
         private String[] texts = new String[16];
 
         /// @param share gives the one copy of a text, and answers for its memory
-        Reader(UnaryOperator<String> share) {
+        public Reader(UnaryOperator<String> share) {
             this.share = share;
         }
 
         /// @param metric the name to add; empty for none
-        Labels read(String json, String metric) {
+        public Labels read(String json, String metric) {
             int count = 0;
             for (int from = 2; from < json.length(); count++) {
                 int to = json.indexOf('"', from);

@@ -4,10 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.cardinality.KeyNumbers;
 import terrane.core.cardinality.SeriesHash;
+import terrane.core.scan.SampleSink;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.Labels;
 import terrane.query.promql.QueryMemory;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +30,8 @@ final class LabelPairs {
     private final Map<String, Integer> nameNumbers = new HashMap<>();
     private final List<String> names = new ArrayList<>();
     private final java.util.function.Predicate<Labels> isWanted;
+    private final Labels.Reader reader = new Labels.Reader(text -> text);
+    private int[] lastPairs = new int[0];
 
     /// @param name the number of the name
     record Pair(int name, String value) {}
@@ -41,15 +45,23 @@ final class LabelPairs {
                                 .toList());
     }
 
-    /// @return the number of a set; -1 if it is not wanted
-    int add(String json, long hash) {
-        int set = sets.number(hash);
+    /// @return the number of a set, or [SampleSink#UNWANTED]
+    int add(byte[] json) {
+        int set = sets.number(SeriesHash.of(json));
         if (set == pairsOfSet.size()) {
-            var labels = Labels.ofJson(json);
+            var labels = reader.read(new String(json, StandardCharsets.UTF_8), "");
             memory.add(56 + 4L * labels.size());
             pairsOfSet.add(isWanted.test(labels) ? number(labels) : null);
         }
-        return pairsOfSet.get(set) == null ? -1 : set;
+        return pairsOfSet.get(set) == null ? SampleSink.UNWANTED : set;
+    }
+
+    /// Neighbouring sets have most pairs in common.
+    private boolean isAsBefore(int place, String name, String value) {
+        var before = place < lastPairs.length ? pairList.get(lastPairs[place]) : null;
+        return before != null
+                && before.value().equals(value)
+                && names.get(before.name()).equals(name);
     }
 
     private int[] number(Labels labels) {
@@ -57,7 +69,11 @@ final class LabelPairs {
         for (int i = 0; i < numbers.length; i++) {
             var name = labels.name(i);
             var value = labels.value(i);
-            numbers[i] = pairs.number(SeriesHash.of(SeriesHash.of(name), SeriesHash.of(value)));
+            numbers[i] =
+                    isAsBefore(i, name, value)
+                            ? lastPairs[i]
+                            : pairs.number(
+                                    SeriesHash.of(SeriesHash.of(name), SeriesHash.of(value)));
             if (numbers[i] == pairList.size()) {
                 memory.add(128L + value.length());
                 if (nameNumbers.putIfAbsent(name, names.size()) == null) {
@@ -66,6 +82,7 @@ final class LabelPairs {
                 pairList.add(new Pair(Objects.requireNonNull(nameNumbers.get(name)), value));
             }
         }
+        lastPairs = numbers;
         return numbers;
     }
 

@@ -1,9 +1,8 @@
 package terrane.query.promql.cardinality;
 
 import terrane.core.cardinality.KeyNumbers;
-import terrane.core.cardinality.SeriesHash;
 import terrane.core.histogram.NativeHistogram;
-import terrane.core.scan.SampleSink;
+import terrane.core.scan.PresenceSink;
 import terrane.core.scan.SeriesChoice;
 import terrane.query.promql.Fragment;
 import terrane.query.promql.PromValues;
@@ -22,7 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /// Carries a [Fragment.Count] out over the rows of a region. All threads of the scan share it.
-public final class SeriesCounter implements SampleSink {
+public final class SeriesCounter implements PresenceSink {
     /// A region reports its most common pairs; so many are about a megabyte.
     static final int PAIRS_MAX = 20_000;
 
@@ -76,14 +75,32 @@ public final class SeriesCounter implements SampleSink {
         var metric = metricNumbers.get(tags.getFirst());
         return metric == null
                 ? UNWANTED
-                : open(metric, tags.getLast(), SeriesHash.of(tags.getLast()));
+                : open(metric, tags.getLast().getBytes(StandardCharsets.UTF_8));
     }
 
-    private synchronized int open(int metric, String json, long hash) {
-        int set = labels.add(json, hash);
-        if (set < 0) {
-            return UNWANTED;
-        }
+    private synchronized int open(int metric, byte[] json) {
+        int set = openLabels(json);
+        return set == UNWANTED ? UNWANTED : openSeries(metric, set);
+    }
+
+    @Override
+    public long sinceMillis() {
+        return sinceMillis;
+    }
+
+    @Override
+    public int openMetric(byte[] dataId) {
+        return metricNumbers.getOrDefault(new String(dataId, StandardCharsets.UTF_8), UNWANTED);
+    }
+
+    @Override
+    public int openLabels(byte[] json) {
+        QueryMemory.checkInterrupt();
+        return labels.add(json);
+    }
+
+    @Override
+    public int openSeries(int metric, int set) {
         int number = series.number(((long) metric << 32) | set);
         if (number == periods.length) {
             memory.add((long) SERIES_BYTES * number);
@@ -95,14 +112,19 @@ public final class SeriesCounter implements SampleSink {
     @Override
     public synchronized void add(int number, long[] times, double[] values, int from, int to) {
         QueryMemory.checkInterrupt();
-        if (from < to && times[from] < sinceMillis) {
-            periods[number] |= EARLIER;
+        for (int i = from; i < to; i++) {
+            addRow(number, times[i]);
         }
-        if (from < to && times[to - 1] >= sinceMillis) {
+    }
+
+    @Override
+    public void addRow(int number, long millis) {
+        if (millis < sinceMillis) {
+            periods[number] |= EARLIER;
+        } else {
             periods[number] |= CURRENT;
-            int found = Arrays.binarySearch(times, from, to, sinceMillis);
-            firstMillis = Math.min(firstMillis, times[found < 0 ? -found - 1 : found]);
-            lastMillis = Math.max(lastMillis, times[to - 1]);
+            firstMillis = Math.min(firstMillis, millis);
+            lastMillis = Math.max(lastMillis, millis);
         }
     }
 
