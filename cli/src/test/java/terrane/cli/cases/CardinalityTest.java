@@ -74,7 +74,8 @@ class CardinalityTest {
         }
     }
 
-    /// A delete makes the region merge all rows, which it otherwise does not read.
+    /// The region merges the rows of the series that resemble deleted ones: first of one job, then
+    /// all.
     @Test
     void countsFromTimesAloneEqualThoseOfMergedRows(CaseCluster cluster)
             throws IOException, InterruptedException {
@@ -98,16 +99,19 @@ class CardinalityTest {
                                 .formatted(start, start + 100 + random.nextInt(3_000), selector);
                 replies.put(form, status(session, form).body());
             }
-            session.execute(
-                    "INSERT INTO up (job, greptime_timestamp, greptime_value)"
-                            + " SELECT 'gone', to_timestamp(i * 100), 1 FROM range(100) r(i)");
-            session.execute("DELETE FROM up WHERE job = 'gone'");
-
-            for (var reply : replies.entrySet()) {
-                assertThat(reply.getValue()).contains("job=j1");
-                assertThat(status(session, reply.getKey()).body())
-                        .as(reply.getKey())
-                        .isEqualTo(reply.getValue());
+            for (var job : List.of("'j1'", "NULL")) {
+                session.execute(
+                        "INSERT INTO up (job, greptime_timestamp, greptime_value) SELECT "
+                                + job
+                                + ", to_timestamp(i * 100), 1 FROM range(100) r(i)");
+                session.execute("DELETE FROM up WHERE pod IS NULL");
+                for (var reply : replies.entrySet()) {
+                    assertThat(reply.getValue()).contains("job=j1");
+                    assertThat(status(session, reply.getKey()).body())
+                            .as(reply.getKey())
+                            .isEqualTo(reply.getValue());
+                }
+                session.execute("ADMIN flush_table('up')");
             }
         }
     }

@@ -10,6 +10,8 @@ import terrane.core.time.SystemClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 
 /// What `delete-series.sql` cannot see: the label APIs, the audit log, and a move.
 @ExtendWith(CaseCluster.Shared.class)
@@ -69,6 +71,59 @@ class DeleteSeriesTest {
                             "| DELETE SERIES IN deleted_listing: {job=\"gone\"} |",
                             "| CLEAN TOMBSTONES IN deleted_listing |");
         }
+    }
+
+    @Test
+    void listingsAndCountsAgreeWithQueriesAfterEachOfManyDeletes(CaseCluster cluster)
+            throws IOException, InterruptedException {
+        try (var session = cluster.open("deleted_among_many")) {
+            for (var metric : List.of("up", "down")) {
+                new PromCommands(session)
+                        .load("LOAD EVERY 1m " + metric + "{job=\"j0\",pod=\"p0\",z=\"0\"} 1");
+                session.execute(
+                        "INSERT INTO "
+                                + metric
+                                + " (job, pod, z, greptime_timestamp, greptime_value)"
+                                + " SELECT 'j' || i % 5, 'p' || i % 30, nullif(i // 30, 7)::STRING,"
+                                + " to_timestamp(0), 1 FROM range(3000) r(i)");
+            }
+            var deletes =
+                    List.of(
+                            "up{pod='p0',z='0'}",
+                            "up{pod='p0'}",
+                            "{pod='p0'}",
+                            "{job='j1'}",
+                            "down{z=~'1.*'}",
+                            "{z='11'}",
+                            "down");
+            for (int i = 0; i < deletes.size(); i++) {
+                if (i % 3 == 0) {
+                    session.execute("ADMIN flush_table('up')");
+                }
+                ask(session, "admin/tsdb/delete_series", "match[]=" + deletes.get(i));
+                assertListsWhatIsLeft(session, "{job!=''}");
+                assertListsWhatIsLeft(session, "up{job=~'j0|j1'}");
+            }
+        }
+    }
+
+    private static void assertListsWhatIsLeft(CaseSession session, String selector)
+            throws IOException, InterruptedException {
+        var left =
+                CaseSession.JSON
+                        .readTree(ask(session, "query", "time=1&query=" + selector))
+                        .at("/data/result");
+        for (var label : List.of("__name__", "job", "pod", "z")) {
+            var listed =
+                    CaseSession.JSON.readTree(
+                            ask(session, "label/" + label + "/values", "match[]=" + selector));
+            assertThat(listed.get("data").valueStream().map(each -> each.asString()))
+                    .as("%s of %s", label, selector)
+                    .containsExactlyInAnyOrderElementsOf(
+                            Set.copyOf(left.findValuesAsString(label)));
+        }
+        assertThat(ask(session, "status/tsdb", "end=1&match[]=" + selector))
+                .contains("\"numSeries\":" + left.size() + ",");
     }
 
     @Test

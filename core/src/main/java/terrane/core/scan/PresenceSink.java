@@ -1,8 +1,8 @@
 package terrane.core.scan;
 
 /// A sink that only asks which series of a physical table have rows before a time, and which from
-/// then on. If no rows are deleted, one thread calls these methods in place of those of a
-/// [SampleSink].
+/// then on. One thread calls these methods for the series without deletes. The others come
+/// afterwards, as to any [SampleSink].
 public interface PresenceSink extends SampleSink {
     /// The first millisecond of the later period.
     long sinceMillis();

@@ -8,6 +8,7 @@ import terrane.core.table.TableSchema;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -74,6 +75,15 @@ public final class MemtableSnapshot {
     /// Whether some rows delete what has their tags and time.
     public boolean hasDeletes() {
         return hasDeletes;
+    }
+
+    /// Their numbers.
+    public BitSet seriesWithDeletes() {
+        var numbers = new BitSet();
+        batches.stream()
+                .filter(Memtable.Batch::isDelete)
+                .forEach(batch -> batch.series().addTo(numbers));
+        return numbers;
     }
 
     /// From the smallest to the largest time; an empty range if there are no rows.

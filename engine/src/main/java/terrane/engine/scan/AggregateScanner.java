@@ -102,10 +102,14 @@ public final class AggregateScanner implements AutoCloseable {
             throws InterruptedException {
         var _ = RowScanner.columns(request, region.schema());
         takePlace();
-        try {
-            var query = new SampleQuery(request, region, sinks.get(), files);
-            Callable<List<SeriesShare>> begin = query::begin;
-            var _ = runAll(query.workers(runAll(List.of(begin)).getFirst(), sinks));
+        try (var query = new SampleQuery(request, region, sinks.get(), files)) {
+            List<Callable<Optional<List<SeriesShare>>>> begin = List.of(query::begin);
+            var shares = runAll(begin).getFirst();
+            if (shares.isEmpty()) {
+                query.awaitMemory();
+                shares = runAll(begin).getFirst();
+            }
+            var _ = runAll(query.workers(shares.orElseThrow(), sinks));
         } finally {
             places.release();
         }

@@ -18,31 +18,38 @@ import terrane.engine.series.WantedSeries;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Optional;
 import java.util.function.ToIntFunction;
 
-/// Tells a [PresenceSink] when the series of a region without deletes have rows. Versions of a row
-/// do not matter then, so it takes one source at a time, merges and sorts nothing, and reads no
-/// value.
+/// Tells a [PresenceSink] when series without deletes have rows. Versions of a row do not matter
+/// then, so it takes one source at a time, merges and sorts nothing, and reads no value.
 final class PresenceScan {
     private static final int UNASKED = -2;
 
     private final TimeRange times;
     private final RegionEngine.RegionSources region;
     private final WantedSeries wanted;
+    private final Optional<WantedSeries> leftOut;
     private final PresenceSink sink;
     private final FileCaches files;
     private final MilliScale scale;
     private long rowCount;
 
+    /// The sink's numbers of the series that are left out.
+    private final BitSet skipped = new BitSet();
+
+    /// @param leftOut finds those of the series that may have deletes
     PresenceScan(
             TimeRange times,
             RegionEngine.RegionSources region,
             SeriesSelector selector,
+            Optional<SeriesSelector> leftOut,
             PresenceSink sink,
             FileCaches files) {
         this.times = times;
         this.region = region;
         this.wanted = new WantedSeries(selector);
+        this.leftOut = leftOut.map(WantedSeries::new);
         this.sink = sink;
         this.files = files;
         this.scale = MilliScale.of(region.schema().timeIndex().type());
@@ -60,14 +67,17 @@ final class PresenceScan {
                 read(memtable);
             }
         }
-        sink.end();
+
         return rowCount;
     }
 
     private void read(SourceFile file) throws IOException {
         var name = file.file().name();
+        if (leftOut.isPresent()) {
+            skip(leftOut.get().selector().index(name, file.path()).series());
+        }
         var index = wanted.selector().index(name, file.path());
-        int[] numbers = open(index.series());
+        int[] numbers = open(index.series(), wanted);
         int timeId = region.schema().timeIndex().id();
         try (var rows = new DataFileRows(name, file.path(), index, timeId, files.pages())) {
             for (int series = 0; series < numbers.length; series++) {
@@ -102,7 +112,8 @@ final class PresenceScan {
     }
 
     private void read(MemtableSnapshot memtable) {
-        int[] numbers = open(memtable.series());
+        skip(memtable.series());
+        int[] numbers = open(memtable.series(), wanted);
         for (var record : memtable.batches(times, SeriesSet.of(wanted.of(memtable.series())))) {
             int[] series = record.series();
             long[] written = record.times();
@@ -119,9 +130,16 @@ final class PresenceScan {
         rowCount++;
     }
 
+    private void skip(SeriesTable.View series) {
+        leftOut.ifPresent(which ->
+                Arrays.stream(open(series, which))
+                        .filter(number -> number != SampleSink.UNWANTED)
+                        .forEach(skipped::set));
+    }
+
     /// The sink's number for each series of a source.
-    private int[] open(SeriesTable.View series) {
-        var chosen = wanted.of(series);
+    private int[] open(SeriesTable.View series, WantedSeries which) {
+        var chosen = which.of(series);
         int[] metrics = open(series, chosen, MetricTables.DATA_ID_COLUMN, sink::openMetric);
         int[] labels = open(series, chosen, MetricTables.LABELS_COLUMN, sink::openLabels);
         int[] numbers = new int[series.count()];
@@ -130,7 +148,8 @@ final class PresenceScan {
                     chosen.get(i)
                             && metrics[i] != SampleSink.UNWANTED
                             && labels[i] != SampleSink.UNWANTED;
-            numbers[i] = isWanted ? sink.openSeries(metrics[i], labels[i]) : SampleSink.UNWANTED;
+            int number = isWanted ? sink.openSeries(metrics[i], labels[i]) : SampleSink.UNWANTED;
+            numbers[i] = isWanted && skipped.get(number) ? SampleSink.UNWANTED : number;
         }
         return numbers;
     }

@@ -2,14 +2,16 @@ package terrane.engine.scan;
 
 import org.jspecify.annotations.Nullable;
 
-import terrane.core.scan.Predicate;
 import terrane.core.scan.PresenceSink;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
-import terrane.core.scan.SeriesChoice;
+import terrane.core.scan.TimeRange;
+import terrane.engine.index.SelectionMemory;
+import terrane.engine.index.SeriesBounds;
 import terrane.engine.index.SeriesFilter;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
+import terrane.engine.series.DataFileIndexCache;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.SampleScan;
 import terrane.engine.series.SeriesRequest;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,7 +31,7 @@ import java.util.function.Supplier;
 
 /// Plans one scan of a region's samples: its slices of time, and the shares of its series that
 /// threads read in turns.
-final class SampleQuery {
+final class SampleQuery implements AutoCloseable {
     /// Each needs memory for all groups.
     private static final int THREADS_MAX = 4;
 
@@ -38,9 +41,16 @@ final class SampleQuery {
     private final FileCaches files;
     private final List<Overlap.Group> groups;
     private final SeriesRequest series;
-    private final boolean hasDeletes;
-    private final SeriesChoice choice;
+
     private final int threads = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());
+
+    /// The series whose rows are merged; null until [#begin] has dealt with the others.
+    private SeriesBounds.@Nullable Search merged;
+
+    /// Of the [SelectionMemory].
+    private long neededBytes;
+
+    private boolean hasMemory;
 
     /// What all shares read; null if each searches the indexes for its own series.
     private @Nullable Plan shared;
@@ -61,45 +71,103 @@ final class SampleQuery {
         this.files = files;
         this.groups = Overlap.groups(request.times(), region.files(), region.memtables());
         this.series = SeriesRequest.of(request, region.schema());
-        this.hasDeletes = groups.stream().anyMatch(group -> group.hasDeletes(region.memtables()));
-        // The one series that stands for a value in a listing could be a deleted one.
-        this.choice =
-                hasDeletes
-                        ? new SeriesChoice(first.choice().conditions(), Optional.empty())
-                        : first.choice();
     }
 
     /// Carries the scan out if one thread is enough: to wake another would take as long as many a
     /// query.
     ///
-    /// @return the shares that are left to [#workers]
-    List<SeriesShare> begin() throws IOException {
-        var selector = new SeriesSelector(region.schema(), series.tagConditions(), choice, files);
-        if (first instanceof PresenceSink presence && !hasDeletes) {
-            region.rowsRead()
-                    .add(
-                            new PresenceScan(request.times(), region, selector, presence, files)
-                                    .run());
-            return List.of();
+    /// @return the shares that are left to [#workers]; empty if the caller must [#awaitMemory] and
+    ///   call this again
+    Optional<List<SeriesShare>> begin() throws IOException {
+        var search = merged == null ? readUnmerged().orElse(null) : merged;
+        merged = search;
+        if (search == null) {
+            first.end();
+            return Optional.of(List.of());
         }
-        long filesMax = filesThatFit(selector);
-        var plan = new Plan(selector, slices(selector, filesMax));
-        boolean canNarrow = SeriesShare.canNarrow(region.schema().tags(), series.tagConditions());
-        if (!canNarrow || filesMax == Long.MAX_VALUE) {
-            selector.keep(plan.slices());
+        var selector = selector(search);
+        long fileBytes = tagBytesOfFile(selector);
+        var plan = new Plan(selector, slices(selector, SelectionMemory.BYTES_MAX / fileBytes));
+        if (!hasMemory) {
+            neededBytes =
+                    fileBytes
+                            * plan.slices().stream()
+                                    .mapToInt(slice -> slice.files().size())
+                                    .max()
+                                    .orElse(0);
+            hasMemory = files.selections().tryTake(neededBytes);
         }
+        if (!hasMemory) {
+            return Optional.empty();
+        }
+        selector.keep(plan.slices());
         var shares =
                 SeriesShare.divide(
                         series, judged(plan.slices()), threads, first.openSeriesMax(), selector);
-        if (!canNarrow || shares.size() <= threads) {
-            selector.keep(plan.slices());
+        if (shares.size() <= threads
+                || !SeriesShare.canNarrow(region.schema().tags(), search.onTags())) {
             shared = plan;
         }
         if (shares.size() > 1) {
-            return shares;
+            return Optional.of(shares);
         }
         read(new Turn(shares.getFirst(), first));
-        return List.of();
+        return Optional.of(List.of());
+    }
+
+    /// Blocks, without holding any series.
+    void awaitMemory() throws InterruptedException {
+        files.selections().take(neededBytes);
+        hasMemory = true;
+    }
+
+    /// A listing and a [PresenceSink] need no merge of the series that have no deletes.
+    ///
+    /// @return the other series
+    private Optional<SeriesBounds.Search> readUnmerged() throws IOException {
+        var all = new SeriesBounds.Search(series.tagConditions(), first.choice());
+        boolean listsBesideDeletes =
+                series.columns().size() == 1
+                        && groups.stream().anyMatch(group -> group.hasDeletes(region.memtables()));
+        if (!SeriesFilter.hasLabels(region.schema())
+                || !(listsBesideDeletes || first instanceof PresenceSink)) {
+            return Optional.of(all);
+        }
+        var deleted = DeletedSeries.find(region, request.times(), files);
+        var inside = deleted.inside(all);
+        var outside = deleted.outside(all);
+        if (!(first instanceof PresenceSink presence)) {
+            for (var search : outside) {
+                list(selector(search));
+            }
+        } else if (!outside.isEmpty()) {
+            var scan =
+                    new PresenceScan(
+                            request.times(),
+                            region,
+                            selector(all),
+                            inside.map(this::selector),
+                            presence,
+                            files);
+            region.rowsRead().add(scan.run());
+        }
+        return inside;
+    }
+
+    private void list(SeriesSelector selector) throws IOException {
+        var whole = SeriesShare.divide(List.of(), List.of(), 1, selector).getFirst();
+        var local =
+                region.files().stream()
+                        .map(source -> new SeriesSlice.LocalFile(source.path(), source.file()))
+                        .toList();
+        new SampleScan(request, region.schema(), whole, selector, first, files)
+                .listUndeleted(
+                        new SeriesSlice(TimeRange.ALL, local, region.memtables(), false)
+                                .part(request.times()));
+    }
+
+    private SeriesSelector selector(SeriesBounds.Search search) {
+        return new SeriesSelector(region.schema(), search.onTags(), search.choice(), files);
     }
 
     /// The slices by whose series the scan is divided. A listing needs no turns, and may reach its
@@ -131,7 +199,7 @@ final class SampleQuery {
     }
 
     private void read(Turn turn) throws IOException {
-        var plan = shared == null ? plan(turn.share().narrow(series.tagConditions())) : shared;
+        var plan = shared == null ? plan(turn.share()) : shared;
         var scan =
                 new SampleScan(
                         request,
@@ -143,14 +211,18 @@ final class SampleQuery {
         region.rowsRead().add(scan.run(plan.slices()));
     }
 
-    private Plan plan(List<Predicate> conditions) throws IOException {
-        var selector = new SeriesSelector(region.schema(), conditions, choice, files);
-        var slices = slices(selector, filesThatFit(selector) / threads);
+    private Plan plan(SeriesShare share) throws IOException {
+        var search = Objects.requireNonNull(merged);
+        var selector =
+                selector(new SeriesBounds.Search(share.narrow(search.onTags()), search.choice()));
+        var slices = slices(selector, neededBytes / threads / tagBytesOfFile(selector));
         selector.keep(slices);
         return new Plan(selector, slices);
     }
 
-    private long filesThatFit(SeriesSelector selector) throws IOException {
+    /// What the wanted series of the largest file take, unless a cache holds them anyway; at least
+    /// 1.
+    private long tagBytesOfFile(SeriesSelector selector) throws IOException {
         SourceFile largest = null;
         for (var group : groups) {
             for (var source : group.files()) {
@@ -159,9 +231,14 @@ final class SampleQuery {
                 }
             }
         }
-        return largest == null
-                ? Long.MAX_VALUE
-                : selector.filesThatFit(largest.file().name(), largest.path());
+        var found =
+                largest == null
+                        ? null
+                        : selector.index(largest.file().name(), largest.path()).series();
+        boolean isOwn =
+                found != null
+                        && (found.isSelection() || found.count() >= DataFileIndexCache.MANY_SERIES);
+        return found != null && isOwn ? 1 + found.tagBytes() : 1;
     }
 
     private List<SeriesSlice> slices(SeriesSelector selector, long filesMax) {
@@ -171,5 +248,12 @@ final class SampleQuery {
             slices.addAll(RowScanner.slices(part, region.memtables(), selector));
         }
         return slices;
+    }
+
+    @Override
+    public void close() {
+        if (hasMemory) {
+            files.selections().give(neededBytes);
+        }
     }
 }

@@ -5,6 +5,7 @@ import terrane.core.MemoryLimiter;
 import terrane.core.table.TableSchema;
 import terrane.engine.index.FileIndex;
 import terrane.engine.index.IndexBlocks;
+import terrane.engine.index.SelectionMemory;
 import terrane.engine.index.SeriesFilter;
 import terrane.engine.page.ScanCache;
 import terrane.engine.parquet.ParquetFooter;
@@ -31,6 +32,7 @@ public final class FileCaches {
     private final DataFileIndexCache indexes = new DataFileIndexCache();
     private final ScanCache pages = new ScanCache(BYTES_MAX);
     private final ScanCache answers = new ScanCache(ANSWER_BYTES_MAX);
+    private final SelectionMemory selections = new SelectionMemory();
     private final MemoryLimiter openFiles =
             new MemoryLimiter("open data files", HeapLimit.of(4L << 30, 3));
 
@@ -68,6 +70,10 @@ public final class FileCaches {
     /// them out.
     public ScanCache answers() {
         return answers;
+    }
+
+    public SelectionMemory selections() {
+        return selections;
     }
 
     /// Counts the pages that running scans keep for themselves, one of each file and column.

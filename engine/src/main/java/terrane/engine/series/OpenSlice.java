@@ -40,7 +40,7 @@ final class OpenSlice implements Closeable {
     private static final long BLOCK_ROWS_MIN = 4;
 
     /// For the tags of the files of one slice. To match their series takes as much again.
-    static final long TAG_BYTES_MAX = HeapLimit.of(Long.MAX_VALUE, 4);
+    private static final long TAG_BYTES_MAX = HeapLimit.of(Long.MAX_VALUE, 4);
 
     private final SeriesRequest request;
     private final List<WordSearch> searches;

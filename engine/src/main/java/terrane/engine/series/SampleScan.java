@@ -102,6 +102,13 @@ public final class SampleScan {
         return rows + (paged == null ? 0 : paged.rowCount());
     }
 
+    /// Lists series that have no deletes, and leaves the sink open for further ones.
+    public void listUndeleted(SeriesSlice slice) throws IOException {
+        if (!sink.isFull()) {
+            list(slice);
+        }
+    }
+
     private void list(SeriesSlice slice) throws IOException {
         for (var file : slice.files()) {
             chosen.of(chosen.selector().index(file.file().name(), file.path()).series());

@@ -129,15 +129,6 @@ public final class SeriesSelector {
         return new DataFileIndex(all.footer(), rows, selection.get().series());
     }
 
-    /// How many files with as many wanted series as this one a slice may have, if the others have a
-    /// few more.
-    public long filesThatFit(String name, Path path) throws IOException {
-        var series = index(name, path).series();
-        return series.count() < DataFileIndexCache.MANY_SERIES
-                ? Long.MAX_VALUE
-                : OpenSlice.TAG_BYTES_MAX / 10 * 9 / Math.max(1, series.tagBytes());
-    }
-
     /// Whether [#index] gives a selection.
     public boolean selects(String name, Path path) throws IOException {
         return !filter.isEmpty() && index(name, path).series().isSelection();

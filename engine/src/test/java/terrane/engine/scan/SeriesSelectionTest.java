@@ -33,6 +33,7 @@ import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
 import terrane.core.time.SystemClock;
 import terrane.duckdb.DuckDatabase;
+import terrane.engine.index.SelectionMemory;
 import terrane.engine.memtable.Memtable;
 import terrane.engine.parquet.DataFileVerifier;
 import terrane.engine.parquet.ParquetFooter;
@@ -208,6 +209,20 @@ class SeriesSelectionTest {
                                 Map.of(1_000L, 4.0),
                                 List.of("m1", "{\"host\":\"h4321\",\"zone\":\"z2\"}"),
                                 Map.of(1_000L, 21.0)));
+    }
+
+    @Test
+    void aSmallScanDoesNotWaitForTheMemoryOfLargeOnes() throws Exception {
+        write(Stream.generate(this::metricSeries).limit(5_000).distinct().toList(), 0);
+        flush(true);
+        caches.selections().take(Long.MAX_VALUE);
+
+        assertThat(samples(List.of(isIn(FIRST_TAG, List.of("m0"))), SeriesChoice.ALL, true))
+                .isNotEmpty();
+
+        assertThat(caches.selections().tryTake(SelectionMemory.BYTES_MAX / 2)).isFalse();
+        caches.selections().give(Long.MAX_VALUE);
+        assertThat(caches.selections().tryTake(SelectionMemory.BYTES_MAX)).isTrue();
     }
 
     @Test
