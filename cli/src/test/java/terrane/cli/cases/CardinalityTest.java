@@ -81,13 +81,14 @@ class CardinalityTest {
             throws IOException, InterruptedException {
         try (var session = cluster.open("tsdb_presence")) {
             new PromCommands(session).load("LOAD EVERY 1m up{job=\"a\",pod=\"0\"} 1");
-            var insert =
-                    "INSERT INTO up (job, pod, greptime_timestamp, greptime_value) SELECT 'j' || i"
-                            + " %% 3, 'p' || i %% 6000, to_timestamp(%d + i * 7919 %% 3001), 1 FROM"
-                            + " range(%d) r(i)";
+
             for (int part = 0; part < 3; part++) {
                 session.execute("ADMIN flush_table('up')");
-                session.execute(insert.formatted(2_000 * part, 15_000 - 5_000 * part));
+                session.execute(
+                        ("INSERT INTO up (job, pod, greptime_timestamp, greptime_value) SELECT 'j'"
+                             + " || i %% 3, 'p' || i %% 6000, to_timestamp(%d + i * 7919 %% 3001),"
+                             + " 1 FROM range(%d) r(i)")
+                                .formatted(2_000 * part, 15_000 - 5_000 * part));
             }
             var random = new Random(1);
             var replies = new LinkedHashMap<String, String>();

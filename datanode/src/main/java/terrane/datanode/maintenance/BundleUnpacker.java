@@ -8,8 +8,7 @@ import terrane.engine.manifest.ManifestBundleStore;
 import java.time.Duration;
 
 /// Unpacks the bundles of first manifests that this datanode has created or met, slowly enough to
-// leave
-/// storage and processors to the writes that have made the regions.
+/// leave storage and processors to the writes that have made the regions.
 public final class BundleUnpacker implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(BundleUnpacker.class.getName());
 

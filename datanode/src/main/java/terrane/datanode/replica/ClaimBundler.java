@@ -27,10 +27,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 
 /// Claims the manifests of new regions that come at the same time, as when one write creates
-// hundreds
-/// of tables. They share a heartbeat, the questions to Kafka, and one [ManifestBundle]. Whatever
-// goes
-/// wrong, the region is left to the ordinary claim.
+/// hundreds of tables. They share a heartbeat, the questions to Kafka, and one [ManifestBundle].
+/// Whatever goes wrong, the region is left to the ordinary claim.
 public final class ClaimBundler {
     private static final System.Logger LOG = System.getLogger(ClaimBundler.class.getName());
     private static final Epoch FIRST = Epoch.NONE.next();

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 
 /// Runs one seed of the scenario in which a write creates many tables, whose first manifests lie in
 /// bundles while datanodes end, storage fails, tables are flushed and dropped, or the catalog is
-// lost.
+/// lost.
 
 public final class NewTablesRun {
     public static final String SCENARIO = "new-tables";
