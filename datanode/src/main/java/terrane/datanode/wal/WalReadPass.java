@@ -158,7 +158,7 @@ final class WalReadPass {
             }
             position = source.position();
             isReplaying &= end.isEmpty() || position.isBelow(end.get());
-            now = Map.copyOf(subscriptions);
+            now = new HashMap<>(subscriptions); // Map.copyOf has another order in each process
         } finally {
             lock.unlock();
         }

@@ -30,7 +30,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -81,7 +80,7 @@ public final class RegionSupervisor implements DatanodeListener {
     private final ArrayBlockingQueue<Boolean> events = new ArrayBlockingQueue<>(1);
 
     /// The nodes that led regions at the last check and were not lost.
-    private Set<Node> leaders = Set.of();
+    private List<Node> leaders = List.of();
 
     /// What the last check saw if every region had a leader. As long as it is the same, only the
     /// loss of a datanode can leave a region without one.
@@ -213,7 +212,7 @@ public final class RegionSupervisor implements DatanodeListener {
             }
         }
         lossReasons.values().removeIf(Optional::isPresent);
-        leaders = Set.copyOf(lossReasons.keySet());
+        leaders = List.copyOf(lossReasons.keySet());
         seen = leaderless.isEmpty() ? Optional.of(now) : Optional.empty();
         leaderless.sort(BY_PARTITION);
         return leaderless;

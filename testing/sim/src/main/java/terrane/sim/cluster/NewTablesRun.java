@@ -44,13 +44,22 @@ public final class NewTablesRun {
 
     /// @return the problems
     public static List<String> execute(long seed) {
+        return worldAfter(seed).failures();
+    }
+
+    /// @return the digest of all that happened
+    public static String digest(long seed) {
+        return worldAfter(seed).trace().digest();
+    }
+
+    private static World worldAfter(long seed) {
         var world = new World(seed);
         var shape = seed % 2 == 0 ? SimCluster.Shape.USUAL : SimCluster.Shape.FLUSHING;
         try (var folder = new RunFolder();
                 var cluster = new SimCluster(world, shape, folder.path())) {
             new NewTablesRun(cluster).run(Math.floorMod(seed, 5));
         }
-        return List.copyOf(world.failures());
+        return world;
     }
 
     private void run(int story) {

@@ -64,7 +64,7 @@ final class MonitorWaits {
     }
 
     /// A step is the method reference that a virtual thread made to its own method.
-    private Thread thread(Runnable step) {
+    Thread thread(Runnable step) {
         var field = captured;
         if (field == null) {
             field =

@@ -2,9 +2,12 @@ package terrane.sim.world;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /// A simulated world: its time, its events, and its threads that can run.
 ///
@@ -154,7 +157,9 @@ public final class World {
             ready.removeLast();
             trace.add(step.process.number(), nowNanos);
             nowNanos += 1 + random.below((int) STEP_NANOS_MAX);
+            int woken = ready.size();
             run(step);
+            orderInterrupted(woken);
             return true;
         }
         if (next == null || next.atNanos > deadline) {
@@ -162,5 +167,31 @@ public final class World {
         }
         nowNanos = next.atNanos;
         return true;
+    }
+
+    /// An executor interrupts its threads in the order of a hash of their ids, which depend on what
+    /// the JVM has run before. This puts them in the order in which they were made.
+    ///
+    /// @param from the place of the first thread that the last step has woken
+    private void orderInterrupted(int from) {
+        if (ready.size() - from < 2) {
+            return;
+        }
+        int[] places =
+                IntStream.range(from, ready.size())
+                        .filter(place -> thread(ready.get(place)).isInterrupted())
+                        .toArray();
+        var ordered =
+                Arrays.stream(places)
+                        .mapToObj(ready::get)
+                        .sorted(Comparator.comparingLong(each -> thread(each).threadId()))
+                        .toList();
+        for (int i = 0; i < places.length; i++) {
+            ready.set(places[i], ordered.get(i));
+        }
+    }
+
+    private Thread thread(Ready waiting) {
+        return monitorWaits.thread(waiting.step);
     }
 }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import terrane.core.ErrorCode;
 import terrane.core.Incarnation;
+import terrane.core.Node;
 import terrane.core.RegionId;
 import terrane.core.catalog.Catalog;
 import terrane.core.catalog.Leadership;
@@ -35,7 +36,9 @@ import terrane.wire.message.FrontendRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
@@ -133,6 +136,12 @@ class ManyTablesTest {
         return cluster.catalog(catalog -> List.copyOf(catalog.regions())).orElseThrow();
     }
 
+    private Set<Node> leaseHolders() {
+        return regions().stream()
+                .map(region -> region.leadership().leaseHolder())
+                .collect(Collectors.toSet());
+    }
+
     private void awaitSettled() {
         for (int i = 0; i < 120 && cluster.findUnsettled().isPresent(); i++) {
             world.run(Duration.ofSeconds(1));
@@ -197,14 +206,21 @@ class ManyTablesTest {
     @Test
     void aRestartClaimsEachRegionOnceAndFewAtATime() {
         write("t", 300, "v");
+        var killed = leaseHolders();
         cluster.storage().setSlowness(Duration.ofMillis(900));
         cluster.datanodes().getFirst().kill(Duration.ofHours(1));
         cluster.datanodes().getLast().kill(Duration.ofSeconds(1));
+        // Until the metasrv knows of both deaths, it may spend an epoch on a dead claimant.
+        for (int i = 0; i < 200 && !Collections.disjoint(leaseHolders(), killed); i++) {
+            world.run(Duration.ofMillis(100));
+        }
+        var epochs = regions().stream().map(RegionRecord::lastEpoch).toList();
         world.run(Duration.ofSeconds(90));
+        assertThat(regions()).extracting(RegionRecord::lastEpoch).isEqualTo(epochs);
         assertThat(regions())
                 .allSatisfy(region -> {
                     assertThat(region.leadership()).isInstanceOf(Leadership.Led.class);
-                    assertThat(region.lastEpoch().value()).isEqualTo(2);
+                    assertThat(region.lastEpoch().value()).isBetween(2L, 3L);
                 });
         assertThat(cluster.storage().concurrentCallsMax())
                 .isLessThanOrEqualTo(48); // as S3's connections
