@@ -50,7 +50,10 @@ final class ColumnCondition {
     private final long[][] joined;
 
     private final Operator textOperator;
+
+    /// Ascending.
     private final byte[][] texts;
+
     private final boolean areTerms;
 
     private ColumnCondition(Predicate predicate, ColumnType type) {
@@ -73,6 +76,7 @@ final class ColumnCondition {
                     values.stream()
                             .map(value -> ((Literal.Text) value).value())
                             .map(text -> text.getBytes(StandardCharsets.UTF_8))
+                            .sorted(Arrays::compareUnsigned)
                             .toArray(byte[][]::new);
         } else {
             ranges = values.stream().map(value -> range(operator, value)).toArray(long[][]::new);
@@ -288,6 +292,9 @@ final class ColumnCondition {
     private boolean holds(byte[] value) {
         if (ranges.length > 0) {
             return !wantsNull; // IS NOT NULL
+        }
+        if (!areTerms && textOperator == Operator.EQ) {
+            return Arrays.binarySearch(texts, value, Arrays::compareUnsigned) >= 0;
         }
         for (byte[] text : texts) {
             if (areTerms

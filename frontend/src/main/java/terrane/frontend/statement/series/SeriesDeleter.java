@@ -6,6 +6,7 @@ import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
 import terrane.core.catalog.CatalogObject.LogicalTable;
+import terrane.core.scan.LabelTerms;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
@@ -213,9 +214,15 @@ public final class SeriesDeleter {
                 scan(
                         selector,
                         metrics.stream().filter(each -> names.contains(each.name().table())),
-                        List.of(isOneOf(MetricTables.LABELS_COLUMN, texts.stream())));
+                        Stream.concat(
+                                        indexed(selector),
+                                        Stream.of(
+                                                isOneOf(
+                                                        MetricTables.LABELS_COLUMN,
+                                                        texts.stream())))
+                                .toList());
             } else if (metrics.size() == 1) {
-                scan(selector, metrics.stream(), List.of());
+                scan(selector, metrics.stream(), indexed(selector).toList());
             } else {
                 for (var metric : metrics) {
                     delete(selector, List.of(metric));
@@ -292,5 +299,12 @@ public final class SeriesDeleter {
 
     private static Predicate isOneOf(int column, Stream<String> texts) {
         return new Predicate.In(column, texts.<Literal>map(Literal.Text::new).toList());
+    }
+
+    /// The conditions of a selector that the index of labels can test in a scan of rows.
+    private static Stream<Predicate> indexed(PlainSelector selector) {
+        return selector.matchers().stream()
+                .filter(each -> !each.name().equals(Labels.NAME) && each.isEquality())
+                .flatMap(each -> LabelTerms.predicate(each.name(), List.of(each.value())).stream());
     }
 }
