@@ -11,6 +11,7 @@ import terrane.core.TerraneException;
 import terrane.core.WalPartition;
 import terrane.core.catalog.Catalog;
 import terrane.core.catalog.Change;
+import terrane.core.migration.MigrationPlan;
 import terrane.core.recovery.CatalogCopy;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -363,7 +364,9 @@ public final class RecoveryRun {
         }
 
         private void settle() {
-            if (!world.run(() -> findUnsettled().isEmpty(), SETTLE_TIMEOUT)) {
+            // A merge may wait for dozens of inherited files, which take a second each here.
+            var timeout = SETTLE_TIMEOUT.plus(MigrationPlan.Limits.DEFAULT.replayTimeout());
+            if (!world.run(() -> findUnsettled().isEmpty(), timeout)) {
                 expect(false, "the cluster has not recovered: " + findUnsettled().orElse(""));
             }
         }
