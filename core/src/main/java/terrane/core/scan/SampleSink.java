@@ -33,9 +33,19 @@ public interface SampleSink {
 
     /// For how many series all sinks of a scan have memory between [#open] and [#end]. A scan of
     /// more series reads them in turns, each with new sinks.
-    default long openSeriesMax() {
+    ///
+    /// @param samples how many a series has in [#heldMillis]
+    default long openSeriesMax(long samples) {
         return Long.MAX_VALUE;
     }
+
+    /// Of how long a time it keeps the samples of a series while other series come in between.
+    default long heldMillis() {
+        return 0;
+    }
+
+    /// Says that from now on, a series gets no more samples once another has got some.
+    default void beginLastSlice() {}
 
     /// The samples outside these may be left out; empty if all are needed.
     default Optional<StepWindows> windows() {

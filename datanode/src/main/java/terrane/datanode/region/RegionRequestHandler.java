@@ -11,6 +11,7 @@ import terrane.core.WalOffset;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
+import terrane.core.table.MetricTables;
 import terrane.core.time.Clock;
 import terrane.core.wal.InheritedKeys;
 import terrane.datanode.cardinality.SeriesLimiter;
@@ -392,12 +393,15 @@ public final class RegionRequestHandler implements RequestHandler {
                 FileThinning.timesOf(
                         region.files().stream().map(SourceFile::file).toList(),
                         region.schema().timeIndex().type());
+        boolean hasHistograms =
+                fragment.source() instanceof Fragment.Source.Physical
+                        && request.rows().columnIds().contains(MetricTables.HISTOGRAM_COLUMN);
         var runs = new ArrayList<FragmentRun>();
         engine.samples(
                 request.rows(),
                 region,
                 () -> {
-                    runs.add(new FragmentRun(fragment, memory, thinned));
+                    runs.add(new FragmentRun(fragment, memory, thinned, hasHistograms));
                     return runs.getLast();
                 });
         // The frontend adds them up as it does those of several regions.

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Estimates how many different series some sources have, within about a twentieth. It keeps those
+/// Estimates how many different series some sources have, within about a fortieth. It keeps those
 /// with the least hashes, which are an even sample of all. Not thread-safe.
 public final class DistinctSeries {
-    private static final int KEPT_MAX = 1_024;
+    private static final int KEPT_MAX = 4_096;
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private final TreeMap<Long, byte[][]> kept = new TreeMap<>();

@@ -101,9 +101,7 @@ final class SampleQuery implements AutoCloseable {
             return Optional.empty();
         }
         selector.keep(plan.slices());
-        var shares =
-                SeriesShare.divide(
-                        series, judged(plan.slices()), threads, first.openSeriesMax(), selector);
+        var shares = SeriesShare.divide(series, judged(plan.slices()), threads, first, selector);
         if (shares.size() <= threads
                 || !SeriesShare.canNarrow(region.schema().tags(), search.onTags())) {
             shared = plan;

@@ -88,9 +88,10 @@ public final class SampleScan {
         if (request.columns().size() == 1) {
             noteDeletes(slices);
         }
-        for (var slice : slices) {
-            if (sink.isFull()) {
-                break;
+        for (int i = 0; i < slices.size() && !sink.isFull(); i++) {
+            var slice = slices.get(i);
+            if (i == slices.size() - 1) {
+                sink.beginLastSlice();
             }
             if (request.columns().size() == 1) {
                 list(slice);

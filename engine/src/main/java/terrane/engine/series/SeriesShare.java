@@ -3,10 +3,12 @@ package terrane.engine.series;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.scan.Predicate;
+import terrane.core.scan.SampleSink;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.engine.index.DistinctSeries;
+import terrane.engine.index.HeldSamples;
 import terrane.engine.memtable.SeriesTable;
 
 import java.io.IOException;
@@ -47,13 +49,13 @@ public final class SeriesShare {
         this.before = before;
     }
 
-    /// @param openSeriesMax beyond so many series there are more shares than threads
+    /// @param sink if it has no memory for all series, there are more shares than threads
     /// @return shares that have each series once
     public static List<SeriesShare> divide(
             SeriesRequest request,
             List<SeriesSlice> slices,
             int threads,
-            long openSeriesMax,
+            SampleSink sink,
             SeriesSelector selector)
             throws IOException {
         var tags = request.schema().tags();
@@ -63,24 +65,52 @@ public final class SeriesShare {
         var ofLargest = new ArrayList<byte[][]>();
         int largest = 0;
         var ofAll = new DistinctSeries();
-        for (var slice : sources) {
-            for (var series : sources(slice, selector)) {
-                var own = wanted.of(series);
-                if (own.cardinality() > largest) {
-                    ofLargest.clear();
-                    largest = sample(tags, series, own, SAMPLES, ofLargest);
-                }
-                // All smaller sources together fit.
-                if (sourceCount > 1 && own.cardinality() * sourceCount > openSeriesMax) {
-                    var views = views(tags, series);
-                    own.stream().forEach(number -> ofAll.add(key(views, number)));
-                }
+        var held =
+                new HeldSamples(
+                        sink.heldMillis(), request.schema().timeIndex().type().unitsPerSecond());
+        for (var source : sources) {
+            var series = countRows(source, wanted, held);
+            var own = wanted.of(series);
+            if (own.cardinality() > largest) {
+                ofLargest.clear();
+                largest = sample(tags, series, own, SAMPLES, ofLargest);
+            }
+            // All smaller sources together fit.
+            if (own.cardinality() * sourceCount > sink.openSeriesMax(held.ofFullWindow())) {
+                var views = views(tags, series);
+                own.stream().forEach(number -> ofAll.add(key(views, number)));
             }
         }
         long seriesCount = Math.max(largest, ofAll.estimate());
-        long rounds = Math.max(1, Math.ceilDiv(seriesCount, openSeriesMax));
-        int count = Math.clamp(seriesCount / SERIES_MIN, 1, Math.toIntExact(rounds * threads));
-        return between(tags, ofAll.estimate() > 0 ? ofAll.sample() : ofLargest, count);
+        long rounds = Math.ceilDiv(seriesCount, sink.openSeriesMax(held.ofEach(seriesCount)));
+        var keys = 2 * ofAll.estimate() > largest ? ofAll.sample() : ofLargest;
+        long count = rounds > 1 ? rounds * threads : Math.min(seriesCount / SERIES_MIN, threads);
+        return between(tags, keys, tags.isEmpty() ? 1 : (int) Math.min(count, keys.size()));
+    }
+
+    /// @param source one file or one memtable
+    /// @return its series
+    private static SeriesTable.View countRows(
+            SeriesSlice source, WantedSeries wanted, HeldSamples held) throws IOException {
+        if (source.files().isEmpty()) {
+            var memtable = source.memtables().getFirst();
+            var series = wanted.selector().series(memtable);
+            long each = Math.ceilDiv(memtable.rowCount(), Math.max(1, memtable.series().count()));
+            held.add(memtable.times(), each * wanted.of(series).cardinality(), each);
+            return series;
+        }
+        var local = source.files().getFirst();
+        var file = wanted.selector().index(local.file().name(), local.path());
+        var own = wanted.of(file.series());
+        long all = 0;
+        int longest = 0;
+        for (int i = own.nextSetBit(0); i >= 0; i = own.nextSetBit(i + 1)) {
+            int rows = file.index().endRow(i) - file.index().firstRow(i);
+            all += rows;
+            longest = Math.max(longest, rows);
+        }
+        held.add(local.file().times(), all, longest);
+        return file.series();
     }
 
     /// Divides by some of the tags, so that series which agree in them stay together. Judges by the

@@ -27,6 +27,7 @@ import terrane.engine.series.FileCaches;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,7 @@ class SampleScanTest {
     private final List<SourceFile> files = new ArrayList<>();
     private Memtable memtable = new Memtable(SCHEMA);
     private long offset;
+    private long heldMillis;
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicInteger mostOpen = new AtomicInteger();
 
@@ -100,6 +102,24 @@ class SampleScanTest {
             check(scanner, region, TimeRange.ALL);
         }
         assertThat(mostOpen.get()).isLessThan(2 * OPEN_SERIES_MAX);
+    }
+
+    @Test
+    void fewSeriesWithLongWindowsAreReadInTurns() throws Exception {
+        for (int scrape = 1; scrape <= SCRAPES; scrape++) {
+            for (int host = 0; host < 60; host++) {
+                write(host, scrape);
+            }
+            if (scrape % 15 == 0) {
+                flush();
+            }
+        }
+        heldMillis = SCRAPES * INTERVAL;
+        var region = new RegionEngine.RegionSources(SCHEMA, files, List.of(memtable.snapshot()));
+        try (var scanner = new AggregateScanner(new FileCaches())) {
+            check(scanner, region, TimeRange.ALL);
+        }
+        assertThat(mostOpen.get()).isLessThan(2 * OPEN_SERIES_MAX / SCRAPES);
     }
 
     @Test
@@ -175,14 +195,26 @@ class SampleScanTest {
     private final class Collector implements SampleSink {
         private final Map<String, List<Map.Entry<Long, Double>>> byHost;
         private final List<List<Map.Entry<Long, Double>>> byNumber = new ArrayList<>();
+        private final LinkedHashSet<Integer> ofLastSlice = new LinkedHashSet<>();
+        private boolean isLastSlice;
 
         Collector(Map<String, List<Map.Entry<Long, Double>>> byHost) {
             this.byHost = byHost;
         }
 
         @Override
-        public long openSeriesMax() {
-            return OPEN_SERIES_MAX;
+        public long openSeriesMax(long samples) {
+            return OPEN_SERIES_MAX / Math.max(1, samples);
+        }
+
+        @Override
+        public long heldMillis() {
+            return heldMillis;
+        }
+
+        @Override
+        public void beginLastSlice() {
+            isLastSlice = true;
         }
 
         @Override
@@ -195,6 +227,10 @@ class SampleScanTest {
 
         @Override
         public void add(int series, long[] times, double[] values, int from, int to) {
+            if (isLastSlice) {
+                ofLastSlice.add(series);
+                assertThat(ofLastSlice.getLast()).isEqualTo(series);
+            }
             for (int i = from; i < to; i++) {
                 byNumber.get(series).add(Map.entry(times[i], values[i]));
             }

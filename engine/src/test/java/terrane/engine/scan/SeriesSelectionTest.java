@@ -594,7 +594,7 @@ class SeriesSelectionTest {
             implements SampleSink {
         /// So that wide selections are read in turns, each with its own search.
         @Override
-        public long openSeriesMax() {
+        public long openSeriesMax(long samples) {
             return 3_000;
         }
 

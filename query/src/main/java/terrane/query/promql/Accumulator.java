@@ -9,6 +9,7 @@ import terrane.core.histogram.NativeHistogram;
 import terrane.query.promql.histogram.HistogramSums;
 import terrane.query.promql.histogram.PromAnnotations;
 import terrane.query.promql.histogram.StepSink;
+import terrane.query.promql.window.Statistics;
 
 import java.util.Arrays;
 import java.util.Locale;

@@ -5,6 +5,7 @@ import static terrane.core.scan.SampleSink.ABSENT;
 import terrane.query.promql.PromExpr.Grouping;
 import terrane.query.promql.histogram.HistogramText;
 import terrane.query.promql.histogram.PromAnnotations;
+import terrane.query.promql.window.Statistics;
 
 import java.util.ArrayList;
 import java.util.Arrays;

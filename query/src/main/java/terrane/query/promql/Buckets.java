@@ -4,6 +4,7 @@ import static terrane.core.scan.SampleSink.ABSENT;
 
 import terrane.query.promql.histogram.HistogramStatistics;
 import terrane.query.promql.histogram.PromAnnotations;
+import terrane.query.promql.window.Statistics;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -35,9 +35,9 @@ import java.util.Optional;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.Stream;
 
-/// Evaluates an expression node by node, each for all steps at once. Regions compute the functions
-/// over selectors, operators between these and scalars, and an aggregation above them. For one
-/// thread.
+/// Evaluates an expression node by node, each for all steps at once if [memory allows][StepSpans].
+/// Regions compute the functions over selectors, operators between these and scalars, and an
+/// aggregation above them. For one thread.
 public final class Evaluator {
     /// How old a sample may be, unless a query says something else.
     public static final long LOOKBACK_MILLIS = 300_000;
@@ -54,6 +54,7 @@ public final class Evaluator {
     private final QueryMemory memory;
     private final boolean prefersLastLabels;
     private final PromAnnotations annotations;
+    private final StepSpans spans;
 
     public Evaluator(MetricStore store, Steps steps, long lookback, QueryMemory memory) {
         this(store, steps, lookback, memory, false);
@@ -67,22 +68,24 @@ public final class Evaluator {
             long lookback,
             QueryMemory memory,
             boolean prefersLastLabels) {
-        this(store, steps, lookback, memory, prefersLastLabels, new PromAnnotations());
-    }
-
-    private Evaluator(
-            MetricStore store,
-            Steps steps,
-            long lookback,
-            QueryMemory memory,
-            boolean prefersLastLabels,
-            PromAnnotations annotations) {
-        this.annotations = annotations;
-        this.prefersLastLabels = prefersLastLabels;
         this.store = store;
         this.steps = steps;
         this.lookback = lookback;
         this.memory = memory;
+        this.prefersLastLabels = prefersLastLabels;
+        this.annotations = new PromAnnotations();
+        this.spans = new StepSpans(memory);
+    }
+
+    /// For other steps of the same query.
+    private Evaluator(Evaluator query, Steps steps) {
+        this.store = query.store;
+        this.steps = steps;
+        this.lookback = query.lookback;
+        this.memory = query.memory;
+        this.prefersLastLabels = query.prefersLastLabels;
+        this.annotations = query.annotations;
+        this.spans = query.spans;
     }
 
     /// The warnings and infos of what was evaluated so far.
@@ -98,13 +101,16 @@ public final class Evaluator {
                     "invalid expression type \"%s\", must be scalar or instant vector"
                             .formatted(expression.type().label()));
         }
-        var result =
-                StepSeries.merge(
-                        vector(expression).stream()
-                                .map(series -> series.with(series.finalLabels(), false)));
+        var result = spans.join(steps, span -> new Evaluator(this, span).finalVector(expression));
         return steps.count() == 1
                 ? result
                 : result.stream().sorted(Comparator.comparing(StepSeries::labels)).toList();
+    }
+
+    private List<StepSeries> finalVector(PromExpr expression) throws InterruptedException {
+        return StepSeries.merge(
+                vector(expression).stream()
+                        .map(series -> series.with(series.finalLabels(), false)));
     }
 
     /// Evaluates a range vector at one time.
@@ -340,56 +346,23 @@ public final class Evaluator {
         }
         memory.add(8 * count);
         return new Evaluator(
-                store,
-                new Steps(first * subquery.step(), subquery.step(), (int) count),
-                lookback,
-                memory,
-                prefersLastLabels,
-                annotations);
+                this, new Steps(first * subquery.step(), subquery.step(), (int) count));
     }
 
     private List<StepSeries> overSubquery(Call call, Subquery subquery)
             throws InterruptedException {
         var function = RollupFunction.named(call.function()).orElseThrow();
-        var window =
-                new SampleWindow(
-                        rollup(
-                                function,
-                                subquery.shift(),
-                                subquery.range(),
-                                Edges.PLAIN,
-                                scalars(call.arguments())),
-                        memory,
-                        annotations);
-        var inner = inner(subquery);
-        long[] times = inner.steps.times();
-        var results = new ArrayList<StepSeries>();
-        for (var series : inner.vector(subquery.inner())) {
-            var result =
-                    memory.series(
-                            series.labels(),
-                            series.isNameDropped() || function.isNameDropped(),
-                            steps.count());
-            var progress = new SampleWindow.Progress(series.labels().value(Labels.NAME), result);
-            pass(series, times, window, progress);
-            window.end(progress);
-            results.add(result);
-        }
-        return results;
-    }
-
-    private static void pass(
-            StepSeries series, long[] times, SampleWindow window, SampleWindow.Progress progress) {
-        int from = 0;
-        for (int step = 0; series.hasHistograms() && step < times.length; step++) {
-            var histogram = series.histogram(step);
-            if (histogram != null) {
-                window.add(progress, times, series.values(), from, step, false);
-                window.add(progress, times[step], histogram.withoutResetHint());
-                from = step + 1;
-            }
-        }
-        window.add(progress, times, series.values(), from, times.length, false);
+        var rollup =
+                rollup(
+                        function,
+                        subquery.shift(),
+                        subquery.range(),
+                        Edges.PLAIN,
+                        scalars(call.arguments()));
+        var inner = inner(subquery).steps;
+        var computed = new SubqueryRollup(rollup, inner, memory, annotations);
+        spans.forEach(inner, span -> new Evaluator(this, span).vector(subquery.inner()), computed);
+        return computed.end();
     }
 
     private List<StepSeries> aggregate(Aggregation aggregation) throws InterruptedException {

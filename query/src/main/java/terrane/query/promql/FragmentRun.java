@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -40,6 +41,9 @@ public final class FragmentRun implements SampleSink {
     /// And with the samples of a window of some minutes, and room for other queries.
     private static final int OPEN_SERIES_BYTES = 1_024;
 
+    /// A longer window counts so many times, for the same reason.
+    private static final int HELD_FACTOR = 2;
+
     private final Fragment fragment;
     private final QueryMemory memory;
     private final Predicate<Labels> isWanted;
@@ -57,6 +61,7 @@ public final class FragmentRun implements SampleSink {
     private final Set<String> listed = new HashSet<>();
     private final @Nullable SampleWindow window;
     private final boolean keepsStaleMarkers;
+    private final boolean hasHistograms;
 
     /// Room for the values to which the task's operations are applied.
     private final double[] operands;
@@ -87,12 +92,16 @@ public final class FragmentRun implements SampleSink {
         }
     }
 
+    /// For floats that are not thinned.
     public FragmentRun(Fragment fragment, QueryMemory memory) {
-        this(fragment, memory, ThinnedTimes.NONE);
+        this(fragment, memory, ThinnedTimes.NONE, false);
     }
 
     /// @param thinned a function gets samples around its windows too, by [ThinnedTimes#margin]
-    public FragmentRun(Fragment fragment, QueryMemory memory, ThinnedTimes thinned) {
+    /// @param hasHistograms whether the scan may pass some
+    public FragmentRun(
+            Fragment fragment, QueryMemory memory, ThinnedTimes thinned, boolean hasHistograms) {
+        this.hasHistograms = hasHistograms;
         this.fragment = fragment;
         this.memory = memory;
         boolean keepsLabels =
@@ -153,12 +162,29 @@ public final class FragmentRun implements SampleSink {
     }
 
     @Override
-    public long openSeriesMax() {
+    public long openSeriesMax(long samples) {
         if (window == null) {
             return Long.MAX_VALUE;
         }
         long results = isFiltered() ? 8L * operands.length : 0;
-        return Math.max(1, memory.limitBytes() / (OPEN_SERIES_BYTES + results));
+        long open =
+                Math.max(
+                        OPEN_SERIES_BYTES,
+                        SERIES_BYTES + HELD_FACTOR * window.heldBytes(samples, hasHistograms));
+        return Math.max(1, memory.limitBytes() / (open + results));
+    }
+
+    @Override
+    public long heldMillis() {
+        return window == null ? 0 : window.heldMillis();
+    }
+
+    @Override
+    public void beginLastSlice() {
+        // A twin may still come.
+        if (window != null && fragment.source() instanceof Fragment.Source.Physical) {
+            window.beginLastPieces();
+        }
     }
 
     @Override
@@ -255,7 +281,9 @@ public final class FragmentRun implements SampleSink {
         hold(SERIES_BYTES);
         var operations = fragment.task().operations();
         var sink = operations.isEmpty() ? output : new OperatingSink(operations, operands, output);
-        rollups.add(new SampleWindow.Progress(labels.value(Labels.NAME), sink));
+        rollups.add(
+                Objects.requireNonNull(window)
+                        .begin(labels.value(Labels.NAME), sink, hasHistograms));
         return rollups.size() - 1;
     }
 
@@ -339,6 +367,7 @@ public final class FragmentRun implements SampleSink {
         });
         if (window != null) {
             rollups.forEach(window::end);
+            window.release();
         }
         // The next share of the series needs the room.
         rollups.clear();

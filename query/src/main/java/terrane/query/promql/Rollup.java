@@ -38,9 +38,9 @@ public record Rollup(
     /// @param count the samples from the first to the last
     /// @param start the first value of a counter; negative for a gauge
     public double extrapolation(
-            long firstTime, long lastTime, int count, long end, double start, double change) {
+            long firstTime, long lastTime, long count, long end, double start, double change) {
         double sampled = (double) (lastTime - firstTime);
-        double gaps = count - 1;
+        double gaps = (double) (count - 1);
         double toStart = (double) (firstTime - (end - range));
         double toEnd = (double) (end - lastTime);
         if (toStart * gaps >= 1.1 * sampled) {

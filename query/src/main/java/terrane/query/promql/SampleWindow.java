@@ -5,6 +5,7 @@ import static terrane.core.scan.SampleSink.isAbsent;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.Invariant;
 import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.StepWindows;
 import terrane.core.scan.ThinnedTimes;
@@ -13,6 +14,8 @@ import terrane.query.promql.histogram.HistogramWindow;
 import terrane.query.promql.histogram.PromAnnotations;
 import terrane.query.promql.histogram.StepSink;
 import terrane.query.promql.thinning.ThinnedWindow;
+import terrane.query.promql.window.PaneWindows;
+import terrane.query.promql.window.Statistics;
 
 import java.util.Arrays;
 import java.util.Collections;
@@ -47,6 +50,9 @@ final class SampleWindow {
     private final ThinnedTimes thinned;
     private final double[] results;
 
+    /// Computes the series without histograms, if the windows are long.
+    private final @Nullable PaneWindows panes;
+
     /// Whether the function looks at no other sample of a window than the last.
     private final boolean needsOnlyLast;
 
@@ -71,6 +77,8 @@ final class SampleWindow {
     /// Whether a value is less than the one before it.
     private boolean hasResets;
 
+    private boolean hasLastPieces;
+
     /// How far one series is computed.
     static final class Progress {
         private final String metric;
@@ -78,13 +86,18 @@ final class SampleWindow {
         private @Nullable HistogramWindow histograms;
         private long[] times = NO_TIMES;
         private double[] values = NO_VALUES;
+        private PaneWindows.@Nullable Series panes;
         private int nextStep;
+        private boolean isEnded;
 
         /// In thinned times, where stale markers or histograms follow a float.
         private NavigableSet<Long> breaks = Collections.emptyNavigableSet();
 
-        /// @param metric its name, for warnings
-        Progress(String metric, StepSink output) {
+        boolean takesHistograms() {
+            return panes == null;
+        }
+
+        private Progress(String metric, StepSink output) {
             this.metric = metric;
             this.output = output;
         }
@@ -113,6 +126,19 @@ final class SampleWindow {
             steps--;
         }
         this.thinnedSteps = steps;
+        this.panes = steps == 0 ? PaneWindows.of(rollup, memory, results).orElse(null) : null;
+    }
+
+    /// @param metric its name, for warnings
+    Progress begin(String metric, StepSink output, boolean mayHaveHistograms) {
+        var series = new Progress(metric, output);
+        series.panes = panes == null || mayHaveHistograms ? null : panes.begin(output);
+        return series;
+    }
+
+    /// What a series with so many samples in [#heldMillis] holds between its pieces.
+    long heldBytes(long samples, boolean mayHaveHistograms) {
+        return panes == null || mayHaveHistograms ? 16 * samples : panes.heldBytes(samples);
     }
 
     /// Empty if the correction for thinned times needs the samples between the windows.
@@ -139,6 +165,10 @@ final class SampleWindow {
             int to,
             boolean keepsStaleMarkers) {
         select(series);
+        if (series.panes != null) {
+            series.panes.add(moreTimes, moreValues, from, to);
+            return;
+        }
         append(moreTimes, moreValues, from, to, keepsStaleMarkers);
         for (int i = from; series.nextStep < thinnedSteps && i < to; i++) {
             if (isAbsent(moreValues[i]) && (i == from || !isAbsent(moreValues[i - 1]))) {
@@ -156,6 +186,7 @@ final class SampleWindow {
     }
 
     void add(Progress series, long time, NativeHistogram histogram) {
+        Invariant.check(series.takesHistograms(), "an unexpected histogram: %s", series.metric);
         select(series);
         if (series.histograms == null) {
             series.histograms =
@@ -175,29 +206,66 @@ final class SampleWindow {
 
     /// Computes the remaining steps of a series.
     void end(Progress series) {
+        if (series.isEnded) {
+            return;
+        }
         select(series);
-        compute(series, Long.MAX_VALUE);
+        series.isEnded = true;
+        if (series.panes == null) {
+            compute(series, Long.MAX_VALUE);
+        } else {
+            series.panes.end();
+            series.panes = null;
+        }
         current = null;
         memory.add(-16L * series.times.length);
         series.times = NO_TIMES;
         series.values = NO_VALUES;
     }
 
+    /// Of how long a time a series keeps its samples between its pieces.
+    long heldMillis() {
+        return needsOnlyLast && thinnedMargin == 0
+                ? 0
+                : rollup.before() + rollup.after() + 2 * thinnedMargin;
+    }
+
+    /// From now on, a series ends when another gets samples.
+    void beginLastPieces() {
+        putAside();
+        hasLastPieces = true;
+    }
+
+    /// Frees the room for samples, after all series have ended.
+    void release() {
+        memory.add(-16L * times.length);
+        times = NO_TIMES;
+        values = NO_VALUES;
+    }
+
     private void select(Progress series) {
-        var before = current;
-        if (series.equals(before)) {
+        if (series.equals(current)) {
             return;
         }
-        if (before != null && before.histograms != null) {
+        Invariant.check(!series.isEnded, "samples behind the end of a series: %s", series.metric);
+        putAside();
+        current = series;
+        count = 0;
+        hasResets = false;
+        append(series.times, series.values, 0, series.times.length, true);
+    }
+
+    private void putAside() {
+        var before = current;
+        if (before != null && hasLastPieces) {
+            end(before);
+        } else if (before != null && before.histograms != null) {
             long last = count > 0 ? times[count - 1] : Long.MIN_VALUE;
             compute(before, Math.max(last, before.histograms.lastTime()));
         } else if (before != null && count > 0) {
             compute(before, times[count - 1]);
         }
-        current = series;
-        count = 0;
-        hasResets = false;
-        append(series.times, series.values, 0, series.times.length, true);
+        current = null;
     }
 
     private void append(
@@ -377,8 +445,8 @@ final class SampleWindow {
             case AVG_OVER_TIME -> Statistics.mean(values, from, to);
             case SUM_OVER_TIME -> Statistics.sum(values, from, to, 1);
             case COUNT_OVER_TIME -> to - from;
-            case MIN_OVER_TIME -> values[extreme(from, to, -1)];
-            case MAX_OVER_TIME -> values[extreme(from, to, 1)];
+            case MIN_OVER_TIME -> values[Statistics.extreme(values, from, to, -1)];
+            case MAX_OVER_TIME -> values[Statistics.extreme(values, from, to, 1)];
             case FIRST_OVER_TIME -> values[from];
             case LAST_OVER_TIME -> values[to - 1];
             case PRESENT_OVER_TIME -> 1;
@@ -390,8 +458,8 @@ final class SampleWindow {
             case MAD_OVER_TIME -> Statistics.medianDeviation(Arrays.copyOfRange(values, from, to));
             case TS_OF_FIRST_OVER_TIME -> times[from] / 1e3;
             case TS_OF_LAST_OVER_TIME -> times[to - 1] / 1e3;
-            case TS_OF_MIN_OVER_TIME -> times[extreme(from, to, -1)] / 1e3;
-            case TS_OF_MAX_OVER_TIME -> times[extreme(from, to, 1)] / 1e3;
+            case TS_OF_MIN_OVER_TIME -> times[Statistics.extreme(values, from, to, -1)] / 1e3;
+            case TS_OF_MAX_OVER_TIME -> times[Statistics.extreme(values, from, to, 1)] / 1e3;
         };
     }
 
@@ -486,17 +554,6 @@ final class SampleWindow {
             changes += (isResetsOnly ? values[i] < values[i - 1] : !isSame) ? 1 : 0;
         }
         return first >= to ? ABSENT : changes;
-    }
-
-    /// The place of the last maximum; with sign -1 of the last minimum.
-    private int extreme(int from, int to, int sign) {
-        int best = from;
-        for (int i = from + 1; i < to; i++) {
-            if (sign * values[i] >= sign * values[best] || Double.isNaN(values[best])) {
-                best = i;
-            }
-        }
-        return best;
     }
 
     private record Line(double slope, double intercept) {

@@ -440,6 +440,56 @@ class EvaluatorTest {
                                 + "77");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "quantile by (kind) (0.3, many)",
+                "sum by (kind) (many / rate(many[5m]))",
+                "count_values('v', many % 2)",
+                "sum(many - many @ end())",
+                "sum(-many) + time()",
+                "max(max_over_time(many[10m:5s]))",
+                "avg_over_time(quantile(0.5, many)[1h:5s])",
+                "sum(avg_over_time(many[1h:5s] @ 3000))",
+                "histograms * scalar(quantile(1, many))"
+            })
+    void operandsThatDoNotFitAreEvaluatedInSpansOfSteps(String query) throws Exception {
+        var random = new Random(1);
+        for (int i = 0; i < 150; i++) {
+            store(
+                    "many{id='%d', kind='%d'}".formatted(i, i % 2),
+                    random.ints(20 + i / 3, 0, 50).mapToDouble(n -> n < 5 ? STALE : n).toArray());
+        }
+        if (query.contains("histograms")) {
+            storeHistograms(
+                    "histograms", 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18);
+        }
+        var steps = Steps.of(0, 3_500_000, 7_000);
+        var atOnce = evaluate(query, steps);
+        int reads = tasks.size();
+        tasks.clear();
+        limiter = new MemoryLimiter("queries", 600_000);
+        var inSpans = evaluate(query, steps);
+        assertThat(tasks).hasSizeGreaterThan(reads);
+        assertThat(inSpans).isNotEmpty();
+        for (int step = 0; step < steps.count(); step++) {
+            assertThat(valuesAt(inSpans, step)).isEqualTo(valuesAt(atOnce, step));
+        }
+        assertThat(limiter.usedBytes()).isZero();
+    }
+
+    @Test
+    void nestedSubqueriesThatCannotFitGiveUpSoon() {
+        for (int i = 0; i < 3_000; i++) {
+            store("many{id='%d'}".formatted(i), 1);
+        }
+        limiter = new MemoryLimiter("queries", 300_000);
+        var query = "max_over_time(max_over_time(max_over_time(many[5m:1s])[5m:1s])[5m:1s])";
+        assertThatThrownBy(() -> evaluate(query, Steps.of(0, 300_000, 1_000)))
+                .hasMessageContaining("too many samples");
+        assertThat(tasks).hasSizeBetween(2, 20);
+    }
+
     @Test
     void queryThatNeedsTooMuchMemoryIsRefusedAndGivesItBack() {
         limiter = new MemoryLimiter("queries", 100_000);

@@ -2,6 +2,7 @@ package terrane.query.promql;
 
 import terrane.core.MemoryLimiter;
 import terrane.core.scan.SampleSink;
+import terrane.core.scan.ThinnedTimes;
 import terrane.core.scan.TimeRange;
 
 import java.util.ArrayList;
@@ -25,7 +26,12 @@ record TestRegions(
         var all = new ArrayList<RawSeries>();
         for (int region = 0; region < regionCount; region++) {
             try (var held = new QueryMemory(limiter)) {
-                var run = new FragmentRun(FragmentCodec.decode(request), held);
+                var run =
+                        new FragmentRun(
+                                FragmentCodec.decode(request),
+                                held,
+                                ThinnedTimes.NONE,
+                                stored.stream().anyMatch(RawSeries::hasHistograms));
                 scan(region, task.times(), run);
                 FragmentCodec.send(run.result(), part -> FragmentCodec.receive(part, all, memory));
             }
@@ -48,6 +54,9 @@ record TestRegions(
         numbers.values().removeIf(number -> number == SampleSink.UNWANTED);
         int longest = stored.stream().mapToInt(series -> series.times().length).max().orElse(0);
         for (int piece = 0; piece < longest; piece += pieceSamples) {
+            if (piece + pieceSamples >= longest) {
+                sink.beginLastSlice();
+            }
             for (var number : numbers.entrySet()) {
                 var series = stored.get(number.getKey());
                 int from = Math.max(piece, countBefore(series, times.from()));

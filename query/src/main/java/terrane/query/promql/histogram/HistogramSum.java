@@ -3,7 +3,7 @@ package terrane.query.promql.histogram;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.histogram.NativeHistogram;
-import terrane.query.promql.Statistics;
+import terrane.query.promql.window.Statistics;
 
 /// Adds histograms up, and keeps what the additions lose by rounding.
 final class HistogramSum {

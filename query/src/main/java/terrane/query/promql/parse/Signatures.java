@@ -2,7 +2,7 @@ package terrane.query.promql.parse;
 
 import terrane.query.promql.PromExpr;
 import terrane.query.promql.RollupFunction;
-import terrane.query.promql.ValueFunctions;
+import terrane.query.promql.scalar.ValueFunctions;
 
 import java.util.List;
 import java.util.Optional;

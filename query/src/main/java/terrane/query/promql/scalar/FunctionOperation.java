@@ -2,8 +2,6 @@ package terrane.query.promql.scalar;
 
 import static terrane.core.scan.SampleSink.isAbsent;
 
-import terrane.query.promql.ValueFunctions;
-
 import java.util.List;
 import java.util.Set;
 import java.util.function.DoubleUnaryOperator;

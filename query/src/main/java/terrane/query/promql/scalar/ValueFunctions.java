@@ -1,4 +1,4 @@
-package terrane.query.promql;
+package terrane.query.promql.scalar;
 
 import static terrane.core.scan.SampleSink.ABSENT;
 
