@@ -47,6 +47,9 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets many new regions store their first manifests in one object.
     public static final FormatLevel BUNDLES = new FormatLevel(12);
 
+    /// Lets scans compute windows over the series of logical tables.
+    public static final FormatLevel LABEL_WINDOWS = BUNDLES;
+
     /// The highest level that this program knows.
     public static final FormatLevel CURRENT = BUNDLES;
 

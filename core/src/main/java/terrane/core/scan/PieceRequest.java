@@ -52,9 +52,9 @@ public record PieceRequest(
         return windows.map(Windows::filters).orElse(filters);
     }
 
-    /// Whether the rows that fail a condition on a column need not be read.
-    public boolean canSkipBy(int columnId) {
-        return windows.isEmpty() || windows.get().keepsPartitions(Stream.of(columnId));
+    /// Whether the rows that fail a condition need not be read.
+    public boolean canSkipBy(Predicate condition) {
+        return windows.isEmpty() || windows.get().keepsPartitions(condition);
     }
 
     /// Which rows the result has. They are in no order.

@@ -2,6 +2,7 @@ package terrane.core.scan;
 
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
 
 import java.util.List;
@@ -15,8 +16,19 @@ import java.util.stream.Stream;
 /// @param functions an operand may read the functions before its own
 /// @param isReported whether the region sends a hash of each partition, because another region may
 ///   have rows of it too
+/// @param labels of a physical table, if these are what has one value in a partition. The scan
+///   takes each series for a partition, and reports a hash of these labels, so that the frontend
+///   sees whether that was right. From format level 12 on
 public record Windows(
-        List<Integer> tagIds, List<RowExpr> filters, List<Function> functions, boolean isReported) {
+        List<Integer> tagIds,
+        List<RowExpr> filters,
+        List<Function> functions,
+        boolean isReported,
+        List<String> labels) {
+    /// The tags of windows with labels.
+    public static final List<Integer> SERIES_TAGS =
+            List.of(MetricTables.DATA_ID_COLUMN, MetricTables.LABELS_COLUMN);
+
     /// The column of the first function has this id, which no table reaches.
     private static final int FIRST_ID = 1 << 30;
 
@@ -24,6 +36,15 @@ public record Windows(
         tagIds = List.copyOf(tagIds);
         filters = List.copyOf(filters);
         functions = List.copyOf(functions);
+        labels = List.copyOf(labels);
+    }
+
+    public Windows(
+            List<Integer> tagIds,
+            List<RowExpr> filters,
+            List<Function> functions,
+            boolean isReported) {
+        this(tagIds, filters, functions, isReported, List.of());
     }
 
     /// What is computed of a frame. But for [#COUNT], it is null without a value. The order is part
@@ -108,14 +129,24 @@ public record Windows(
 
     /// Whether a condition on some columns drops only whole partitions, and so may come first.
     public boolean keepsPartitions(Stream<Integer> columnIds) {
-        return columnIds.allMatch(tagIds::contains);
+        return columnIds.allMatch(id -> labels.isEmpty() && tagIds.contains(id));
+    }
+
+    public boolean keepsPartitions(Predicate condition) {
+        if (labels.isEmpty()) {
+            return tagIds.contains(condition.columnId());
+        }
+        return condition.columnId() == MetricTables.LABELS_COLUMN
+                && LabelTerms.condition(condition)
+                        .filter(each -> labels.contains(each.label()))
+                        .isPresent();
     }
 
     public Windows withFilters(List<RowExpr> others) {
-        return new Windows(tagIds, others, functions, isReported);
+        return new Windows(tagIds, others, functions, isReported, labels);
     }
 
     public Windows reported() {
-        return new Windows(tagIds, filters, functions, true);
+        return new Windows(tagIds, filters, functions, true, labels);
     }
 }

@@ -2,18 +2,20 @@ package terrane.engine.index;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.cardinality.SeriesHash;
 import terrane.core.rows.Dictionary;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 
 /// Reads the labels of a series from its tag `__labels`, a JSON object in whose texts there is no
 /// quote. The *key* of a label is its name, the byte 0xFF, which UTF-8 never has, and its value.
 ///
 /// For one thread.
-final class LabelText {
+public final class LabelText {
     private static final byte SEPARATOR = (byte) 0xFF;
     private static final int ESCAPE_BYTES = 6;
 
@@ -126,5 +128,15 @@ final class LabelText {
             }
         }
         return null;
+    }
+
+    /// A hash of the values that a text has for some labels. It is the same in every release.
+    public long hash(byte[] json, List<String> names) {
+        long hash = 0;
+        for (var name : names) {
+            byte[] found = find(json, prefix(name));
+            hash = SeriesHash.of(hash, found == null ? 1 : SeriesHash.of(found));
+        }
+        return hash;
     }
 }

@@ -11,6 +11,7 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.compute.PieceWorker;
 import terrane.engine.compute.RunExpr;
+import terrane.engine.index.LabelText;
 import terrane.engine.index.SeriesKeys;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.series.RowCollector;
@@ -23,6 +24,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /// Collects all rows of some partitions, and passes them to a [PieceWorker] with the values of
@@ -46,6 +48,7 @@ public final class WindowStage {
     private final List<Integer> tagIds;
     private final SeriesKeys seriesKeys;
     private final SeriesKeys partitionKeys;
+    private final LabelText labelText = new LabelText();
     private final List<Series> series = new ArrayList<>();
     private final List<Partition> partitions = new ArrayList<>();
 
@@ -127,6 +130,9 @@ public final class WindowStage {
         this.rows = new RowCollector(stored, stored.columns());
         this.tagIds = stored.schema().tags().stream().map(Column::id).toList();
         FrameAggregates.check(tagIds.containsAll(windows.tagIds()), windows.tagIds());
+        FrameAggregates.check(
+                windows.labels().isEmpty() || windows.tagIds().equals(Windows.SERIES_TAGS),
+                windows.labels());
         this.seriesKeys = new SeriesKeys(tagIds.size());
         this.partitionKeys = new SeriesKeys(windows.tagIds().size());
     }
@@ -254,7 +260,15 @@ public final class WindowStage {
         int number = partitionKeys.find(key, (int) hash);
         if (number < 0) {
             number = partitionKeys.add(key, (int) hash);
-            partitions.add(new Partition(hash));
+            var labels = layout.windows().labels();
+            partitions.add(
+                    new Partition(
+                            labels.isEmpty()
+                                    ? hash
+                                    : labelText.hash(
+                                            Objects.requireNonNullElse(
+                                                    key[key.length - 1], new byte[0]),
+                                            labels)));
         }
         return partitions.get(number);
     }

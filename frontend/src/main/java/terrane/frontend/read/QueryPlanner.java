@@ -340,7 +340,8 @@ public final class QueryPlanner {
         var cut = planner.cut(select, mayHaveWindows);
         boolean isTooNew =
                 cut.query().filter(CutSelect::hasWindows).isPresent()
-                        && !cache.level().hasIfAvailable(FormatLevel.WINDOWS);
+                        && !cache.level()
+                                .hasIfAvailable(cut.query().orElseThrow().levelOfWindows());
         return isTooNew ? planner.cut(select, /* mayHaveWindows= */ false) : cut;
     }
 

@@ -69,7 +69,7 @@ final class PieceConstants {
         var filters = request.filters().stream().filter(each -> !each.equals(TRUE)).toList();
         var times = filters.contains(FALSE) ? NO_TIMES : rows.times();
         var predicates = new ArrayList<>(rows.predicates());
-        late.stream().filter(each -> request.canSkipBy(each.columnId())).forEach(predicates::add);
+        late.stream().filter(request::canSkipBy).forEach(predicates::add);
         var narrow =
                 new ScanRequest(rows.columnIds(), times, List.copyOf(predicates), rows.limit());
         return piece.with(request.withRows(narrow).withFilters(filters), List.of());

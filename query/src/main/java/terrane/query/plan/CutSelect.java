@@ -1,5 +1,6 @@
 package terrane.query.plan;
 
+import terrane.core.FormatLevel;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.RowExpr;
@@ -26,6 +27,15 @@ public record CutSelect(
 
     public boolean hasWindows() {
         return pieces.stream().anyMatch(piece -> piece.request().servesWindows());
+    }
+
+    /// What its windows need, if it [#hasWindows].
+    public FormatLevel levelOfWindows() {
+        return pieces.stream()
+                        .flatMap(piece -> piece.request().windows().stream())
+                        .allMatch(windows -> windows.labels().isEmpty())
+                ? FormatLevel.WINDOWS
+                : FormatLevel.LABEL_WINDOWS;
     }
 
     public boolean hasTopOfSpans() {

@@ -61,7 +61,11 @@ public record PieceText(CutSelect.Piece piece) {
                                     bound(each.frame().last())));
         }
         return list("; before that ", functions.stream())
-                + list(" for each ", windows.tagIds().stream().map(this::name))
+                + list(
+                        " for each ",
+                        windows.labels().isEmpty()
+                                ? windows.tagIds().stream().map(this::name)
+                                : windows.labels().stream())
                 + list(" of the rows with ", windows.filters().stream().map(this::text));
     }
 

@@ -25,6 +25,9 @@ final class PieceCodec {
     /// In the place of a shape's tag: windows follow, and then the shape.
     private static final int WINDOWS = 5;
 
+    /// The same, with labels behind the windows.
+    private static final int LABEL_WINDOWS = 10;
+
     private PieceCodec() {}
 
     static Stream<MessageType<?>> all() {
@@ -50,7 +53,7 @@ final class PieceCodec {
     private static void piece(ByteWriter out, PieceRequest piece) {
         RegionRequestCodec.spec(out, piece.rows());
         out.list(piece.filters(), PieceCodec::expression);
-        piece.windows().ifPresent(windows -> windows(out.u8(WINDOWS), windows));
+        piece.windows().ifPresent(windows -> windows(out, windows));
         switch (piece.shape()) {
             case Shape.Grouped(var keys, var spans, var partials) -> {
                 out.u8(1).list(keys, PieceCodec::expression);
@@ -79,7 +82,7 @@ final class PieceCodec {
         var rows = RegionRequestCodec.spec(in);
         var filters = expressions(in, 0);
         int tag = in.u8();
-        if (tag != WINDOWS) {
+        if (tag != WINDOWS && tag != LABEL_WINDOWS) {
             return new PieceRequest(rows, filters, shape(in, tag));
         }
         var windows =
@@ -87,15 +90,20 @@ final class PieceCodec {
                         in.list(ByteReader::varint32),
                         expressions(in, 0),
                         in.list(PieceCodec::function),
-                        in.bool());
+                        in.bool(),
+                        tag == WINDOWS ? List.of() : in.list(ByteReader::string));
         return new PieceRequest(rows, filters, shape(in, in.u8()), Optional.of(windows));
     }
 
     private static void windows(ByteWriter out, Windows windows) {
-        out.list(windows.tagIds(), (o, id) -> o.varint(id))
+        out.u8(windows.labels().isEmpty() ? WINDOWS : LABEL_WINDOWS)
+                .list(windows.tagIds(), (o, id) -> o.varint(id))
                 .list(windows.filters(), PieceCodec::expression)
                 .list(windows.functions(), PieceCodec::function)
                 .bool(windows.isReported());
+        if (!windows.labels().isEmpty()) {
+            out.list(windows.labels(), ByteWriter::string);
+        }
     }
 
     private static void function(ByteWriter out, Windows.Function function) {

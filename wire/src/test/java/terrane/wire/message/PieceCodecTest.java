@@ -35,6 +35,26 @@ class PieceCodecTest {
     }
 
     @Test
+    void bytesOfWindowsWithLabelsNeverChange() {
+        var rows = new ScanRequest(List.of(1), new TimeRange(0, 9), List.of(), 1);
+        var windows =
+                new Windows(Windows.SERIES_TAGS, List.of(), List.of(), true, List.of("a", "b"));
+        var piece =
+                new PieceRequest(rows, List.of(), new PieceRequest.Shape.Filtered())
+                        .withWindows(windows);
+        var some =
+                (RegionRequest.Compute) new RandomMessages(1).message(RegionRequest.Compute.class);
+        var request =
+                new RegionRequest.Compute(
+                        some.region(), some.epoch(), some.leader(), List.of(piece));
+        var out = new ByteWriter();
+        MessageCodec.encode(out, request);
+
+        assertThat(HexFormat.of().formatHex(out.toBytes())).endsWith("0a020304000001020161016203");
+        assertThat(MessageCodec.decode(new ByteReader(out.toBytes()))).isEqualTo(request);
+    }
+
+    @Test
     void bytesOfWindowsAndTiesNeverChange() {
         var rows = new ScanRequest(List.of(1), new TimeRange(0, 9), List.of(), 1);
         var frame = new Windows.Frame(true, -5, Long.MAX_VALUE);

@@ -74,7 +74,8 @@ public final class RegionPieces implements PieceSource.Parts {
             var regions = new RegionPieces(rpcClient, atMost, pieces, limits);
             for (int i = 0; i < pieces.size(); i++) {
                 var own = leaders.getOrDefault(pieces.get(i).relation(), List.of());
-                if (own.size() > 1 && maySplitPartitions(pieces.get(i))) {
+                if (hasLabels(pieces.get(i))
+                        || (own.size() > 1 && maySplitPartitions(pieces.get(i)))) {
                     regions.partitions.put(i, new KeyNumbers());
                 }
                 for (var leader : own) {
@@ -89,6 +90,10 @@ public final class RegionPieces implements PieceSource.Parts {
                 throw e;
             }
         };
+    }
+
+    private static boolean hasLabels(CutSelect.Piece piece) {
+        return piece.request().windows().filter(each -> !each.labels().isEmpty()).isPresent();
     }
 
     /// Whether the rows of one partition of a window may lie in several regions.
@@ -109,7 +114,7 @@ public final class RegionPieces implements PieceSource.Parts {
                 : request;
     }
 
-    /// @throws TerraneException.Rejected with code UNSUPPORTED if two regions have one partition
+    /// @throws TerraneException.Rejected with code UNSUPPORTED if a partition is reported twice
     private void checkPartitions(int piece, byte[] hashes) {
         var seen = Objects.requireNonNull(partitions.get(piece));
         for (var all = ByteBuffer.wrap(hashes); all.hasRemaining(); ) {
@@ -117,7 +122,9 @@ public final class RegionPieces implements PieceSource.Parts {
             if (known == PARTITIONS_MAX || seen.number(all.getLong()) < known) {
                 throw TerraneException.rejected(
                         ErrorCode.UNSUPPORTED,
-                        "a partition of a window may lie in several regions");
+                        hasLabels(pieces.get(piece))
+                                ? "a partition of a window may have several series"
+                                : "a partition of a window may lie in several regions");
             }
         }
     }

@@ -118,7 +118,7 @@ final class ScanFilter {
     }
 
     private boolean keepsPartitions(Predicate condition) {
-        return windows.isEmpty() || windows.get().keepsPartitions(Stream.of(condition.columnId()));
+        return windows.isEmpty() || windows.get().keepsPartitions(condition);
     }
 
     /// The predicate of a filter that lists the values of a tag.

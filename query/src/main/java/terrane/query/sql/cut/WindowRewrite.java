@@ -2,6 +2,7 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.core.scan.Predicate;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
@@ -12,6 +13,7 @@ import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.Projection;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.cut.relation.WindowedScan;
@@ -38,6 +40,12 @@ final class WindowRewrite {
 
     /// They are made only if all windows can be computed.
     private final List<Runnable> changes = new ArrayList<>();
+
+    /// Of the conditions on labels below the windows.
+    private final List<Predicate> forIndex = new ArrayList<>();
+
+    /// As in [Windows].
+    private record Partitions(List<Integer> tagIds, List<String> labels) {}
 
     private WindowRewrite(
             QueryNode select, FlatRelation relation, Map<String, TableScan> scans, CutScope scope) {
@@ -89,8 +97,12 @@ final class WindowRewrite {
         var resolved = written.stream().map(call -> relation.resolve(call, select)).toList();
         var partitions =
                 Stream.concat(
-                                resolved.stream().map(this::partitionTags),
-                                below.stream().map(scan -> scan.windows().tagIds()))
+                                resolved.stream().map(this::partitions),
+                                below.stream()
+                                        .map(scan ->
+                                                new Partitions(
+                                                        scan.windows().tagIds(),
+                                                        scan.windows().labels())))
                         .distinct()
                         .toList();
         unless(partitions.size() == 1, "windows have different partitions");
@@ -105,7 +117,8 @@ final class WindowRewrite {
             var replacement = calls.cut(call, resolved.get(i));
             changes.add(() -> call.become(replacement));
         }
-        var windows = new Windows(partitions.getFirst(), List.of(), calls.functions(), false);
+        var by = partitions.getFirst();
+        var windows = new Windows(by.tagIds(), List.of(), calls.functions(), false, by.labels());
         var scan =
                 new WindowedScan(
                         windows,
@@ -119,6 +132,17 @@ final class WindowRewrite {
         Trees.qualifiers(select).forEach(condition -> Trees.addCondition(select, condition));
         select.node().remove("qualify");
         replaceScan(scan, known.size());
+    }
+
+    private Partitions partitions(Expr call) {
+        var keys = call.node().path("partitions");
+        var labels =
+                keys.valueStream()
+                        .flatMap(key -> LabelReads.name(Expr.of(key), relation).stream())
+                        .toList();
+        return labels.isEmpty() || labels.size() < keys.size()
+                ? new Partitions(partitionTags(call), List.of())
+                : new Partitions(Windows.SERIES_TAGS, labels.stream().distinct().sorted().toList());
     }
 
     private List<Integer> partitionTags(Expr call) {
@@ -160,11 +184,26 @@ final class WindowRewrite {
                     && ScanFilter.canTake(resolved, relation, scope)) {
                 taken.add(resolved);
                 changes.add(() -> condition.written().become(scope.binder().parse("true")));
-            } else {
-                unless(keepsPartitions, "DuckDB tests a condition below a window");
+            } else if (!keepsPartitions) {
+                leaveOnLabels(resolved, windows);
             }
         }
         return taken;
+    }
+
+    /// If each partition is one series, a condition on labels may come after the windows. But the
+    /// scan must not read more series for that than it would without them.
+    private void leaveOnLabels(Expr resolved, Windows windows) {
+        var listed = LabelReads.listed(resolved, relation).filter(_ -> below.isEmpty());
+        boolean isOnPartitions =
+                TagCondition.of(resolved, relation, scope).isPresent()
+                        && LabelReads.within(resolved, relation).stream()
+                                .flatMap(label -> LabelReads.name(label, relation).stream())
+                                .allMatch(windows.labels()::contains);
+        unless(
+                !windows.labels().isEmpty() && (listed.isPresent() || isOnPartitions),
+                "DuckDB tests a condition below a window");
+        listed.ifPresent(forIndex::add);
     }
 
     /// Keeps the columns of the result and their names as they are. A star would get those of the
@@ -218,7 +257,9 @@ final class WindowRewrite {
                                         added.stream().map(Windows::columnId))
                                 .toList(),
                         old.spec().times(),
-                        old.spec().predicates(),
+                        Stream.concat(old.spec().predicates().stream(), forIndex.stream())
+                                .distinct()
+                                .toList(),
                         ScanRequest.NO_LIMIT);
         var wider =
                 new Table(
