@@ -12,18 +12,18 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
+import terrane.core.scan.SeriesChoice;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
-import terrane.core.time.Threads;
 import terrane.duckdb.DuckDatabase;
 import terrane.engine.aggregate.RegionAggregation;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
 import terrane.engine.series.FileCaches;
-import terrane.engine.series.SeriesShare;
+import terrane.engine.series.SeriesSelector;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,7 +34,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,11 +57,11 @@ public final class AggregateScanner implements AutoCloseable {
 
     private final Semaphore places = new Semaphore(QUERIES_MAX);
     private final FileCaches files;
-    private final ExecutorService pool;
+    private final ScanThreads pools;
 
     public AggregateScanner(FileCaches files) {
         this.files = files;
-        this.pool = Threads.nativePool("aggregate", Runtime.getRuntime().availableProcessors());
+        this.pools = new ScanThreads(Runtime.getRuntime().availableProcessors());
     }
 
     /// Blocks until the groups are computed: on a thread of its own, because unpacking pages is
@@ -79,12 +78,24 @@ public final class AggregateScanner implements AutoCloseable {
             var known = SmallScan.run(() -> known(request, region));
             return known.isPresent()
                     ? known.get()
-                    : await(
-                            pool.submit(() -> compute(request, region, isCancelled, pool)),
-                            isCancelled);
+                    : pools.run(
+                            () -> isShort(request, region),
+                            pool ->
+                                    await(
+                                            pool.submit(() ->
+                                                    compute(request, region, isCancelled, pool)),
+                                            isCancelled));
         } finally {
             places.release();
         }
+    }
+
+    private boolean isShort(AggregateRequest request, RegionEngine.RegionSources region)
+            throws IOException {
+        var selector =
+                new SeriesSelector(
+                        region.schema(), onTags(request, region.schema()), SeriesChoice.ALL, files);
+        return ScanThreads.isShort(request.times(), region, selector);
     }
 
     private void takePlace() {
@@ -103,13 +114,18 @@ public final class AggregateScanner implements AutoCloseable {
         var _ = RowScanner.columns(request, region.schema());
         takePlace();
         try (var query = new SampleQuery(request, region, sinks.get(), files)) {
-            List<Callable<Optional<List<SeriesShare>>>> begin = List.of(query::begin);
-            var shares = runAll(begin).getFirst();
+            var shares =
+                    query.readsAllSeries()
+                            ? pools.runLong(query::begin)
+                            : pools.runShort(query::begin);
             if (shares.isEmpty()) {
                 query.awaitMemory();
-                shares = runAll(begin).getFirst();
+                shares = pools.runLong(query::begin);
             }
-            var _ = runAll(query.workers(shares.orElseThrow(), sinks));
+            var workers = query.workers(shares.orElseThrow(), sinks);
+            if (!workers.isEmpty()) {
+                var _ = pools.run(query::isShort, pool -> ScanThreads.runAll(pool, workers));
+            }
         } finally {
             places.release();
         }
@@ -129,44 +145,16 @@ public final class AggregateScanner implements AutoCloseable {
             Callable<Optional<List<ScanPart>>> begin =
                     // To wake another thread would take as long as many a query.
                     () -> scan.plan() > 1 ? Optional.empty() : Optional.of(scan.work());
-            var small = runAll(List.of(begin)).getFirst();
+            var small = pools.runShort(begin);
             if (small.isPresent()) {
                 return small.get();
             }
             Callable<List<ScanPart>> work = scan::work;
-            var parts = runAll(Collections.nCopies(scan.threadCount(), work));
+            var workers = Collections.nCopies(scan.threadCount(), work);
+            var parts = pools.run(scan::isShort, pool -> ScanThreads.runAll(pool, workers));
             return parts.stream().flatMap(List::stream).toList();
         } finally {
             places.release();
-        }
-    }
-
-    /// Returns only when no task runs any more, because the caller gives the files back.
-    private <T> List<T> runAll(List<Callable<T>> tasks) throws InterruptedException {
-        var running = new Semaphore(tasks.size());
-        var futures = new ArrayList<Future<T>>();
-        try {
-            for (var task : tasks) {
-                futures.add(
-                        pool.submit(() -> {
-                            running.acquire();
-                            try {
-                                return task.call();
-                            } finally {
-                                running.release();
-                            }
-                        }));
-            }
-            var results = new ArrayList<T>();
-            for (var future : futures) {
-                results.add(future.get());
-            }
-            return results;
-        } catch (ExecutionException e) {
-            throw failure(e.getCause());
-        } finally {
-            futures.forEach(future -> future.cancel(true));
-            running.acquireUninterruptibly(tasks.size());
         }
     }
 
@@ -204,7 +192,7 @@ public final class AggregateScanner implements AutoCloseable {
     /// See [RegionEngine#prepare].
     public void prepare(SourceFile file, TableSchema schema) throws InterruptedException {
         try {
-            pool.submit(() -> files.prepare(file.file().name(), file.path(), schema)).get();
+            pools.submit(() -> files.prepare(file.file().name(), file.path(), schema)).get();
         } catch (ExecutionException e) {
             throw failure(e.getCause());
         }
@@ -215,7 +203,7 @@ public final class AggregateScanner implements AutoCloseable {
             throws InterruptedException {
         try {
             var found =
-                    pool.submit(() -> files.index(file.file().name(), file.path(), schema)).get();
+                    pools.submit(() -> files.index(file.file().name(), file.path(), schema)).get();
             long[] rows = new long[found.series().count()];
             Arrays.setAll(
                     rows, series -> found.index().endRow(series) - found.index().firstRow(series));
@@ -232,7 +220,7 @@ public final class AggregateScanner implements AutoCloseable {
             return;
         }
         try {
-            pool.submit(
+            pools.submit(
                             () -> {
                                 files.preload(file.file().name(), file.path(), schema);
                                 return null;
@@ -418,6 +406,6 @@ public final class AggregateScanner implements AutoCloseable {
 
     @Override
     public void close() {
-        pool.shutdownNow();
+        pools.close();
     }
 }

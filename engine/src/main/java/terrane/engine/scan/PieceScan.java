@@ -109,6 +109,10 @@ final class PieceScan {
         return threadCount();
     }
 
+    boolean isShort() throws IOException {
+        return ScanThreads.isShort(request.rows().times(), region, wanted.selector());
+    }
+
     /// Whether all tasks have been taken.
     boolean isOver() {
         return isPlanned && next.get() >= tasks.size();

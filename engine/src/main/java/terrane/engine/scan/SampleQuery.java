@@ -113,6 +113,16 @@ final class SampleQuery implements AutoCloseable {
         return Optional.of(List.of());
     }
 
+    /// Whether [#begin] itself goes through every series.
+    boolean readsAllSeries() {
+        return first instanceof PresenceSink;
+    }
+
+    /// After [#begin].
+    boolean isShort() throws IOException {
+        return shared != null && ScanThreads.isShort(request.times(), region, shared.selector());
+    }
+
     /// Blocks, without holding any series.
     void awaitMemory() throws InterruptedException {
         files.selections().take(neededBytes);

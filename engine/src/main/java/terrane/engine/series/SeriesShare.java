@@ -27,6 +27,9 @@ public final class SeriesShare {
     /// With fewer series for each, another thread takes longer to start than it saves.
     private static final int SERIES_MIN = 128;
 
+    /// The same for the samples in their windows.
+    private static final int SAMPLES_MIN = 1 << 18;
+
     /// So many series are sorted to find the bounds.
     private static final int SAMPLES = 256;
 
@@ -84,7 +87,11 @@ public final class SeriesShare {
         long seriesCount = Math.max(largest, ofAll.estimate());
         long rounds = Math.ceilDiv(seriesCount, sink.openSeriesMax(held.ofEach(seriesCount)));
         var keys = 2 * ofAll.estimate() > largest ? ofAll.sample() : ofLargest;
-        long count = rounds > 1 ? rounds * threads : Math.min(seriesCount / SERIES_MIN, threads);
+        long worthwhile =
+                Math.max(
+                        seriesCount / SERIES_MIN,
+                        seriesCount * held.ofEach(seriesCount) / SAMPLES_MIN);
+        long count = rounds > 1 ? rounds * threads : Math.min(worthwhile, threads);
         return between(tags, keys, tags.isEmpty() ? 1 : (int) Math.min(count, keys.size()));
     }
 

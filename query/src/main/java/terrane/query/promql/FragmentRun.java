@@ -292,13 +292,17 @@ public final class FragmentRun implements SampleSink {
     }
 
     private Accumulator.Group group(Labels member, Fragment.Groups task) {
-        return groups.computeIfAbsent(
-                member.filter(task.grouping()::isKept),
-                labels -> {
-                    memory.add(labels.sizeBytes() + labels.textBytes());
-                    return new Accumulator.Group(
+        var labels = member.filter(task.grouping()::isKept);
+        var group = groups.get(labels);
+        if (group == null) {
+            var kept = labels.shared(memory::share);
+            memory.add(kept.sizeBytes());
+            group =
+                    new Accumulator.Group(
                             task.accumulator(), task.rollup().ends().count(), memory, annotations);
-                });
+            groups.put(kept, group);
+        }
+        return group;
     }
 
     private void list(Fragment.Listing listing, Labels labels) {

@@ -128,6 +128,13 @@ public final class Labels implements Comparable<Labels> {
         return count == pairs.length ? this : new Labels(Arrays.copyOf(kept, count), ownBytes);
     }
 
+    /// @param share gives the one copy of a text, and answers for its memory
+    Labels shared(UnaryOperator<String> share) {
+        var texts = new String[pairs.length];
+        Arrays.setAll(texts, i -> share.apply(pairs[i]));
+        return new Labels(texts, 0);
+    }
+
     /// Without the labels that describe the metric, which no longer hold for what is computed from
     /// it.
     public Labels withoutName() {
