@@ -56,7 +56,7 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory, PromAnnota
         for (int step = 0; series.hasHistograms() && step < steps; step++) {
             var histogram = series.histogram(step);
             if (histogram != null) {
-                QueryMemory.checkInterrupt();
+                memory.checkpoint();
                 memory.add(group.add(step, histogram));
             }
         }
@@ -88,8 +88,8 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory, PromAnnota
                 });
     }
 
-    private static double[] floatsAt(List<StepSeries> members, int step) {
-        QueryMemory.checkInterrupt();
+    private double[] floatsAt(List<StepSeries> members, int step) {
+        memory.checkpoint();
         double[] values = new double[members.size()];
         int count = 0;
         for (var series : members) {
@@ -127,8 +127,8 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory, PromAnnota
     }
 
     /// @param members in the order that decides among equal values
-    private static void keepFirst(StepSeries[] members, long count, int sign, int step) {
-        QueryMemory.checkInterrupt();
+    private void keepFirst(StepSeries[] members, long count, int sign, int step) {
+        memory.checkpoint();
         double[] keys = new double[members.length];
         int present = 0;
         for (var series : members) {
@@ -178,7 +178,7 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory, PromAnnota
         LabelFunctions.checkName(label);
         var counts = new LinkedHashMap<Labels, StepSeries>();
         for (var series : all) {
-            QueryMemory.checkInterrupt();
+            memory.checkpoint();
             var group = series.labels().filter(grouping::isKept);
             boolean isShown = !grouping.isWithout() || grouping.isKept(label);
             double[] values = series.values();

@@ -65,6 +65,7 @@ final class Buckets {
         var results = new ArrayList<StepSeries>();
         Aggregations.groups(all, name -> !name.equals("le"))
                 .forEach((labels, members) -> {
+                    memory.checkpoint();
                     var buckets = new Buckets(members, annotations);
                     int steps = members.getFirst().values().length;
                     var result = memory.series(labels, true, steps);

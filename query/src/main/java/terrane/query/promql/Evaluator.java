@@ -138,7 +138,7 @@ public final class Evaluator {
     }
 
     private List<StepSeries> vector(PromExpr expression) throws InterruptedException {
-        QueryMemory.checkInterrupt();
+        memory.checkpoint();
         if (steps.count() == 0) {
             return List.of();
         }

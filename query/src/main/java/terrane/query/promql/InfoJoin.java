@@ -56,7 +56,7 @@ final class InfoJoin {
         boolean isOptional = LabelMatcher.compile(onData).test(Labels.EMPTY);
         var result = new ArrayList<StepSeries>();
         for (var series : all) {
-            QueryMemory.checkInterrupt();
+            memory.checkpoint();
             result.addAll(
                     isInfo.test(series.labels())
                             ? List.of(series)

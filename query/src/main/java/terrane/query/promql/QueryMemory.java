@@ -17,7 +17,11 @@ public final class QueryMemory implements AutoCloseable {
     /// What a shared text takes besides its characters.
     private static final long TEXT_BYTES = 88;
 
+    /// Checkpoints lie between a microsecond and some milliseconds apart.
+    private static final int YIELD_EVERY = 32;
+
     private final MemoryLimiter limiter;
+    private final AtomicLong checkpoints = new AtomicLong();
     private final AtomicLong heldBytes = new AtomicLong();
 
     /// The names and values of labels. They stay until the query ends.
@@ -80,6 +84,17 @@ public final class QueryMemory implements AutoCloseable {
         double[] values = new double[steps];
         Arrays.fill(values, ABSENT);
         return new StepSeries(labels, isNameDropped, values);
+    }
+
+    /// Call this often in a long computation. It checks for an interrupt, and lets other virtual
+    /// threads run: nothing else would take its carrier, for which writes may wait.
+    @SuppressWarnings("ThreadPriorityCheck") // a virtual thread's yield is no mere hint
+    public void checkpoint() {
+        checkInterrupt();
+        if (Thread.currentThread().isVirtual()
+                && checkpoints.incrementAndGet() % YIELD_EVERY == 0) {
+            Thread.yield();
+        }
     }
 
     /// Ends a long computation if its query was ended.

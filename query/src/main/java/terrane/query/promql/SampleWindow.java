@@ -294,7 +294,7 @@ final class SampleWindow {
 
     /// @param known all samples before this time have arrived
     private void compute(Progress series, long known) {
-        QueryMemory.checkInterrupt();
+        memory.checkpoint();
         var ends = rollup.ends();
         long before = rollup.before();
         int limit = series.histograms == null ? count : count + 1;
@@ -338,7 +338,7 @@ final class SampleWindow {
                 new ThinnedWindow(
                         thinned, rollup, times, values, count, series.breaks, this::value);
         for (int step = series.nextStep; step < endStep; step++) {
-            QueryMemory.checkInterrupt();
+            memory.checkpoint();
             results[step] = window.correct(step, results[step]);
         }
     }
@@ -374,7 +374,7 @@ final class SampleWindow {
             int from = firstSamples[step];
             int to = endSamples[step];
             if (hasResets && to - from > LONG_WINDOW) {
-                QueryMemory.checkInterrupt();
+                memory.checkpoint();
             }
             results[step] =
                     from >= to ? ABSENT : extrapolated(from, to, ends.time(step), true, factor);
@@ -414,7 +414,7 @@ final class SampleWindow {
 
     private double value(int from, int to, long end, int step) {
         if (to - from > LONG_WINDOW) {
-            QueryMemory.checkInterrupt();
+            memory.checkpoint();
         }
         return rollup.function() == RollupFunction.SAMPLE
                 ? sample(from, to, end)

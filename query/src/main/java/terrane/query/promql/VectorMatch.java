@@ -54,7 +54,7 @@ final class VectorMatch {
     StepSeries apply(StepSeries series, StepSeries scalar, boolean isLeftScalar) {
         var left = isLeftScalar ? scalar : series;
         var right = isLeftScalar ? series : scalar;
-        QueryMemory.checkInterrupt();
+        memory.checkpoint();
         double[] values = series.values();
         for (int step = 0; step < steps; step++) {
             if (takesFloats && series.hasFloat(step)) {
@@ -173,7 +173,7 @@ final class VectorMatch {
     }
 
     private void combine(Labels group, StepSeries many, StepSeries one) {
-        QueryMemory.checkInterrupt();
+        memory.checkpoint();
         boolean isOneToOne = matching.cardinality() == Cardinality.ONE_TO_ONE;
         var labels = labels(many, one);
         var used = matched.computeIfAbsent(isOneToOne ? group : labels, _ -> new BitSet());

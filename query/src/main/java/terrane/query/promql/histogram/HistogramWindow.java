@@ -84,7 +84,7 @@ public final class HistogramWindow {
             from = samples.behind(from, ends.time(step) - rollup.before());
             to = samples.behind(to, ends.time(step) + rollup.after());
             if (from < to) {
-                QueryMemory.checkInterrupt();
+                memory.checkpoint();
                 floats.results()[step] = value(from, to, step, floats);
             }
         }

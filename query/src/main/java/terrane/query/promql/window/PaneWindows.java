@@ -98,7 +98,7 @@ public final class PaneWindows {
 
         /// Takes the next samples, and skips absent values.
         public void add(long[] times, double[] values, int from, int to) {
-            QueryMemory.checkInterrupt();
+            memory.checkpoint();
             int firstStep = nextStep;
             for (int at = from; at < to; ) {
                 if (times[at] > paneEnd) {
@@ -164,7 +164,7 @@ public final class PaneWindows {
 
         /// Computes the remaining steps.
         public void end() {
-            QueryMemory.checkInterrupt();
+            memory.checkpoint();
             int firstStep = nextStep;
             computeBefore(Long.MAX_VALUE);
             output.add(results, firstStep, nextStep);
