@@ -47,8 +47,8 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets many new regions store their first manifests in one object.
     public static final FormatLevel BUNDLES = new FormatLevel(12);
 
-    /// Lets scans compute windows over the series of logical tables.
-    public static final FormatLevel LABEL_WINDOWS = BUNDLES;
+    /// Lets scans filter, group and partition by the labels of logical tables.
+    public static final FormatLevel LABELS = BUNDLES;
 
     /// The highest level that this program knows.
     public static final FormatLevel CURRENT = BUNDLES;

@@ -43,6 +43,15 @@ public record PieceRequest(
         return windows.isPresent() || (first instanceof Shape.Top top && top.ties() != Ties.ANY);
     }
 
+    /// Whether it names single labels of a physical table.
+    public boolean readsLabels() {
+        var ofWindows = windows.stream().flatMap(Windows::expressions);
+        return windows.filter(each -> !each.labels().isEmpty()).isPresent()
+                || Stream.concat(expressions(), ofWindows)
+                        .flatMap(RowExpr::parts)
+                        .anyMatch(RowExpr.Label.class::isInstance);
+    }
+
     public boolean hasTopOfSpans() {
         return shape instanceof Shape.TopOfGroups each && each.spans().isPresent();
     }

@@ -1,5 +1,7 @@
 package terrane.core.scan;
 
+import terrane.core.table.MetricTables;
+
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -103,6 +105,16 @@ public sealed interface RowExpr {
     /// A column. Of texts it gives integers that are equal where the texts are.
     record Stored(int columnId) implements RowExpr {}
 
+    /// As [Stored], of a label of a physical table. From format level 12 on.
+    record Label(String name) implements RowExpr {}
+
+    /// As [TextTest], of a [Label].
+    record LabelTest(Label label, TextRelation relation, List<String> texts) implements RowExpr {
+        public LabelTest {
+            texts = List.copyOf(texts);
+        }
+    }
+
     /// A constant that the frontend computes before it sends the request.
     record Given(int index) implements RowExpr {}
 
@@ -118,7 +130,14 @@ public sealed interface RowExpr {
                 switch (this) {
                     case Call(var _, var operands) -> operands.stream().flatMap(RowExpr::parts);
                     case Narrowed(var value, long _, long _) -> value.parts();
-                    case TextTest _, Stored _, Given _, NullValue _, RealValue _, WholeValue _ ->
+                    case LabelTest test -> test.label().parts();
+                    case TextTest _,
+                            Stored _,
+                            Label _,
+                            Given _,
+                            NullValue _,
+                            RealValue _,
+                            WholeValue _ ->
                             Stream.<RowExpr>empty();
                 };
         return Stream.concat(Stream.of(this), inner);
@@ -131,6 +150,8 @@ public sealed interface RowExpr {
                 ids.accept(id);
             } else if (part instanceof TextTest test) {
                 ids.accept(test.columnId());
+            } else if (part instanceof Label) {
+                ids.accept(MetricTables.LABELS_COLUMN);
             }
         });
     }
@@ -146,7 +167,14 @@ public sealed interface RowExpr {
             case Narrowed(var value, long least, long most) ->
                     new Narrowed(value.with(values), least, most);
             case Given(int index) -> values.get(index);
-            case TextTest _, Stored _, NullValue _, RealValue _, WholeValue _ -> this;
+            case TextTest _,
+                    LabelTest _,
+                    Stored _,
+                    Label _,
+                    NullValue _,
+                    RealValue _,
+                    WholeValue _ ->
+                    this;
         };
     }
 }

@@ -122,14 +122,29 @@ public record Windows(
 
     /// The columns that it reads.
     public Stream<Integer> columnIds() {
-        var expressions =
-                Stream.concat(filters.stream(), functions.stream().map(Function::operand));
-        return Stream.concat(tagIds.stream(), expressions.flatMap(RowExpr::columnIds));
+        return Stream.concat(tagIds.stream(), expressions().flatMap(RowExpr::columnIds));
+    }
+
+    Stream<RowExpr> expressions() {
+        return Stream.concat(filters.stream(), functions.stream().map(Function::operand));
     }
 
     /// Whether a condition on some columns drops only whole partitions, and so may come first.
     public boolean keepsPartitions(Stream<Integer> columnIds) {
         return columnIds.allMatch(id -> labels.isEmpty() && tagIds.contains(id));
+    }
+
+    public boolean keepsPartitions(RowExpr condition) {
+        if (labels.isEmpty()) {
+            return keepsPartitions(condition.columnIds());
+        }
+        long ofLabels =
+                condition
+                        .parts()
+                        .filter(part ->
+                                part instanceof RowExpr.Label(var name) && labels.contains(name))
+                        .count();
+        return ofLabels == condition.columnIds().count();
     }
 
     public boolean keepsPartitions(Predicate condition) {

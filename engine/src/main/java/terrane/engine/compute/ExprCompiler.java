@@ -11,7 +11,10 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.core.table.MetricTables;
 import terrane.engine.filter.TextMatcher;
+import terrane.engine.index.LabelText;
+import terrane.engine.index.SeriesFilter;
 import terrane.engine.series.SeriesRequest;
 
 import java.io.IOException;
@@ -87,6 +90,13 @@ final class ExprCompiler {
                 check(column(test.columnId()).type().isText(), expression);
                 yield load(column(test.columnId()), TextMatcher.of(test));
             }
+            case RowExpr.Label label -> load(label, numbering(new Dictionary()));
+            case RowExpr.LabelTest(var label, var relation, var texts) ->
+                    load(
+                            label,
+                            TextMatcher.of(
+                                    new RowExpr.TextTest(
+                                            MetricTables.LABELS_COLUMN, relation, texts)));
             case RowExpr.WholeValue(long value) -> constant(false, value);
             case RowExpr.RealValue(double value) ->
                     constant(true, Double.doubleToRawLongBits(value));
@@ -128,14 +138,17 @@ final class ExprCompiler {
                 switch (column.type().physical()) {
                     case LONG -> bytes -> whole(column.type(), bytes);
                     case DOUBLE -> bytes -> Double.doubleToRawLongBits(TagBytes.toDouble(bytes));
-                    case BYTES ->
-                            bytes -> {
-                                if (texts.sizeBytes() > TEXT_BYTES_MAX) {
-                                    throw PieceWorker.tooLarge("groups");
-                                }
-                                return texts.code(bytes, 0, bytes.length);
-                            };
+                    case BYTES -> numbering(texts);
                 });
+    }
+
+    private static ToLongFunction<byte[]> numbering(Dictionary texts) {
+        return bytes -> {
+            if (texts.sizeBytes() > TEXT_BYTES_MAX) {
+                throw PieceWorker.tooLarge("groups");
+            }
+            return texts.code(bytes, 0, bytes.length);
+        };
     }
 
     private static long whole(ColumnType type, byte[] tag) {
@@ -155,6 +168,26 @@ final class ExprCompiler {
         var memo = new TagMemo(column.id(), ofBytes);
         var vector = new RowVector(isReal);
         return new CompiledExpr(isReal, block -> memo.apply(block, vector));
+    }
+
+    /// @param ofValue is never negative
+    private CompiledExpr load(RowExpr.Label label, ToLongFunction<byte[]> ofValue) {
+        check(SeriesFilter.hasLabels(request.schema()), label);
+        var finder = LabelText.valueOf(label.name());
+        var memo =
+                new TagMemo(
+                        MetricTables.LABELS_COLUMN,
+                        json -> {
+                            byte[] value = finder.apply(json);
+                            return value == null ? -1 : ofValue.applyAsLong(value);
+                        });
+        var vector = new RowVector(false);
+        return new CompiledExpr(
+                false,
+                block ->
+                        memo.apply(block, vector).least() < 0
+                                ? vector.nulls(block.count())
+                                : vector);
     }
 
     private CompiledExpr shared(RowExpr.Call call) {

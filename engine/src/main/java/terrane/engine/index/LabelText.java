@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Function;
 
 /// Reads the labels of a series from its tag `__labels`, a JSON object in whose texts there is no
 /// quote. The *key* of a label is its name, the byte 0xFF, which UTF-8 never has, and its value.
@@ -138,5 +139,15 @@ public final class LabelText {
             hash = SeriesHash.of(hash, found == null ? 1 : SeriesHash.of(found));
         }
         return hash;
+    }
+
+    /// @return gives the value of a label in a text; null if it has none
+    public static Function<byte[], byte @Nullable []> valueOf(String name) {
+        var reader = new LabelText();
+        byte[] prefix = prefix(name);
+        return json -> {
+            byte[] found = reader.find(json, prefix);
+            return found == null ? null : Arrays.copyOfRange(found, prefix.length, found.length);
+        };
     }
 }

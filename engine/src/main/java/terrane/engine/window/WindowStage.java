@@ -120,9 +120,7 @@ public final class WindowStage {
         var windows = request.windows().orElseThrow();
         this.stored = stored;
         this.layout = layout(windows, extend(stored, windows));
-        var ofPartitions =
-                request.filters().stream()
-                        .filter(each -> windows.keepsPartitions(each.columnIds()));
+        var ofPartitions = request.filters().stream().filter(windows::keepsPartitions);
         var filters = Stream.concat(windows.filters().stream(), ofPartitions).toList();
         this.onTags = all(filters.stream().filter(this::readsOnlyTags));
         this.onRows = all(filters.stream().filter(each -> !readsOnlyTags(each)));

@@ -339,9 +339,10 @@ public final class QueryPlanner {
             throws InterruptedException {
         var cut = planner.cut(select, mayHaveWindows);
         boolean isTooNew =
-                cut.query().filter(CutSelect::hasWindows).isPresent()
-                        && !cache.level()
-                                .hasIfAvailable(cut.query().orElseThrow().levelOfWindows());
+                (cut.query().filter(CutSelect::hasWindows).isPresent()
+                                && !cache.level().hasIfAvailable(FormatLevel.WINDOWS))
+                        || (cut.query().filter(CutSelect::readsLabels).isPresent()
+                                && !cache.level().hasIfAvailable(FormatLevel.LABELS));
         return isTooNew ? planner.cut(select, /* mayHaveWindows= */ false) : cut;
     }
 

@@ -1,6 +1,5 @@
 package terrane.query.plan;
 
-import terrane.core.FormatLevel;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.RowExpr;
@@ -29,13 +28,8 @@ public record CutSelect(
         return pieces.stream().anyMatch(piece -> piece.request().servesWindows());
     }
 
-    /// What its windows need, if it [#hasWindows].
-    public FormatLevel levelOfWindows() {
-        return pieces.stream()
-                        .flatMap(piece -> piece.request().windows().stream())
-                        .allMatch(windows -> windows.labels().isEmpty())
-                ? FormatLevel.WINDOWS
-                : FormatLevel.LABEL_WINDOWS;
+    public boolean readsLabels() {
+        return pieces.stream().anyMatch(piece -> piece.request().readsLabels());
     }
 
     public boolean hasTopOfSpans() {

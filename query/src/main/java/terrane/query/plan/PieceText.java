@@ -128,11 +128,10 @@ public record PieceText(CutSelect.Piece piece) {
                             .orElseGet(() -> call(operation.name(), operands));
             case RowExpr.Narrowed narrowed -> text(narrowed.value());
             case RowExpr.TextTest(int id, var relation, var texts) ->
-                    "(%s %s%s)"
-                            .formatted(
-                                    name(id),
-                                    relation,
-                                    list(" ", texts.stream().map(Quoting::text)));
+                    test(name(id), relation, texts);
+            case RowExpr.LabelTest(var label, var relation, var texts) ->
+                    test(label.name(), relation, texts);
+            case RowExpr.Label(var name) -> name;
             case RowExpr.Stored(int id) -> name(id);
             case RowExpr.Given(int index) -> "$" + (index + 1);
             case RowExpr.NullValue _ -> "NULL";
@@ -158,5 +157,9 @@ public record PieceText(CutSelect.Piece piece) {
 
     private String name(int columnId) {
         return piece.table().schema().column(columnId).orElseThrow().name();
+    }
+
+    private static String test(String name, RowExpr.TextRelation relation, List<String> texts) {
+        return "(%s %s%s)".formatted(name, relation, list(" ", texts.stream().map(Quoting::text)));
     }
 }

@@ -186,6 +186,10 @@ final class PieceCodec {
             case RowExpr.RealValue(double value) ->
                     out.u8(7).i64(Double.doubleToRawLongBits(value));
             case RowExpr.WholeValue(long value) -> out.u8(8).signed(value);
+            case RowExpr.Label(var name) -> out.u8(9).string(name);
+            case RowExpr.LabelTest(var label, var relation, var texts) ->
+                    constant(out.u8(10).string(label.name()), relation)
+                            .list(texts, ByteWriter::string);
         }
     }
 
@@ -209,6 +213,12 @@ final class PieceCodec {
             case 6 -> new RowExpr.NullValue(in.bool());
             case 7 -> new RowExpr.RealValue(Double.longBitsToDouble(in.i64()));
             case 8 -> new RowExpr.WholeValue(in.signed());
+            case 9 -> new RowExpr.Label(in.string());
+            case 10 ->
+                    new RowExpr.LabelTest(
+                            new RowExpr.Label(in.string()),
+                            constant(in, RowExpr.TextRelation.values()),
+                            in.list(ByteReader::string));
             default -> throw in.corrupt("unknown expression " + tag);
         };
     }

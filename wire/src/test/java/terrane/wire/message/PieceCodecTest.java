@@ -35,10 +35,17 @@ class PieceCodecTest {
     }
 
     @Test
-    void bytesOfWindowsWithLabelsNeverChange() {
+    void bytesOfLabelsNeverChange() {
+        var label = new RowExpr.Label("a");
+        var test = new RowExpr.LabelTest(label, RowExpr.TextRelation.LIKE, List.of("%"));
         var rows = new ScanRequest(List.of(1), new TimeRange(0, 9), List.of(), 1);
         var windows =
-                new Windows(Windows.SERIES_TAGS, List.of(), List.of(), true, List.of("a", "b"));
+                new Windows(
+                        Windows.SERIES_TAGS,
+                        List.of(label, test),
+                        List.of(),
+                        true,
+                        List.of("a", "b"));
         var piece =
                 new PieceRequest(rows, List.of(), new PieceRequest.Shape.Filtered())
                         .withWindows(windows);
@@ -50,7 +57,8 @@ class PieceCodecTest {
         var out = new ByteWriter();
         MessageCodec.encode(out, request);
 
-        assertThat(HexFormat.of().formatHex(out.toBytes())).endsWith("0a020304000001020161016203");
+        assertThat(HexFormat.of().formatHex(out.toBytes()))
+                .endsWith("0a020304020901610a0161030101250001020161016203");
         assertThat(MessageCodec.decode(new ByteReader(out.toBytes()))).isEqualTo(request);
     }
 

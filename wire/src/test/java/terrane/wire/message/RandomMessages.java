@@ -15,6 +15,7 @@ import terrane.core.partition.PartitionRule;
 import terrane.core.repartition.Ancestry;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.Predicate;
+import terrane.core.scan.RowExpr;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
@@ -43,6 +44,8 @@ final class RandomMessages {
 
     private static final Set<Class<?>> LATER =
             Set.of(
+                    RowExpr.Label.class,
+                    RowExpr.LabelTest.class,
                     RegionRequest.Compute.class,
                     PartitionExpr.HashRange.class,
                     Predicate.InShare.class);

@@ -10,7 +10,9 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -42,8 +44,11 @@ final class ConditionBuilder {
     private final RowExprBuilder values;
     private final FlatRelation relation;
     private final ScanConstants constants;
+    private final CutScope scope;
 
-    ConditionBuilder(RowExprBuilder values, FlatRelation relation, ScanConstants constants) {
+    ConditionBuilder(
+            RowExprBuilder values, FlatRelation relation, ScanConstants constants, CutScope scope) {
+        this.scope = scope;
         this.values = values;
         this.relation = relation;
         this.constants = constants;
@@ -104,9 +109,19 @@ final class ConditionBuilder {
         return conditions.reduce((a, b) -> RowExprBuilder.small(operation.of(a, b))).orElseThrow();
     }
 
-    /// A column of texts.
-    private Optional<Column> text(Expr operand) {
-        return relation.stored(operand).filter(column -> column.type().isText());
+    /// A column of texts, or a label.
+    private interface Text {
+        RowExpr test(TextRelation relationTo, List<String> others);
+    }
+
+    private Optional<Text> text(Expr operand) {
+        var label = LabelReads.label(operand, relation, scope);
+        return label.isPresent()
+                ? Optional.of((to, others) -> new RowExpr.LabelTest(label.get(), to, others))
+                : relation.stored(operand)
+                        .filter(column -> column.type().isText())
+                        .map(column ->
+                                (to, others) -> new RowExpr.TextTest(column.id(), to, others));
     }
 
     RowExpr isNull(Expr operand) {
@@ -115,8 +130,7 @@ final class ConditionBuilder {
         }
         return Operation.IS_NULL.of(
                 text(operand)
-                        .<RowExpr>map(column ->
-                                new RowExpr.TextTest(column.id(), TextRelation.EQUAL, List.of()))
+                        .map(text -> text.test(TextRelation.EQUAL, List.of()))
                         .orElseGet(() ->
                                 isInterval(operand)
                                         ? values.times().duration(operand)
@@ -132,7 +146,7 @@ final class ConditionBuilder {
         // Only regions that compute windows can compare two columns of texts.
         var texts =
                 Stream.of(left, right)
-                        .flatMap(each -> text(each).stream())
+                        .flatMap(each -> relation.stored(each).stream())
                         .filter(column -> column.type() == ColumnType.STRING)
                         .map(Column::id)
                         .toList();
@@ -201,9 +215,8 @@ final class ConditionBuilder {
         return types.stream().reduce(types.getFirst(), ScanType::comparedWith);
     }
 
-    private RowExpr test(Column column, TextRelation relationTo, List<Expr> others) {
-        return new RowExpr.TextTest(
-                column.id(), relationTo, others.stream().map(this::constantText).toList());
+    private RowExpr test(Text text, TextRelation relationTo, List<Expr> others) {
+        return text.test(relationTo, others.stream().map(this::constantText).toList());
     }
 
     private String constantText(Expr operand) {
@@ -222,10 +235,10 @@ final class ConditionBuilder {
         unless(
                 arguments.size() == (hasEscape ? 3 : 2) && text(arguments.getFirst()).isPresent(),
                 "the scan computes %s only of a column".formatted(function));
-        int id = text(arguments.getFirst()).orElseThrow().id();
+        var tested = text(arguments.getFirst()).orElseThrow();
         String text = constantText(arguments.get(1));
         if (function.equals("matches_term")) {
-            return new RowExpr.TextTest(id, TextRelation.HAS_TERM, List.of(text));
+            return tested.test(TextRelation.HAS_TERM, List.of(text));
         }
         // DuckDB refuses a pattern that ends with its escape.
         unless(
@@ -239,7 +252,7 @@ final class ConditionBuilder {
                     case "contains" -> "%" + literal + "%";
                     default -> hasEscape ? text : text.replace("\\", "\\\\");
                 };
-        var test = new RowExpr.TextTest(id, TextRelation.LIKE, List.of(pattern));
+        var test = tested.test(TextRelation.LIKE, List.of(pattern));
         return function.equals("!~~") || function.startsWith("not_")
                 ? Operation.NOT.of(test)
                 : test;

@@ -7,6 +7,7 @@ import terrane.core.scan.RowExpr;
 import terrane.core.table.Column;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /// Chooses the keys of a piece's groups, so that some expressions have one value in each. DuckDB
 /// then computes them from the one row that stands for the group.
@@ -47,6 +47,18 @@ final class GroupKeys {
     }
 
     private void divide(Expr expression) {
+        var label = LabelReads.label(expression, relation, scope);
+        if (label.isPresent()) {
+            add(label.get());
+            return;
+        }
+        if (hasOnlyTags(expression)
+                && !expression.is(Kind.LAMBDA)
+                && !LabelReads.within(expression, relation).isEmpty()
+                && scope.mayHaveWindows()) {
+            expression.operands().forEach(this::divide);
+            return;
+        }
         var columns = relation.storedIn(expression);
         if (hasOnlyTags(expression)
                 || relation.stored(expression).isPresent()
@@ -117,13 +129,13 @@ final class GroupKeys {
     /// @return empty if a key is something else than a tag
     Optional<List<Integer>> tagIds() {
         var tagIds = relation.scan().table().schema().tags().stream().map(Column::id).toList();
-        var ids =
+        boolean areTags =
                 keys.stream()
-                        .flatMap(key ->
-                                key instanceof RowExpr.Stored(int id) && tagIds.contains(id)
-                                        ? Stream.of(id)
-                                        : Stream.empty())
-                        .toList();
-        return Optional.of(ids).filter(_ -> ids.size() == keys.size());
+                        .allMatch(key ->
+                                key instanceof RowExpr.Label
+                                        || (key instanceof RowExpr.Stored(int id)
+                                                && tagIds.contains(id)));
+        return Optional.of(keys.stream().flatMap(RowExpr::columnIds).distinct().toList())
+                .filter(_ -> areTags);
     }
 }

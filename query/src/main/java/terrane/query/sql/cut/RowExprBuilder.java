@@ -42,7 +42,7 @@ final class RowExprBuilder {
         this.scope = scope;
         this.constants = new ScanConstants(scope);
         this.times = new TimeExprBuilder(this, relation, constants);
-        this.conditions = new ConditionBuilder(this, relation, constants);
+        this.conditions = new ConditionBuilder(this, relation, constants, scope);
     }
 
     TimeExprBuilder times() {

@@ -113,6 +113,7 @@ final class ScanFilter {
                                     new OtherQueryException(
                                             "DuckDB tests a condition below a window")));
             listed(first.getLast()).ifPresent(forIndex::add);
+            LabelReads.listed(condition, relation).ifPresent(forIndex::add);
         }
         return scan.windows().withFilters(first);
     }

@@ -2,7 +2,6 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
-import terrane.core.scan.Predicate;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
@@ -40,9 +39,6 @@ final class WindowRewrite {
 
     /// They are made only if all windows can be computed.
     private final List<Runnable> changes = new ArrayList<>();
-
-    /// Of the conditions on labels below the windows.
-    private final List<Predicate> forIndex = new ArrayList<>();
 
     /// As in [Windows].
     private record Partitions(List<Integer> tagIds, List<String> labels) {}
@@ -184,26 +180,22 @@ final class WindowRewrite {
                     && ScanFilter.canTake(resolved, relation, scope)) {
                 taken.add(resolved);
                 changes.add(() -> condition.written().become(scope.binder().parse("true")));
-            } else if (!keepsPartitions) {
-                leaveOnLabels(resolved, windows);
+            } else {
+                unless(
+                        keepsPartitions || isOnLabels(resolved, windows),
+                        "DuckDB tests a condition below a window");
             }
         }
         return taken;
     }
 
-    /// If each partition is one series, a condition on labels may come after the windows. But the
-    /// scan must not read more series for that than it would without them.
-    private void leaveOnLabels(Expr resolved, Windows windows) {
-        var listed = LabelReads.listed(resolved, relation).filter(_ -> below.isEmpty());
-        boolean isOnPartitions =
-                TagCondition.of(resolved, relation, scope).isPresent()
-                        && LabelReads.within(resolved, relation).stream()
-                                .flatMap(label -> LabelReads.name(label, relation).stream())
-                                .allMatch(windows.labels()::contains);
-        unless(
-                !windows.labels().isEmpty() && (listed.isPresent() || isOnPartitions),
-                "DuckDB tests a condition below a window");
-        listed.ifPresent(forIndex::add);
+    /// Whether a condition reads only the labels of the partitions.
+    private boolean isOnLabels(Expr resolved, Windows windows) {
+        return !windows.labels().isEmpty()
+                && TagCondition.of(resolved, relation, scope).isPresent()
+                && LabelReads.within(resolved, relation).stream()
+                        .flatMap(label -> LabelReads.name(label, relation).stream())
+                        .allMatch(windows.labels()::contains);
     }
 
     /// Keeps the columns of the result and their names as they are. A star would get those of the
@@ -257,9 +249,7 @@ final class WindowRewrite {
                                         added.stream().map(Windows::columnId))
                                 .toList(),
                         old.spec().times(),
-                        Stream.concat(old.spec().predicates().stream(), forIndex.stream())
-                                .distinct()
-                                .toList(),
+                        old.spec().predicates(),
                         ScanRequest.NO_LIMIT);
         var wider =
                 new Table(

@@ -2,6 +2,7 @@ package terrane.query.sql.cut.relation;
 
 import terrane.core.scan.LabelTerms;
 import terrane.core.scan.Predicate;
+import terrane.core.scan.RowExpr;
 import terrane.core.table.MetricTables;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -28,6 +29,12 @@ public final class LabelReads {
                 .flatMap(call -> call.argument(1).text())
                 .filter(pointer -> pointer.matches("/[^/~]+"))
                 .map(pointer -> pointer.substring(1));
+    }
+
+    /// The same for the scan, if it may compute labels.
+    public static Optional<RowExpr.Label> label(
+            Expr resolved, FlatRelation relation, CutScope scope) {
+        return name(resolved, relation).filter(_ -> scope.mayHaveWindows()).map(RowExpr.Label::new);
     }
 
     /// The labels in an expression, each once.

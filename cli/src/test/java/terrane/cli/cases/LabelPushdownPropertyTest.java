@@ -1,0 +1,149 @@
+package terrane.cli.cases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Random statements over a logical table give what DuckDB gives over an ordinary one with the same
+/// rows.
+@ExtendWith(CaseCluster.Shared.class)
+class LabelPushdownPropertyTest {
+    private static final String COLUMNS =
+            "(ts TIMESTAMP(3) TIME INDEX, v DOUBLE, a STRING, ab STRING, c STRING, PRIMARY KEY (a,"
+                    + " ab, c))";
+    private static final List<String> LABELS = List.of("a", "ab", "c");
+    private static final List<String> VALUES =
+            List.of("NULL", "'x'", "'xy'", "'X'", "'\"a\":\"x'", "'é%'");
+    private static final List<String> CONDITIONS =
+            List.of(
+                    "$L = $V",
+                    "$L <> $V",
+                    "$L IN ($V, $V)",
+                    "$L NOT IN ($V, 'x')",
+                    "$L IS NULL",
+                    "$L > $V",
+                    "$L LIKE 'x%'",
+                    "$L NOT LIKE '_'",
+                    "$L = ''",
+                    "$L IS DISTINCT FROM $V",
+                    "lower($L) = 'x'",
+                    "$L = $L",
+                    "v > 40",
+                    "ts > 100",
+                    "NOT ($C)",
+                    "($C OR $C)",
+                    "($C AND $C)");
+    private static final List<String> KEYS =
+            List.of(
+                    "$L",
+                    "$L",
+                    "upper($L)",
+                    "coalesce($L, $L)",
+                    "$L || (v > 50)",
+                    "($C)",
+                    "date_bin('50 milliseconds', ts)",
+                    "list_transform([$L], lambda e: e || $L)::VARCHAR");
+    private static final List<String> QUERIES =
+            List.of(
+                    "SELECT $K, count(*), sum(v) FROM $T WHERE $C GROUP BY 1",
+                    "SELECT $K, $K, max($L), count($L), count(DISTINCT $L) FROM $T GROUP BY 1, 2",
+                    "SELECT $L, last_value($L ORDER BY ts), sum(length($L) * v) FROM $T GROUP BY 1",
+                    "SELECT sum(v) FILTER (WHERE $C), avg(CASE WHEN $C THEN v END) FROM $T",
+                    "SELECT DISTINCT $K FROM $T WHERE $C",
+                    "SELECT a, ab, c, v FROM $T WHERE $C ORDER BY v, ts LIMIT 7",
+                    "SELECT DISTINCT ON ($L) ts FROM $T WHERE $C ORDER BY ts",
+                    "SELECT ts, p FROM (SELECT *, lag(v) OVER ($W) AS p FROM $T WHERE $C) WHERE $C",
+                    "SELECT $L, sum(p) FROM (SELECT *, sum(v) OVER ($W) AS p FROM $T) WHERE $C"
+                            + " GROUP BY 1",
+                    "SELECT t.$L, sum(t.v) FROM $T t LEFT JOIN (VALUES ('x'), ('x')) o(k) ON t.$L ="
+                            + " k GROUP BY 1",
+                    "SELECT k, count(t.$L), sum(t.v) FROM (VALUES ('x'), ('no')) o(k) LEFT JOIN $T"
+                            + " t ON t.$L = k GROUP BY 1");
+    private static final Map<String, List<String>> RULES =
+            Map.of(
+                    "L",
+                    LABELS,
+                    "V",
+                    VALUES,
+                    "C",
+                    CONDITIONS,
+                    "K",
+                    KEYS,
+                    "W",
+                    List.of(
+                            "PARTITION BY a, ab, c ORDER BY ts",
+                            "PARTITION BY $L, $L ORDER BY ts"));
+    private static final Pattern RULE = Pattern.compile("\\$([LVCKW])");
+
+    private final Dice dice = new Dice();
+
+    @Test
+    void labelsGiveWhatTagsGive(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("label_pushdown_property")) {
+            fill(session);
+            for (int round = 0; round < Dice.rounds(66); round++) {
+                var query = expand(QUERIES.get(round % QUERIES.size()));
+                var expected =
+                        run(session, "SET direct_scan = false; " + query.replace("$T", "plain"));
+                assertThat(run(session, query.replace("$T", "metric")).rows())
+                        .as("%s with %s", query, dice)
+                        .containsExactlyInAnyOrderElementsOf(expected.rows());
+            }
+            assertThat(
+                            run(
+                                            session,
+                                            "EXPLAIN SELECT a, sum(v) FROM metric WHERE c LIKE 'x%'"
+                                                    + " GROUP BY a")
+                                    .rows())
+                    .anyMatch(row -> row.contains("groups by a with") && row.contains("(c LIKE"));
+        }
+    }
+
+    private void fill(CaseSession session) throws Exception {
+        run(
+                session,
+                "CREATE TABLE phy (ts TIMESTAMP(3) TIME INDEX, v DOUBLE) ENGINE = metric WITH"
+                        + " ('physical_metric_table' = '')");
+        run(
+                session,
+                "CREATE TABLE metric "
+                        + COLUMNS
+                        + " ENGINE = metric WITH ('on_physical_table' = 'phy')");
+        run(session, "CREATE TABLE plain " + COLUMNS);
+        var series = Stream.generate(() -> expand("$V, $V, $V")).limit(20).toList();
+        for (int from = 0; from < 300; from += 100) {
+            run(session, "ADMIN flush_table('phy')");
+            var rows =
+                    IntStream.range(from, from + 100)
+                            .mapToObj(time ->
+                                    "(%d, %d, %s)"
+                                            .formatted(time, dice.below(100), dice.pick(series)))
+                            .collect(Collectors.joining(", "));
+            for (var table : List.of("metric", "plain")) {
+                run(session, "INSERT INTO %s (ts, v, a, ab, c) VALUES %s".formatted(table, rows));
+            }
+        }
+    }
+
+    private String expand(String text) {
+        return RULE.matcher(text)
+                .replaceAll(rule ->
+                        Matcher.quoteReplacement(
+                                expand(dice.pick(RULES.getOrDefault(rule.group(1), List.of())))));
+    }
+
+    private static Answer run(CaseSession session, String sql) throws Exception {
+        var answer = session.runOnce(sql);
+        assertThat(answer.error()).as(sql).isEmpty();
+        return answer;
+    }
+}
