@@ -59,6 +59,9 @@ class LabelPushdownPropertyTest {
                     "SELECT $L, last_value($L ORDER BY ts), sum(length($L) * v) FROM $T GROUP BY 1",
                     "SELECT sum(v) FILTER (WHERE $C), avg(CASE WHEN $C THEN v END) FROM $T",
                     "SELECT DISTINCT $K FROM $T WHERE $C",
+                    "SELECT ts FROM $T WHERE $C ORDER BY $L, $L DESC, ts LIMIT 9",
+                    "SELECT ts FROM $T WHERE $C QUALIFY rank() OVER (PARTITION BY $L ORDER BY v) <"
+                            + " 3",
                     "SELECT a, ab, c, v FROM $T WHERE $C ORDER BY v, ts LIMIT 7",
                     "SELECT DISTINCT ON ($L) ts FROM $T WHERE $C ORDER BY ts",
                     "SELECT ts, p FROM (SELECT *, lag(v) OVER ($W) AS p FROM $T WHERE $C) WHERE $C",
@@ -108,7 +111,42 @@ class LabelPushdownPropertyTest {
         }
     }
 
-    private void fill(CaseSession session) throws Exception {
+    @Test
+    void aLargeMetricIsReadInRangesThatHaveEachSeriesOnce(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("label_ranges")) {
+            create(session);
+            var insert =
+                    "INSERT INTO metric (ts, v, a, c) SELECT %d, %d, 'é' || i, 'c' || i %% 2 FROM"
+                            + " range(%s) r(i)";
+            run(session, insert.formatted(1, 1, "70000"));
+            run(session, "ADMIN flush_table('phy')");
+            run(session, insert.formatted(2, 3, "0, 80000, 5"));
+            run(session, "ADMIN flush_table('phy')");
+            run(session, insert.formatted(2, 5, "0, 90000, 10"));
+            assertThat(run(session, "SELECT c, count(*), sum(v) FROM metric GROUP BY c").rows())
+                    .containsExactlyInAnyOrder(
+                            "| c0 | 44000 | 80000.0 |", "| c1 | 43000 | 59000.0 |");
+            var steps = "SELECT v - lag(v) OVER (PARTITION BY a ORDER BY ts) AS d FROM metric";
+            assertThat(run(session, "SELECT count(*), sum(d) FROM (" + steps + ")").rows())
+                    .containsExactly("| 87000 | 42000.0 |");
+            assertThat(
+                            run(
+                                            session,
+                                            "SELECT DISTINCT ON (c) c, v FROM metric ORDER BY c, ts"
+                                                    + " DESC")
+                                    .rows())
+                    .containsExactly("| c0 | 5.0 |", "| c1 | 3.0 |");
+            assertThat(
+                            run(
+                                            session,
+                                            "SELECT sum(v) FROM metric WHERE a LIKE '_6999_' OR a ="
+                                                    + " 'é0'")
+                                    .rows())
+                    .containsExactly("| 24.0 |");
+        }
+    }
+
+    private static void create(CaseSession session) throws Exception {
         run(
                 session,
                 "CREATE TABLE phy (ts TIMESTAMP(3) TIME INDEX, v DOUBLE) ENGINE = metric WITH"
@@ -118,6 +156,10 @@ class LabelPushdownPropertyTest {
                 "CREATE TABLE metric "
                         + COLUMNS
                         + " ENGINE = metric WITH ('on_physical_table' = 'phy')");
+    }
+
+    private void fill(CaseSession session) throws Exception {
+        create(session);
         run(session, "CREATE TABLE plain " + COLUMNS);
         var series = Stream.generate(() -> expand("$V, $V, $V")).limit(20).toList();
         for (int from = 0; from < 300; from += 100) {

@@ -110,14 +110,28 @@ public record PieceRequest(
         ///
         /// @param tagIds have one value in a group
         /// @param spans a group lies within one of them. From format level 11 on
-        record TopOfGroups(List<Integer> tagIds, Optional<TimeSpans> spans, Top top)
+        /// @param labels have one value in a group, as the tags do. From format level 12 on
+        record TopOfGroups(
+                List<Integer> tagIds, Optional<TimeSpans> spans, Top top, List<String> labels)
                 implements Shape {
             public TopOfGroups {
                 tagIds = List.copyOf(tagIds);
+                labels = List.copyOf(labels);
+            }
+
+            public TopOfGroups(List<Integer> tagIds, Optional<TimeSpans> spans, Top top) {
+                this(tagIds, spans, top, List.of());
             }
 
             public TopOfGroups(List<Integer> tagIds, Top top) {
                 this(tagIds, Optional.empty(), top);
+            }
+
+            /// The tags and the labels.
+            public Stream<RowExpr> keys() {
+                return Stream.concat(
+                        tagIds.stream().map(RowExpr.Stored::new),
+                        labels.stream().map(RowExpr.Label::new));
             }
         }
 
@@ -199,10 +213,9 @@ public record PieceRequest(
                                     keys.stream(),
                                     partials.stream().flatMap(each -> each.operands().stream()));
                     case Shape.Top(var keys, int _, _) -> keys.stream().map(SortKey::value);
-                    case Shape.TopOfGroups(var tagIds, _, var top) ->
+                    case Shape.TopOfGroups each ->
                             Stream.concat(
-                                    tagIds.stream().map(RowExpr.Stored::new),
-                                    top.keys().stream().map(SortKey::value));
+                                    each.keys(), each.top().keys().stream().map(SortKey::value));
                     case Shape.Filtered _ -> Stream.<RowExpr>empty();
                 };
         return Stream.concat(filters.stream(), own);
@@ -260,8 +273,8 @@ public record PieceRequest(
                                                             p.reduction(), all.apply(p.operands())))
                                             .toList());
                     case Shape.Top top -> top.with(values);
-                    case Shape.TopOfGroups(var tagIds, var spans, var top) ->
-                            new Shape.TopOfGroups(tagIds, spans, top.with(values));
+                    case Shape.TopOfGroups(var tagIds, var spans, var top, var labels) ->
+                            new Shape.TopOfGroups(tagIds, spans, top.with(values), labels);
                     case Shape.Filtered filtered -> filtered;
                 };
         var given =

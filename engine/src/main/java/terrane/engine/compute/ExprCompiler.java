@@ -14,7 +14,6 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.MetricTables;
 import terrane.engine.filter.TextMatcher;
 import terrane.engine.index.LabelText;
-import terrane.engine.index.SeriesFilter;
 import terrane.engine.series.SeriesRequest;
 
 import java.io.IOException;
@@ -91,12 +90,7 @@ final class ExprCompiler {
                 yield load(column(test.columnId()), TextMatcher.of(test));
             }
             case RowExpr.Label label -> load(label, numbering(new Dictionary()));
-            case RowExpr.LabelTest(var label, var relation, var texts) ->
-                    load(
-                            label,
-                            TextMatcher.of(
-                                    new RowExpr.TextTest(
-                                            MetricTables.LABELS_COLUMN, relation, texts)));
+            case RowExpr.LabelTest test -> load(test.label(), TextMatcher.of(test));
             case RowExpr.WholeValue(long value) -> constant(false, value);
             case RowExpr.RealValue(double value) ->
                     constant(true, Double.doubleToRawLongBits(value));
@@ -172,7 +166,7 @@ final class ExprCompiler {
 
     /// @param ofValue is never negative
     private CompiledExpr load(RowExpr.Label label, ToLongFunction<byte[]> ofValue) {
-        check(SeriesFilter.hasLabels(request.schema()), label);
+        check(column(MetricTables.LABELS_COLUMN).name().equals(MetricTables.LABELS), label);
         var finder = LabelText.valueOf(label.name());
         var memo =
                 new TagMemo(

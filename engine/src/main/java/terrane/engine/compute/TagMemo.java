@@ -5,18 +5,22 @@ import org.jspecify.annotations.Nullable;
 import terrane.engine.memtable.SeriesTable;
 
 import java.util.BitSet;
-import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.function.ToLongFunction;
 
 /// Computes something of a tag once for each of its values in a source.
 final class TagMemo {
-    /// A merge takes its runs from some sources by turns.
-    private static final int SOURCES_MAX = 16;
-
     private final int columnId;
     private final ToLongFunction<byte[]> function;
-    private final IdentityHashMap<SeriesTable.View, Source> sources = new IdentityHashMap<>();
+
+    /// A merge takes its runs from some sources by turns. Those that are read must not stay in
+    /// memory.
+    private final Map<SeriesTable.View, Results> results = new WeakHashMap<>();
+
     private @Nullable Source last;
+
+    private record Results(long[] values, BitSet known) {}
 
     /// @param tag null if the source is older than the column
     private record Source(
@@ -33,10 +37,7 @@ final class TagMemo {
     private Source source(RowBlock block) {
         var source = last;
         if (source == null || !source.series().equals(block.series())) {
-            if (sources.size() > SOURCES_MAX) {
-                sources.clear();
-            }
-            source = sources.computeIfAbsent(block.series(), this::open);
+            source = open(block.series());
             last = source;
         }
         return source;
@@ -44,7 +45,14 @@ final class TagMemo {
 
     private Source open(SeriesTable.View series) {
         var tag = series.tag(columnId).orElse(null);
-        return new Source(series, tag, new long[tag == null ? 0 : tag.valueCount()], new BitSet());
+        var own =
+                results.computeIfAbsent(
+                        series,
+                        _ ->
+                                new Results(
+                                        new long[tag == null ? 0 : tag.valueCount()],
+                                        new BitSet()));
+        return new Source(series, tag, own.values(), own.known());
     }
 
     /// The tag of a block's series; null for null.

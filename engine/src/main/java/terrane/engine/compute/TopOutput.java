@@ -130,11 +130,7 @@ final class TopOutput implements PieceOutput {
         long groupsMax =
                 PieceWorker.BYTES_MAX
                         / ((2L * rowBytes + CANDIDATE_BYTES) * Math.max(1, shape.count()));
-        this.groups =
-                new TagGroups(
-                        grouped.tagIds().stream().map(RowExpr.Stored::new).toList(),
-                        compiler,
-                        groupsMax);
+        this.groups = new TagGroups(grouped.keys().toList(), compiler, groupsMax);
         this.spans = grouped.spans().orElse(null);
         ExprCompiler.check(spans == null || spans.length() > 0, grouped);
         this.keys = shape.keys().stream().map(key -> key(key, compiler)).toList();

@@ -6,6 +6,7 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.SeriesChoice;
 import terrane.core.table.TableSchema;
+import terrane.engine.filter.LabelChoice;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -32,7 +33,7 @@ public record WantedRows(
         boolean endsEarly = piece.shape() instanceof PieceRequest.Shape.Filtered;
         return new WantedRows(
                 piece.columns(),
-                SeriesChoice.ALL,
+                LabelChoice.of(piece),
                 piece.firstFilters(),
                 endsEarly ? piece.rows().limit() : ScanRequest.NO_LIMIT);
     }

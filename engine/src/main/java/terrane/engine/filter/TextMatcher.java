@@ -3,6 +3,7 @@ package terrane.engine.filter;
 import terrane.core.rows.Dictionary;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.Words;
+import terrane.core.table.MetricTables;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -35,6 +36,11 @@ public final class TextMatcher {
             }
             return 0;
         };
+    }
+
+    /// The same for the value of a label.
+    public static ToLongFunction<byte[]> of(RowExpr.LabelTest test) {
+        return of(new RowExpr.TextTest(MetricTables.LABELS_COLUMN, test.relation(), test.texts()));
     }
 
     private static java.util.function.Predicate<byte[]> of(

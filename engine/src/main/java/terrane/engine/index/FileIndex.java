@@ -100,6 +100,14 @@ public final class FileIndex {
         return new FileSearch(this, filter, blocks).run();
     }
 
+    /// The texts of labels that divide the wanted series of a physical table into ranges of about
+    /// so many; none unless they are more than twice as many.
+    public List<byte[]> cuts(SeriesFilter filter, int seriesMax, IndexBlocks.Source blocks) {
+        return seriesCount <= 2 * seriesMax
+                ? List.of()
+                : new FileSearch(this, filter, blocks).cuts(seriesMax);
+    }
+
     /// How many series meet the conditions on tags at most. Reads no series.
     public int estimate(SeriesFilter filter, IndexBlocks.Source blocks) {
         return new FileSearch(this, filter, blocks).findPages();

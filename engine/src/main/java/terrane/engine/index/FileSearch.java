@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /// One search in the index of a file. The postings of tags say which pages of series to read, those
 /// of labels which series of these pages to take. Only their values are read.
@@ -61,14 +62,62 @@ final class FileSearch {
         return pages.cardinality() * FileIndex.PAGE_SERIES;
     }
 
-    FileIndex.Found run() {
+    /// Finds the codes and rows of the series, and reads none of their values.
+    private @Nullable LabelSearch findSeries() {
         int atMost = findPages();
+        var range = filter.range();
+        int least = range.from() == null ? 0 : firstCode(range.from());
+        int end = range.before() == null ? Integer.MAX_VALUE : firstCode(range.before());
+        for (int number = 0; !range.isAll() && number < index.positions.length - 1; number++) {
+            if (index.greatestLabels[number] < least || index.leastLabels[number] >= end) {
+                pages.clear(number);
+            }
+        }
         var labels = index.labels == null || atMost == 0 ? null : search(index.labels, atMost);
         for (int number = pages.nextSetBit(0); number >= 0; number = pages.nextSetBit(number + 1)) {
             if (labels == null || (!labels.isComplete() && mayHave(number, labels.codes()))) {
                 read(number, labels);
             }
         }
+        if (!range.isAll()) {
+            keep(series -> found[labelsTag][series] >= least && found[labelsTag][series] < end);
+        }
+        return labels;
+    }
+
+    /// Of the first text of labels that is not less than one, as pages of series have it.
+    private int firstCode(byte[] text) {
+        int low = 0;
+        int high = index.values[labelsTag].keyCount();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (Arrays.compareUnsigned(values[labelsTag].key(middle), text) < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low + 1;
+    }
+
+    /// See [FileIndex#cuts].
+    List<byte[]> cuts(int seriesMax) {
+        var _ = findSeries();
+        int[] codes =
+                Arrays.stream(found[labelsTag], 0, count)
+                        .filter(code -> code > 0)
+                        .sorted()
+                        .toArray();
+        int parts = codes.length <= 2 * seriesMax ? 1 : Math.ceilDiv(codes.length, seriesMax);
+        return IntStream.range(1, parts)
+                .map(i -> codes[(int) ((long) i * codes.length / parts)])
+                .distinct()
+                .mapToObj(code -> values[labelsTag].key(code - 1))
+                .toList();
+    }
+
+    FileIndex.Found run() {
+        var labels = findSeries();
         var examples = labels == null ? null : labels.examples();
         if (examples != null) {
             keep(series -> examples.get(found[labelsTag][series] - 1));

@@ -111,6 +111,11 @@ public final class SeriesFilter {
         return others;
     }
 
+    /// Of [#others], what spares a search some series.
+    public LabelRange range() {
+        return LabelRange.of(hasLabels ? others : List.of());
+    }
+
     boolean hasLabels() {
         return hasLabels;
     }

@@ -6,6 +6,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.ScanRequest;
+import terrane.core.scan.SeriesChoice;
 import terrane.core.scan.TimeRange;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
@@ -13,6 +14,8 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.engine.aggregate.SourceSeparation;
 import terrane.engine.compute.PieceWorker;
+import terrane.engine.filter.LabelChoice;
+import terrane.engine.index.LabelRange;
 import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionEngine;
@@ -38,6 +41,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /// Answers one [PieceRequest]: divides the region into tasks, which several threads take one by
 /// one. Sources with one version of each row are read from their pages, and the others are merged.
@@ -50,12 +54,21 @@ final class PieceScan {
     /// With so many, a thread takes no more tasks until its parts are sent.
     private static final int ROUND_BYTES = 2 << 20;
 
+    /// Of a [LabelRange]: their labels take about 5 MB in each file.
+    private static final int RANGE_SERIES = 1 << 15;
+
+    private static final int JOINED_FILES_MAX = 4;
+
+    /// Windows read all files again for each share of a range.
+    private static final int WINDOW_RANGE_SERIES = 1 << 13;
+
     private final PieceRequest request;
     private final RegionEngine.RegionSources region;
     private final FileCaches files;
     private final BufferAllocator allocator;
     private final List<Column> columns;
     private final SeriesRequest series;
+    private final SeriesChoice choice;
     private final WantedSeries wanted;
     private final SourceSeparation separation;
     private final List<Task> tasks = new ArrayList<>();
@@ -64,6 +77,7 @@ final class PieceScan {
     /// About how many rows the tasks have.
     private long rowCount;
 
+    private boolean hasRanges;
     private volatile boolean isPlanned;
 
     /// The hashes of partitions that are not sent yet.
@@ -90,8 +104,15 @@ final class PieceScan {
                 request.windows().map(each -> each.extend(region.schema())).orElse(region.schema());
         this.columns = RowScanner.columns(request.rows(), schema);
         this.series = SeriesRequest.of(read, region.schema());
-        this.wanted = new WantedSeries(SeriesSelector.of(series, files));
+        this.choice = LabelChoice.of(request);
+        this.wanted = wanted(LabelRange.ALL);
         this.separation = new SourceSeparation(region.schema(), files, wanted.selector());
+    }
+
+    private WantedSeries wanted(LabelRange range) {
+        var conditions =
+                Stream.concat(series.tagConditions().stream(), range.conditions()).toList();
+        return new WantedSeries(new SeriesSelector(region.schema(), conditions, choice, files));
     }
 
     /// Makes the tasks, unless they are there.
@@ -99,7 +120,11 @@ final class PieceScan {
     /// @return [#threadCount]
     int plan() throws IOException {
         if (!isPlanned) {
-            if (request.windows().isPresent()) {
+            var ranges = ranges();
+            hasRanges = ranges.size() > 1;
+            if (hasRanges) {
+                addRangeTasks(ranges);
+            } else if (request.windows().isPresent()) {
                 addWindowTasks();
             } else {
                 addTasks();
@@ -110,12 +135,63 @@ final class PieceScan {
     }
 
     boolean isShort() throws IOException {
-        return ScanThreads.isShort(request.rows().times(), region, wanted.selector());
+        return !hasRanges && ScanThreads.isShort(request.rows().times(), region, wanted.selector());
     }
 
     /// Whether all tasks have been taken.
     boolean isOver() {
         return isPlanned && next.get() >= tasks.size();
+    }
+
+    /// Judges by the largest file. A partition of a window must lie in one range.
+    private List<LabelRange> ranges() throws IOException {
+        var largest =
+                region.files().stream()
+                        .filter(each -> each.file().times().overlaps(request.rows().times()))
+                        .max(Comparator.comparingLong(each -> each.file().sizeBytes()));
+        if (largest.isEmpty()
+                || !SeriesFilter.hasLabels(region.schema())
+                || request.windows().filter(each -> each.labels().isEmpty()).isPresent()) {
+            return List.of(LabelRange.ALL);
+        }
+        return wanted.selector()
+                .ranges(
+                        largest.get().file().name(),
+                        largest.get().path(),
+                        request.windows().isPresent() ? WINDOW_RANGE_SERIES : RANGE_SERIES);
+    }
+
+    private void addRangeTasks(List<LabelRange> ranges) {
+        if (request.windows().isPresent()) {
+            ranges.forEach(range ->
+                    tasks.add(new Task(TimeRange.ALL, worker -> readWindows(range, worker))));
+        } else {
+            var parts = Overlap.groups(request.rows().times(), region.files(), region.memtables());
+            // Only groups need all times, and send nothing in between.
+            int filesMax =
+                    request.shape() instanceof PieceRequest.Shape.Grouped ? JOINED_FILES_MAX : 0;
+            var typical = wanted(ranges.getFirst()).selector();
+            for (var part : Overlap.join(parts, true, filesMax)) {
+                for (var slice : RowScanner.slices(part, region.memtables(), typical)) {
+                    ranges.forEach(range ->
+                            tasks.add(
+                                    new Task(
+                                            slice.times(),
+                                            worker -> merge(slice, wanted(range), 0, 1, worker))));
+                }
+            }
+            sortTasks();
+        }
+        rowCount = (long) tasks.size() * TASK_ROWS;
+    }
+
+    private void readWindows(LabelRange range, PieceWorker worker) throws IOException {
+        var shares =
+                new WindowShares(
+                        request, region, series, wanted(range), files, WindowShares.SHARE_BYTES);
+        for (var share : shares.divide()) {
+            reports.addAll(shares.read(share, worker));
+        }
     }
 
     private void addWindowTasks() throws IOException {
@@ -144,6 +220,10 @@ final class PieceScan {
         }
         separation.end();
         direct.end();
+        sortTasks();
+    }
+
+    private void sortTasks() {
         var shape =
                 request.shape() instanceof PieceRequest.Shape.TopOfGroups each
                         ? each.top()
@@ -277,13 +357,17 @@ final class PieceScan {
         rowCount += slice.rowCount();
         for (int i = 0; i < shares; i++) {
             int share = i;
-            tasks.add(new Task(slice.times(), worker -> merge(slice, share, shares, worker)));
+            tasks.add(
+                    new Task(
+                            slice.times(),
+                            worker -> merge(slice, wanted(LabelRange.ALL), share, shares, worker)));
         }
     }
 
-    private void merge(SeriesSlice slice, int share, int shares, PieceWorker worker)
+    private void merge(
+            SeriesSlice slice, WantedSeries own, int share, int shares, PieceWorker worker)
             throws IOException {
-        var own = new WantedSeries(SeriesSelector.of(series, files));
+
         try (var reader = SliceReader.open(series, slice, own, files)) {
             reader.selectShare(share, shares);
             for (var run = reader.next(worker::wants);

@@ -5,9 +5,11 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.HeapLimit;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.SeriesChoice;
+import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
 import terrane.engine.index.FileIndexWriter;
 import terrane.engine.index.IndexBlocks;
+import terrane.engine.index.LabelRange;
 import terrane.engine.index.NumberPlaces;
 import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
@@ -129,6 +131,22 @@ public final class SeriesSelector {
         return new DataFileIndex(all.footer(), rows, selection.get().series());
     }
 
+    /// Divides the selected series of a physical table by those of one file; see [FileIndex#cuts].
+    public List<LabelRange> ranges(String name, Path path, int seriesMax) throws IOException {
+        var head = filter.isEmpty() ? null : stored(name, path).orElse(null);
+        return LabelRange.between(
+                head == null
+                        ? List.of()
+                        : read(
+                                name,
+                                path,
+                                head,
+                                blocks ->
+                                        head.index()
+                                                .orElseThrow()
+                                                .cuts(filter, seriesMax, blocks)));
+    }
+
     /// Whether [#index] gives a selection.
     public boolean selects(String name, Path path) throws IOException {
         return !filter.isEmpty() && index(name, path).series().isSelection();
@@ -238,10 +256,22 @@ public final class SeriesSelector {
         if (recent(all) instanceof Selection known) {
             return Optional.of(known);
         }
-        int[] numbers = all.find(filter);
+        int[] numbers = inRange(all, all.find(filter));
         var selection = new Selection(all.select(numbers), numbers, new NumberPlaces(numbers));
         remember(all, selection, selection.series());
         return Optional.of(selection);
+    }
+
+    private int[] inRange(SeriesTable.View all, int[] numbers) {
+        var range = filter.range();
+        var texts = all.tag(MetricTables.LABELS_COLUMN).orElse(null);
+        return range.isAll() || texts == null
+                ? numbers
+                : Arrays.stream(numbers)
+                        .filter(at ->
+                                texts.codes()[at] > 0
+                                        && range.has(texts.values()[texts.codes()[at] - 1]))
+                        .toArray();
     }
 
     private @Nullable Object recent(Object source) {

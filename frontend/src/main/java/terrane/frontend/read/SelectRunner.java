@@ -17,6 +17,7 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.core.time.InterruptedOutage;
+import terrane.core.time.TimeSlice;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.ClusterLevel;
 import terrane.frontend.catalog.RpcClient;
@@ -426,7 +427,7 @@ final class SelectRunner {
     }
 
     QueryMemory newPromqlMemory() {
-        return new QueryMemory(promqlMemory);
+        return new QueryMemory(promqlMemory, new TimeSlice(clock)::pauseIfOver);
     }
 
     private void onFrontend(SelectPlan query, Session session, Duration atMost, RowSink sink)

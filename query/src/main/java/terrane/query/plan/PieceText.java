@@ -23,13 +23,13 @@ public record PieceText(CutSelect.Piece piece) {
                 switch (request.shape()) {
                     case Shape.Grouped grouped -> groups(grouped);
                     case Shape.Top top -> top(top);
-                    case Shape.TopOfGroups(var tagIds, var spans, var top) ->
-                            top(top)
+                    case Shape.TopOfGroups groups ->
+                            top(groups.top())
                                     + list(
                                             " for each ",
                                             Stream.concat(
-                                                    tagIds.stream().map(this::name),
-                                                    spans.stream()
+                                                    groups.keys().map(this::text),
+                                                    groups.spans().stream()
                                                             .map(each ->
                                                                     "span of " + length(each))));
                     case Shape.Filtered _ -> "rows";

@@ -17,11 +17,8 @@ public final class QueryMemory implements AutoCloseable {
     /// What a shared text takes besides its characters.
     private static final long TEXT_BYTES = 88;
 
-    /// Checkpoints lie between a microsecond and some milliseconds apart.
-    private static final int YIELD_EVERY = 32;
-
     private final MemoryLimiter limiter;
-    private final AtomicLong checkpoints = new AtomicLong();
+    private final Runnable pause;
     private final AtomicLong heldBytes = new AtomicLong();
 
     /// The names and values of labels. They stay until the query ends.
@@ -30,6 +27,12 @@ public final class QueryMemory implements AutoCloseable {
     private final AtomicLong textBytes = new AtomicLong();
 
     public QueryMemory(MemoryLimiter limiter) {
+        this(limiter, () -> {});
+    }
+
+    /// @param pause runs at each [#checkpoint]
+    public QueryMemory(MemoryLimiter limiter, Runnable pause) {
+        this.pause = pause;
         this.limiter = limiter;
     }
 
@@ -86,15 +89,10 @@ public final class QueryMemory implements AutoCloseable {
         return new StepSeries(labels, isNameDropped, values);
     }
 
-    /// Call this often in a long computation. It checks for an interrupt, and lets other virtual
-    /// threads run: nothing else would take its carrier, for which writes may wait.
-    @SuppressWarnings("ThreadPriorityCheck") // a virtual thread's yield is no mere hint
+    /// Call this often in a long computation, so that it can be paused or ended.
     public void checkpoint() {
+        pause.run();
         checkInterrupt();
-        if (Thread.currentThread().isVirtual()
-                && checkpoints.incrementAndGet() % YIELD_EVERY == 0) {
-            Thread.yield();
-        }
     }
 
     /// Ends a long computation if its query was ended.

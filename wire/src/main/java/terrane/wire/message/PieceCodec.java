@@ -65,7 +65,15 @@ final class PieceCodec {
                                         .list(p.operands(), PieceCodec::expression));
             }
             case Shape.Top top -> top(out.u8(top.ties() == Ties.ANY ? 2 : 6), top);
-            case Shape.TopOfGroups(var tagIds, var spans, var top) -> {
+            case Shape.TopOfGroups(var tagIds, var spans, var top, var labels)
+                    when !labels.isEmpty() -> {
+                out.u8(top.ties() == Ties.ANY ? 11 : 12)
+                        .list(tagIds, (o, id) -> o.varint(id))
+                        .optional(spans, PieceCodec::spans);
+                top(out, top);
+                out.list(labels, ByteWriter::string);
+            }
+            case Shape.TopOfGroups(var tagIds, var spans, var top, _) -> {
                 boolean hasTies = top.ties() != Ties.ANY;
                 if (spans.isPresent()) {
                     spans(out.u8(hasTies ? 9 : 8), spans.get());
@@ -139,6 +147,12 @@ final class PieceCodec {
                 yield new Shape.TopOfGroups(
                         in.list(ByteReader::varint32), spans, top(in, tag == 9));
             }
+            case 11, 12 ->
+                    new Shape.TopOfGroups(
+                            in.list(ByteReader::varint32),
+                            in.optional(PieceCodec::spans),
+                            top(in, tag == 12),
+                            in.list(ByteReader::string));
             default -> throw in.corrupt("unknown shape " + tag);
         };
     }

@@ -36,6 +36,7 @@ class PieceCodecTest {
 
     @Test
     void bytesOfLabelsNeverChange() {
+        var top = new PieceRequest.Shape.Top(List.of(), 7, PieceRequest.Ties.RANK);
         var label = new RowExpr.Label("a");
         var test = new RowExpr.LabelTest(label, RowExpr.TextRelation.LIKE, List.of("%"));
         var rows = new ScanRequest(List.of(1), new TimeRange(0, 9), List.of(), 1);
@@ -47,7 +48,11 @@ class PieceCodecTest {
                         true,
                         List.of("a", "b"));
         var piece =
-                new PieceRequest(rows, List.of(), new PieceRequest.Shape.Filtered())
+                new PieceRequest(
+                                rows,
+                                List.of(),
+                                new PieceRequest.Shape.TopOfGroups(
+                                        List.of(3), Optional.empty(), top, List.of("c")))
                         .withWindows(windows);
         var some =
                 (RegionRequest.Compute) new RandomMessages(1).message(RegionRequest.Compute.class);
@@ -58,7 +63,7 @@ class PieceCodecTest {
         MessageCodec.encode(out, request);
 
         assertThat(HexFormat.of().formatHex(out.toBytes()))
-                .endsWith("0a020304020901610a0161030101250001020161016203");
+                .endsWith("0a020304020901610a01610301012500010201610162" + "0c010300000701010163");
         assertThat(MessageCodec.decode(new ByteReader(out.toBytes()))).isEqualTo(request);
     }
 

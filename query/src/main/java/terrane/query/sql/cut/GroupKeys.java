@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Chooses the keys of a piece's groups, so that some expressions have one value in each. DuckDB
 /// then computes them from the one row that stands for the group.
@@ -126,7 +127,7 @@ final class GroupKeys {
         return grain.map(each -> each.spans(type));
     }
 
-    /// @return empty if a key is something else than a tag
+    /// @return empty if a key is something else than a tag or one of the [#labels]
     Optional<List<Integer>> tagIds() {
         var tagIds = relation.scan().table().schema().tags().stream().map(Column::id).toList();
         boolean areTags =
@@ -135,7 +136,18 @@ final class GroupKeys {
                                 key instanceof RowExpr.Label
                                         || (key instanceof RowExpr.Stored(int id)
                                                 && tagIds.contains(id)));
-        return Optional.of(keys.stream().flatMap(RowExpr::columnIds).distinct().toList())
+        return Optional.of(
+                        keys.stream()
+                                .filter(RowExpr.Stored.class::isInstance)
+                                .flatMap(RowExpr::columnIds)
+                                .toList())
                 .filter(_ -> areTags);
+    }
+
+    List<String> labels() {
+        return keys.stream()
+                .flatMap(key ->
+                        key instanceof RowExpr.Label(var name) ? Stream.of(name) : Stream.empty())
+                .toList();
     }
 }

@@ -263,7 +263,10 @@ final class RowsCut {
                         (int) count,
                         ties);
         var spans = groupKeys.spans();
-        return ids.isEmpty() && spans.isEmpty() ? top : new Shape.TopOfGroups(ids, spans, top);
+        var labels = groupKeys.labels();
+        return ids.isEmpty() && spans.isEmpty() && labels.isEmpty()
+                ? top
+                : new Shape.TopOfGroups(ids, spans, top, labels);
     }
 
     /// Resolves a part of ORDER BY or DISTINCT ON, where an alias hides a column.
