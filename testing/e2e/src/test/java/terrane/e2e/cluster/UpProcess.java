@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// `terrane up` with all nodes in one process, on a folder that may have data.
 public final class UpProcess implements AutoCloseable {
@@ -105,6 +106,13 @@ public final class UpProcess implements AutoCloseable {
             assertThat(answer.status()).as("%s: %s", sql, answer.body()).isEqualTo(200);
             return answer.body();
         }
+    }
+
+    /// Kills the nodes and the broker, and waits until they are gone.
+    public void kill() {
+        var all = Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
+        all.forEach(ProcessHandle::destroyForcibly);
+        await().atMost(END_TIMEOUT).until(() -> !process.isAlive() && UpCluster.free(offset));
     }
 
     /// Shuts the cluster down in order.
