@@ -7,6 +7,7 @@ import java.time.Duration;
 public final class TimeSlice {
     private static final Duration LENGTH = Duration.ofMillis(10);
     private static final Duration PAUSE = Duration.ofNanos(200_000);
+    private static final Duration PAUSE_MAX = Duration.ofMillis(100);
 
     private final Clock clock;
     private long endNanos;
@@ -20,7 +21,13 @@ public final class TimeSlice {
     public void pauseIfOver() {
         if (clock.passed(endNanos)) {
             try {
+                long due = clock.nanosAfter(PAUSE);
                 clock.sleep(PAUSE);
+                // If it had to wait for a carrier, others do too. A carrier turns to them only when
+                // no busy thread is ready.
+                clock.sleep(
+                        Duration.ofNanos(
+                                Math.clamp(2 * (clock.nanos() - due), 0, PAUSE_MAX.toNanos())));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
