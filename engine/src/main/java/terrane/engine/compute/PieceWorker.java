@@ -29,8 +29,7 @@ import java.util.stream.Stream;
 /// One thread's share of a [PieceRequest]: filters the rows that it gets, and passes them to a
 /// [PieceOutput].
 public final class PieceWorker {
-    /// One thread on each processor computes at a time, and together they take an eighth of the
-    /// heap.
+    /// A pool has a thread for each processor, and together they take an eighth of the heap.
     public static final long BYTES_MAX =
             HeapLimit.of(64L << 20, 8 * Runtime.getRuntime().availableProcessors());
 

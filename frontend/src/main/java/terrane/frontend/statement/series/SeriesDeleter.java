@@ -303,7 +303,7 @@ public final class SeriesDeleter {
 
     /// The conditions of a selector that the index of labels can test in a scan of rows.
     private static Stream<Predicate> indexed(PlainSelector selector) {
-        return selector.matchers().stream()
+        return MetricCatalog.onLabels(selector.matchers()).stream()
                 .filter(each -> !each.name().equals(Labels.NAME) && each.isEquality())
                 .flatMap(each -> LabelTerms.predicate(each.name(), List.of(each.value())).stream());
     }
