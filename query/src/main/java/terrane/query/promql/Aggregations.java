@@ -31,14 +31,25 @@ record Aggregations(Grouping grouping, int steps, QueryMemory memory, PromAnnota
     /// @param samples gives a series with the samples of a group
     private List<StepSeries> reduce(
             List<StepSeries> all, Function<List<StepSeries>, StepSeries> samples) {
-        return groups(all, grouping::isKept).entrySet().stream()
-                .map(group ->
-                        samples.apply(group.getValue())
-                                .with(
-                                        group.getKey(),
-                                        group.getValue().stream()
-                                                .anyMatch(StepSeries::isNameDropped)))
-                .toList();
+        var results = new ArrayList<StepSeries>();
+        groups(all, grouping::isKept)
+                .forEach((labels, members) -> {
+                    var nameless = members.stream().filter(StepSeries::isNameDropped).toList();
+                    if (nameless.isEmpty()
+                            || nameless.size() == members.size()
+                            || !labels.hasName()) {
+                        results.add(samples.apply(members).with(labels, !nameless.isEmpty()));
+                        return;
+                    }
+                    // The group has its name at the steps at which all members have theirs.
+                    var isDropped = VectorMatch.presence(nameless);
+                    var named = samples.apply(members).with(labels, false);
+                    var dropped = memory.series(labels, true, steps);
+                    isDropped.stream().forEach(step -> dropped.copy(named, step));
+                    results.add(dropped);
+                    results.add(named.filter(step -> !isDropped.get(step)));
+                });
+        return results;
     }
 
     List<StepSeries> accumulate(Accumulator accumulator, List<StepSeries> all) {

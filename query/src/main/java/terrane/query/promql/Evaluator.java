@@ -25,9 +25,11 @@ import terrane.query.promql.scalar.ScalarOperation;
 import terrane.query.promql.scalar.ValueOperation;
 import terrane.query.promql.select.JoinNarrowing;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -56,6 +58,9 @@ public final class Evaluator {
     private final PromAnnotations annotations;
     private final StepSpans spans;
 
+    /// The nodes that are being evaluated, the innermost first.
+    private final Deque<PromExpr> path;
+
     public Evaluator(MetricStore store, Steps steps, long lookback, QueryMemory memory) {
         this(store, steps, lookback, memory, false);
     }
@@ -75,6 +80,7 @@ public final class Evaluator {
         this.prefersLastLabels = prefersLastLabels;
         this.annotations = new PromAnnotations();
         this.spans = new StepSpans(memory);
+        this.path = new ArrayDeque<>();
     }
 
     /// For other steps of the same query.
@@ -86,6 +92,7 @@ public final class Evaluator {
         this.prefersLastLabels = query.prefersLastLabels;
         this.annotations = query.annotations;
         this.spans = query.spans;
+        this.path = query.path;
     }
 
     /// The warnings and infos of what was evaluated so far.
@@ -143,23 +150,30 @@ public final class Evaluator {
             return List.of();
         }
         long held = memory.heldBytes();
-        var computed =
-                switch (expression) {
-                    case Constant(double value) -> generate(_ -> value);
-                    case Negation(var operand) ->
-                            vector(operand).stream().map(Evaluator::negate).toList();
-                    case Selection _ -> select(pushdown(expression).orElseThrow());
-                    case Call call -> call(call);
-                    case Aggregation aggregation -> aggregate(aggregation);
-                    case Binary binary -> binary(binary);
-                    case Text _, Subquery _ ->
-                            throw new IllegalArgumentException(expression.type().label());
-                };
-        var result = computed.stream().filter(StepSeries::hasSamples).toList();
+        var result = node(expression).stream().filter(StepSeries::hasSamples).toList();
         // The operands are garbage now.
         memory.add(
                 held + result.stream().mapToLong(StepSeries::sizeBytes).sum() - memory.heldBytes());
         return result;
+    }
+
+    private List<StepSeries> node(PromExpr expression) throws InterruptedException {
+        path.push(expression);
+        try {
+            return switch (expression) {
+                case Constant(double value) -> generate(_ -> value);
+                case Negation(var operand) ->
+                        vector(operand).stream().map(Evaluator::negate).toList();
+                case Selection _ -> select(pushdown(expression).orElseThrow());
+                case Call call -> call(call);
+                case Aggregation aggregation -> aggregate(aggregation);
+                case Binary binary -> binary(binary);
+                case Text _, Subquery _ ->
+                        throw new IllegalArgumentException(expression.type().label());
+            };
+        } finally {
+            path.pop();
+        }
     }
 
     private double[] scalar(PromExpr expression) throws InterruptedException {
@@ -360,7 +374,13 @@ public final class Evaluator {
                         Edges.PLAIN,
                         scalars(call.arguments()));
         var inner = inner(subquery).steps;
-        var computed = new SubqueryRollup(rollup, inner, memory, annotations);
+        var computed =
+                new SubqueryRollup(
+                        rollup,
+                        inner,
+                        path.stream().anyMatch(PromExpr::readsName),
+                        memory,
+                        annotations);
         spans.forEach(inner, span -> new Evaluator(this, span).vector(subquery.inner()), computed);
         return computed.end();
     }

@@ -138,8 +138,21 @@ public final class Labels implements Comparable<Labels> {
     /// Without the labels that describe the metric, which no longer hold for what is computed from
     /// it.
     public Labels withoutName() {
-        return filter(
-                name -> !name.equals(NAME) && !name.equals("__type__") && !name.equals("__unit__"));
+        return filter(name -> !describesMetric(name));
+    }
+
+    /// Whether [#withoutName] removes anything.
+    boolean hasName() {
+        for (int i = 0; i < pairs.length; i += 2) {
+            if (describesMetric(pairs[i])) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    static boolean describesMetric(String name) {
+        return name.equals(NAME) || name.equals("__type__") || name.equals("__unit__");
     }
 
     /// The form in which physical tables store labels. Equal labels have equal texts.

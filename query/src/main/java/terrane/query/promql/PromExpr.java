@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /// An expression of PromQL whose types are checked, and whose durations are computed.
 public sealed interface PromExpr {
@@ -41,6 +42,28 @@ public sealed interface PromExpr {
             case Call call -> call.arguments();
             case Binary binary -> List.of(binary.left(), binary.right());
         };
+    }
+
+    /// Whether this node tells its operands' series apart by their names, even by dropped ones.
+    default boolean readsName() {
+        Stream<String> labels =
+                switch (this) {
+                    case Call call ->
+                            call.arguments().stream()
+                                    .skip(
+                                            call.function().startsWith("label_")
+                                                    ? 3
+                                                    : 0) // these arguments are written
+                                    .filter(Text.class::isInstance)
+                                    .map(text -> ((Text) text).value());
+                    case Aggregation aggregation -> aggregation.grouping().listed();
+                    case Binary binary ->
+                            Stream.concat(
+                                    binary.matching().grouping().listed(),
+                                    binary.matching().included().stream());
+                    case Constant _, Text _, Selection _, Subquery _, Negation _ -> Stream.empty();
+                };
+        return labels.anyMatch(Labels::describesMetric);
     }
 
     record Constant(double value) implements PromExpr {}
@@ -91,6 +114,10 @@ public sealed interface PromExpr {
 
     /// `by` and `on`, or `without` and `ignoring`.
     record Grouping(boolean isWithout, List<String> labels) {
+        private Stream<String> listed() {
+            return isWithout ? Stream.empty() : labels.stream();
+        }
+
         public boolean isKept(String label) {
             return isWithout
                     ? !labels.contains(label) && !label.equals(Labels.NAME)

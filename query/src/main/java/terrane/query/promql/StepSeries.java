@@ -149,16 +149,38 @@ public record StepSeries(
         return this;
     }
 
-    /// Joins series with equal labels.
+    /// What tells series apart. Behind `or`, one series may have its name at some steps only.
+    record Identity(Labels labels, boolean isNameDropped) {
+        Identity {
+            isNameDropped = isNameDropped && labels.hasName();
+        }
+    }
+
+    Identity identity() {
+        return new Identity(labels, isNameDropped);
+    }
+
+    /// Whether both have a sample at some step.
+    boolean overlaps(StepSeries other) {
+        for (int step = 0; step < values.length; step++) {
+            if (has(step) && other.has(step)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Joins series with the same [Identity].
     ///
     /// @throws TerraneException.Rejected if two of them have a value at the same step
     static List<StepSeries> merge(Stream<StepSeries> all) {
-        var distinct = new LinkedHashMap<Labels, StepSeries>();
-        all.forEach(series -> distinct.merge(series.labels, series, StepSeries::join));
+        var distinct = new LinkedHashMap<Identity, StepSeries>();
+        all.forEach(series -> distinct.merge(series.identity(), series, StepSeries::join));
         return List.copyOf(distinct.values());
     }
 
-    private StepSeries join(StepSeries other) {
+    /// Takes the samples of a series that does not [overlap][#overlaps] this one.
+    StepSeries join(StepSeries other) {
         for (int step = 0; step < values.length; step++) {
             if (other.has(step)) {
                 if (has(step)) {

@@ -1,28 +1,52 @@
 package terrane.query.promql;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.query.promql.histogram.PromAnnotations;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /// Computes a function over a subquery from the subquery's [StepSpans].
+///
+/// Series that differ only in a name that is dropped take turns in one window, as the two sides of
+/// `rate(old[5m]) or rate(new[5m])` do. They stay apart if they have samples at the same step, or
+/// if the query reads their names.
 final class SubqueryRollup implements StepSpans.Receiver {
-    /// Of an entry in [#open].
-    private static final int OPEN_BYTES = 192;
+    /// Of a [Track] and its entries in the maps.
+    private static final int TRACK_BYTES = 320;
 
     private final Rollup rollup;
     private final QueryMemory memory;
     private final SampleWindow window;
-    private final Map<Labels, SampleWindow.Progress> open = new LinkedHashMap<>();
+    private final Map<StepSeries.Identity, Track> tracks = new HashMap<>();
+    private final Map<Labels, Track> nameless = new HashMap<>();
+    private final List<SampleWindow.Progress> open = new ArrayList<>();
     private final List<StepSeries> results = new ArrayList<>();
     private final Steps inner;
 
+    private final boolean isNameRead;
+
+    /// The series of the subquery that make one series of the result.
+    private static final class Track {
+        private SampleWindow.@Nullable Progress progress;
+    }
+
     /// @param inner all steps of the subquery
-    SubqueryRollup(Rollup rollup, Steps inner, QueryMemory memory, PromAnnotations annotations) {
+    /// @param isNameRead whether an expression around the subquery [reads
+    ///   names][PromExpr#readsName]
+    SubqueryRollup(
+            Rollup rollup,
+            Steps inner,
+            boolean isNameRead,
+            QueryMemory memory,
+            PromAnnotations annotations) {
+        this.isNameRead = isNameRead;
         this.rollup = rollup;
         this.inner = inner;
         this.memory = memory;
@@ -32,24 +56,50 @@ final class SubqueryRollup implements StepSpans.Receiver {
     @Override
     public void accept(Steps span, int from, List<StepSeries> all) {
         long[] times = span.times();
-        if (span.equals(inner)) {
-            for (var series : all) {
-                var progress = begin(series);
-                pass(series, times, progress);
-                window.end(progress);
-            }
-            return;
-        }
-        for (var series : StepSeries.merge(all.stream())) {
-            var progress =
-                    open.computeIfAbsent(
+        boolean isWhole = span.equals(inner);
+        byTrack(all)
+                .forEach((track, series) -> {
+                    var progress = track.progress == null ? begin(series) : track.progress;
+                    pass(series, times, progress);
+                    if (isWhole) {
+                        window.end(progress);
+                    } else if (track.progress == null) {
+                        memory.add(TRACK_BYTES);
+                        track.progress = progress;
+                        open.add(progress);
+                    }
+                });
+    }
+
+    private Map<Track, StepSeries> byTrack(List<StepSeries> all) {
+        var joined = new LinkedHashMap<Track, StepSeries>();
+        var fresh = new LinkedHashMap<StepSeries.Identity, StepSeries>();
+        for (var series : all) {
+            var identity =
+                    new StepSeries.Identity(
                             series.labels(),
-                            _ -> {
-                                memory.add(OPEN_BYTES);
-                                return begin(series);
-                            });
-            pass(series, times, progress);
+                            series.isNameDropped() || rollup.function().isNameDropped());
+            var track = tracks.get(identity);
+            if (track == null) {
+                fresh.merge(identity, series, StepSeries::join);
+            } else {
+                joined.merge(track, series, StepSeries::join);
+            }
         }
+        fresh.forEach((identity, series) -> {
+            var labels = series.finalLabels();
+            var track =
+                    isNameRead || labels.hasName()
+                            ? new Track()
+                            : nameless.computeIfAbsent(labels, _ -> new Track());
+            var others = joined.get(track);
+            if (others != null && others.overlaps(series)) {
+                track = new Track();
+            }
+            tracks.put(identity, track);
+            joined.merge(track, series, StepSeries::join);
+        });
+        return joined;
     }
 
     private SampleWindow.Progress begin(StepSeries series) {
@@ -81,7 +131,7 @@ final class SubqueryRollup implements StepSpans.Receiver {
 
     /// Call this once, after the last span.
     List<StepSeries> end() {
-        open.values().forEach(window::end);
+        open.forEach(window::end);
         return results;
     }
 }

@@ -25,7 +25,7 @@ final class VectorMatch {
     private final HistogramOperator ofHistograms;
     private final boolean takesFloats;
     private final boolean isSwapped;
-    private final Map<Labels, StepSeries> results = new LinkedHashMap<>();
+    private final Map<StepSeries.Identity, StepSeries> results = new LinkedHashMap<>();
 
     /// The steps at which a match group or a result has had a match.
     private final Map<Labels, BitSet> matched = new HashMap<>();
@@ -177,14 +177,11 @@ final class VectorMatch {
         boolean isOneToOne = matching.cardinality() == Cardinality.ONE_TO_ONE;
         var labels = labels(many, one);
         var used = matched.computeIfAbsent(isOneToOne ? group : labels, _ -> new BitSet());
+        boolean isNameDropped = binary.isBool() || (isFilter() && many.isNameDropped());
         var result =
                 results.computeIfAbsent(
-                        labels,
-                        _ ->
-                                memory.series(
-                                        labels,
-                                        binary.isBool() || (isFilter() && many.isNameDropped()),
-                                        steps));
+                        new StepSeries.Identity(labels, isNameDropped),
+                        _ -> memory.series(labels, isNameDropped, steps));
         double[] left = (isSwapped ? one : many).values();
         double[] right = (isSwapped ? many : one).values();
         for (int step = 0; step < steps; step++) {

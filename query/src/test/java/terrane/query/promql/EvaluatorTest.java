@@ -512,4 +512,24 @@ class EvaluatorTest {
                 .containsExactly(
                         "100000000000000000000", "1e+21", "0.000001", "1.5e-07", "-0", "NaN");
     }
+
+    @Test
+    void seriesThatDifferInADroppedNameShareTheWindowOfASubquery() throws InterruptedException {
+        store("before{job='j'}", 1, 1, 1, STALE);
+        store("after{job='j'}", STALE, STALE, 4, 4, 4, 4);
+
+        assertThat(at(300, "avg_over_time((before * 1 or after * 1)[6m:1m])")).isEqualTo("[j] 2.5");
+        assertThat(at(300, "sum(avg_over_time((before / before or after * 1)[6m:1m]))"))
+                .isEqualTo("[] 2.5");
+        assertThat(at(300, "last_over_time((before * 2 or after)[6m:1m])"))
+                .isEqualTo("[j] 2; [after, j] 4");
+        assertThat(at(300, "sum(avg_over_time(({job='j'} * 1)[6m:1m]))")).isEqualTo("[] 5");
+        assertThat(
+                        at(
+                                300,
+                                "label_join(avg_over_time((before * 1 or after * 1)[6m:1m]), 'm',"
+                                    + " '', '__name__')"))
+                .isEqualTo("[j, before] 1; [j, after] 4");
+        assertThat(at(300, "max_over_time((gone * 2 > 3 or gone)[6m:1m])")).isEqualTo("[] 4");
+    }
 }

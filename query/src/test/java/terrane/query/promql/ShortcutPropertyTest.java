@@ -16,10 +16,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /// Random queries give the same whether joins narrow their sides and regions compute all that they
-/// can, or the frontend computes everything from all series.
+/// can, or the frontend computes everything from all series; and for all steps at once or for each
+/// alone.
 class ShortcutPropertyTest {
     private static final int ROUNDS = Integer.getInteger("terrane.promql.rounds", 3_000);
     private static final List<String> LABELS = List.of("job", "instance", "le");
@@ -87,6 +89,54 @@ class ShortcutPropertyTest {
     }
 
     @Test
+    void eachStepOfARangeEqualsItsInstantQuery() throws InterruptedException {
+        int compared = 0;
+        for (int round = 0; round < ROUNDS / 3; round++) {
+            if (round % 50 == 0) {
+                storeSeries();
+            }
+            var either = "((%1$s) * 2 > 3 or (%1$s))".formatted(vector(random.nextInt(3)));
+            var query =
+                    any(
+                                    "%s",
+                                    "%1$s >= %1$s",
+                                    "max by (__name__, job) (%s)",
+                                    "info(%s)",
+                                    "last_over_time(%s[2m:1m])",
+                                    "label_replace(%s, 'x', '1', 'job', '2')")
+                            .formatted(either);
+            List<String> range;
+            try {
+                range = samples(query, STEPS);
+            } catch (TerraneException.Rejected e) {
+                continue;
+            }
+            var instants = new ArrayList<String>();
+            for (long time : STEPS.times()) {
+                instants.addAll(samples(query, Steps.instant(time)));
+            }
+            assertThat(range.stream().sorted().toList())
+                    .as("round %d: %s", round, query)
+                    .isEqualTo(instants.stream().sorted().toList());
+            compared += range.isEmpty() ? 0 : 1;
+        }
+        assertThat(compared).isGreaterThan(ROUNDS / 10);
+    }
+
+    private List<String> samples(String query, Steps steps) throws InterruptedException {
+        var samples = new ArrayList<String>();
+        for (var series : evaluate(query, new Store(true), steps)) {
+            var values = shown(series);
+            IntStream.range(0, steps.count())
+                    .filter(series::has)
+                    .forEach(step ->
+                            samples.add(
+                                    series.labels() + " " + steps.time(step) + " " + values[step]));
+        }
+        return samples;
+    }
+
+    @Test
     void aJoinWithOneHostReadsNoOtherHost() throws InterruptedException {
         for (int host = 0; host < 100; host++) {
             for (var metric : List.of("cpu", "target_info")) {
@@ -117,14 +167,19 @@ class ShortcutPropertyTest {
     }
 
     private List<String> evaluate(String query, Store store) throws InterruptedException {
+        return evaluate(query, store, STEPS).stream()
+                .map(series -> series.labels() + Arrays.toString(shown(series)))
+                .toList();
+    }
+
+    private List<StepSeries> evaluate(String query, Store store, Steps steps)
+            throws InterruptedException {
         var expression =
                 PromParser.parse(
-                        query, new TimeRange(STEPS.start(), STEPS.end()), STEPS.interval());
+                        query, new TimeRange(steps.start(), steps.end()), steps.interval());
         try (var memory = new QueryMemory(limiter)) {
-            return new Evaluator(store, STEPS, 90_000, memory, query.length() % 2 == 0)
-                    .evaluate(expression).stream()
-                            .map(series -> series.labels() + Arrays.toString(shown(series)))
-                            .toList();
+            return new Evaluator(store, steps, 90_000, memory, query.length() % 2 == 0)
+                    .evaluate(expression);
         }
     }
 
