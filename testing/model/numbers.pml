@@ -1,5 +1,5 @@
 /*
- * Series numbers in the log of one region (docs/protocols/wal.md, section 8). region.pml shows that
+ * Series numbers in the log of one region (docs/protocols/wal.md, sections 8 and 9). region.pml shows that
  * leaders follow each other by fences and that manifests do not go back; this model takes both as given.
  * It asserts that every replay resolves every number, and to the series that its leader meant.
  *
@@ -8,6 +8,7 @@
  *             map: by number, the series plus one
  *   leader    ep; dict, next; fly: numbered records that are not applied; pos: applied up to there.
  *             Its records are sent[0..ns), of which the first nl have landed, at at[]
+ *   frontend  fs: the series whose number it knows, plus one; fe, fd, fn: epoch, dictionary and number
  *   zombies   records of a failed producer. They land later, in any order, or never
  *   manifest  mF: flushed offset; mG: epoch in force there; cF, cG: the same of a version under way
  */
@@ -32,6 +33,7 @@ byte ide[2], idd[2], map[2*NUM];
 byte ep = 1, dict, next, fly, pos, ends;
 bool leads = 1, flushing;
 byte mF, mG = 1, cF, cG;
+byte fs, fe, fd, fn;
 byte i, j, x, inforce;      /* zero between events */
 
 /* ---- the rules. Each -DV_... removes one of them */
@@ -69,6 +71,15 @@ byte i, j, x, inforce;      /* zero between events */
 #define ISOF(m, e_, d_) (ide[m] != 0 && idd[m] == d_)
 #else
 #define ISOF(m, e_, d_) (ide[m] == e_ && idd[m] == d_)
+#endif
+
+/* a frontend's number holds only in its dictionary, and under its epoch */
+#if defined(V_OLDDICT)
+#define HOLDS (fe == ep)
+#elif defined(V_OLDEPOCH)
+#define HOLDS (fd == dict)
+#else
+#define HOLDS (fe == ep && fd == dict)
 #endif
 
 inline copy(to, from) { to.kind = from.kind; to.e = from.e; to.s = from.s; to.d = from.d; to.n = from.n }
@@ -114,6 +125,10 @@ inline sends(kind_, s_, n_) {
 active proctype numbers() {
   do
   WRITES(0) WRITES(1) ZOMBIE(0) ZOMBIE(1)
+  :: d_step { fs == 0 && leads && APPLIED(0, 0) ->
+     printf("the frontend learns the number of series 0\n"); fs = 1; fe = ep; fd = dict; fn = 0 }
+  :: d_step { fs != 0 && MAYSEND && HOLDS && ISOF(LEADER, ep, dict) && map[fn] != 0 ->
+     printf("the leader takes the frontend's number %d\n", fn); sends(USES, fs - 1, fn) }
   :: d_step { MAYSEND && MAYTRUNCATE && ends < NEND ->
      printf("the leader sends a TRUNCATE\n"); ENDDICT; sends(TRUNCATE, 0, 0) }
   :: d_step { leads && nl < ns && ll < LMAX ->

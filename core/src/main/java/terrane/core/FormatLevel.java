@@ -50,8 +50,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets scans filter, group and partition by the labels of logical tables.
     public static final FormatLevel LABELS = BUNDLES;
 
+    /// Lets frontends name series by the numbers that leaders have given them.
+    public static final FormatLevel NUMBERED_WRITES = new FormatLevel(13);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = BUNDLES;
+    public static final FormatLevel CURRENT = NUMBERED_WRITES;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

@@ -294,6 +294,14 @@ public final class FakeCluster implements RpcClient {
             case FrontendRequest<?> question when to.equals(METASRV) -> (R) metasrv(question);
             case RegionRequest.Write write -> (R) write(to, write);
             case RegionRequest.WriteAll all -> (R) writeAll(to, all);
+            case RegionRequest.WriteSeries(var writes) ->
+                    (R)
+                            new RegionRequest.WrittenSeries(
+                                    writeAll(to, new RegionRequest.WriteAll(writes))
+                                            .outcomes()
+                                            .stream()
+                                            .map(RegionRequest.SeriesOutcome::of)
+                                            .toList());
             case RegionRequest.GetOffsets(var regions) -> (R) offsets(regions);
             case RegionRequest.Describe describe -> (R) describe(describe);
             case RegionRequest.AdmitSeries admit -> (R) admit(admit);

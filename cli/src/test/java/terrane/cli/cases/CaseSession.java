@@ -161,6 +161,12 @@ final class CaseSession implements AutoCloseable {
         return Instant.EPOCH.plus(value.asLong(), unit).toString();
     }
 
+    HttpResponse<String> get(String path) throws IOException, InterruptedException {
+        return http.send(
+                HttpRequest.newBuilder(URI.create("http://" + frontend + path)).build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
     /// Sends a request about this session's database.
     HttpResponse<String> post(String path, String contentType, byte[] body)
             throws IOException, InterruptedException {

@@ -10,7 +10,8 @@ import java.util.Optional;
 /// A *dormant* series is known, but counts against no limit until it is written again. Such are the
 /// last series of a region that has been idle.
 public final class ActiveSeries {
-    /// A frontend reports a series again when it writes it this long after the last report.
+    /// A frontend reports a series again when it writes it this long after the last report, or
+    /// sooner.
     public static final int REPORT_MINUTES = 10;
 
     /// So long after its last sample a series is active at least.

@@ -58,6 +58,29 @@ public record NumberedBatch(
                 dictionary, firstNumber, numbers, definitions, batch.withoutTags());
     }
 
+    /// A frontend's batch, of series whose numbers the leader has told it.
+    ///
+    /// @param rows their time, and then their fields in the order of their ids
+    public static NumberedBatch ofKnown(long dictionary, int[] numberOfRow, RowBatch rows) {
+        var series = Series.of(numberOfRow);
+        var times = (ColumnValues.Longs) rows.columns().getFirst();
+        var out = new PackedBatchWriter(20 * rows.rowCount());
+        out.begin(rows.schemaVersion(), false, rows.rowCount(), series.ofRow(), series.count());
+        out.tags(0);
+        int tagsTo = out.position();
+        out.time(times.columnId(), times.type(), times.values());
+        out.fields(rows.columns().size() - 1);
+        for (int i = 1; i < rows.columns().size(); i++) {
+            RowBatchCodec.field(out, rows.columns().get(i));
+        }
+        return new NumberedBatch(
+                dictionary,
+                NUMBERS_MAX,
+                series.select(numberOfRow),
+                Optional.empty(),
+                PackedBatch.readAgain(out.finish(), tagsTo).withoutTags());
+    }
+
     private static PackedBatch definitions(PackedBatch batch, int[] series) {
         int count = series.length;
         var out = new PackedBatchWriter();

@@ -29,7 +29,8 @@ public final class RowBatchSplitter {
         return Collections.unmodifiableList(parts);
     }
 
-    private static int[][] rowsOf(int rowCount, int[] regionOfRow, int regionCount) {
+    /// The numbers of each region's rows, ascending.
+    public static int[][] rowsOf(int rowCount, int[] regionOfRow, int regionCount) {
         int[] counts = new int[regionCount];
         for (int row = 0; row < rowCount; row++) {
             counts[regionOfRow[row]]++;

@@ -4,6 +4,7 @@ import terrane.core.rows.ColumnValues.Bytes;
 import terrane.core.rows.ColumnValues.Doubles;
 import terrane.core.rows.ColumnValues.Longs;
 
+import java.util.Arrays;
 import java.util.List;
 
 /// Which rows of a batch have the same tags.
@@ -30,6 +31,41 @@ record Series(int count, int[] ofRow, int[] firstRow) {
             }
         }
         return new Series(count, ofRow, firstRow);
+    }
+
+    /// For rows whose series have numbers.
+    static Series of(int[] numbers) {
+        int[] table = new int[Integer.highestOneBit(Math.max(8, numbers.length)) << 2]; // row + 1
+        int[] ofRow = new int[numbers.length];
+        int[] firstRow = new int[numbers.length];
+        int count = 0;
+        for (int row = 0; row < numbers.length; row++) {
+            int place =
+                    (int)
+                            ((numbers[row] * MULTIPLIER)
+                                    >>> Long.numberOfLeadingZeros(table.length - 1L));
+            while (table[place] != 0 && numbers[table[place] - 1] != numbers[row]) {
+                place = (place + 1) & (table.length - 1);
+            }
+            if (table[place] == 0) {
+                table[place] = row + 1;
+                firstRow[count] = row;
+                ofRow[row] = count++;
+            } else {
+                ofRow[row] = ofRow[table[place] - 1];
+            }
+        }
+        return new Series(count, ofRow, firstRow);
+    }
+
+    /// The value that each series has in its first row.
+    int[] select(int[] ofRows) {
+        if (count == ofRows.length) {
+            return ofRows;
+        }
+        int[] selected = new int[count];
+        Arrays.setAll(selected, series -> ofRows[firstRow[series]]);
+        return selected;
     }
 
     /// Most tags follow from those before them, as a region does from a host. That is much faster

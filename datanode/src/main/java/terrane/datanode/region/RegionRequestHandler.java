@@ -127,7 +127,13 @@ public final class RegionRequestHandler implements RequestHandler {
         return switch (request) {
             case RegionRequest.Write write -> write(write, List.of());
             case RegionRequest.WriteRerouted(var write, var attempts) -> write(write, attempts);
-            case RegionRequest.WriteAll(var writes) -> writeAll(writes);
+            case RegionRequest.WriteAll(var writes) ->
+                    new RegionRequest.WrittenAll(
+                            writeAll(writes).stream()
+                                    .map(RegionRequest.SeriesOutcome::outcome)
+                                    .toList());
+            case RegionRequest.WriteSeries(var writes) ->
+                    new RegionRequest.WrittenSeries(writeAll(writes));
             case RegionRequest.ListChanges(var region, var epoch, var since) -> {
                 var view = regionMap.get(region).read(epoch);
                 yield new RegionRequest.ChangedTimes(view.timesSince(since), view.applied());
@@ -179,17 +185,17 @@ public final class RegionRequestHandler implements RequestHandler {
         return written;
     }
 
-    private RegionRequest.WrittenAll writeAll(List<RegionRequest.Write> writes)
+    private List<RegionRequest.SeriesOutcome> writeAll(List<RegionRequest.Write> writes)
             throws InterruptedException {
         var writers = writes.stream().map(this::writerOf).toList();
         writeBuffers.checkMemory();
         var outcomes = BundledWrites.write(writers, writes, WRITE_TIMEOUT, clock);
         for (int i = 0; i < writes.size(); i++) {
-            if (outcomes.get(i).written().isPresent()) {
+            if (outcomes.get(i).outcome().written().isPresent()) {
                 load.countWrite(writes.get(i).batch().length);
             }
         }
-        return new RegionRequest.WrittenAll(outcomes);
+        return outcomes;
     }
 
     private ReplicaWriter writerOf(RegionRequest.Write write) {

@@ -3,6 +3,7 @@ package terrane.datanode.write;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.datanode.wal.PartitionProducer;
+import terrane.wire.message.RegionRequest.SeriesOutcome;
 import terrane.wire.message.RegionRequest.Write;
 import terrane.wire.message.RegionRequest.WriteOutcome;
 
@@ -23,7 +24,7 @@ public final class BundledWrites {
     /// @param writers of the region of each write
     /// @throws TerraneException if a region takes no writes now; nothing was written. The frontend
     ///   then need not wait for the other regions before it follows this one to its next leader
-    public static List<WriteOutcome> write(
+    public static List<SeriesOutcome> write(
             List<ReplicaWriter> writers, List<Write> writes, Duration timeout, Clock clock)
             throws InterruptedException {
         var decoded = new ArrayList<ReplicaWriter.DecodedWrite>(writes.size());
@@ -40,26 +41,38 @@ public final class BundledWrites {
             producers.forEach(PartitionProducer::flush);
         }
         long deadline = clock.nanosAfter(timeout);
-        var outcomes = new WriteOutcome[writes.size()];
+        var outcomes = new SeriesOutcome[writes.size()];
         // The last is decided last, so this thread mostly sleeps once.
         for (int i = writes.size() - 1; i >= 0; i--) {
             var admission = admissions.get(i).orElse(null);
-            try {
-                outcomes[i] =
-                        admission == null
-                                ? REFUSED
-                                : new WriteOutcome(
-                                        Optional.of(
-                                                writers.get(i)
-                                                        .await(
-                                                                decoded.get(i),
-                                                                admission,
-                                                                clock.until(deadline))),
-                                        false);
-            } catch (TerraneException e) {
-                outcomes[i] = UNKNOWN;
-            }
+            outcomes[i] =
+                    admission == null
+                            ? SeriesOutcome.of(REFUSED)
+                            : await(
+                                    writers.get(i),
+                                    decoded.get(i),
+                                    admission,
+                                    clock.until(deadline));
         }
         return List.of(outcomes);
+    }
+
+    private static SeriesOutcome await(
+            ReplicaWriter writer,
+            ReplicaWriter.DecodedWrite write,
+            ReplicaWriter.Admission admission,
+            Duration timeout)
+            throws InterruptedException {
+        WriteOutcome outcome;
+        try {
+            outcome = new WriteOutcome(Optional.of(writer.await(write, admission, timeout)), false);
+        } catch (TerraneException e) {
+            return SeriesOutcome.of(UNKNOWN);
+        }
+        return write.numbered().isEmpty()
+                        && admission instanceof ReplicaWriter.Admission.Sent(_, var numbered)
+                        && numbered.isPresent()
+                ? new SeriesOutcome(outcome, numbered.get().dictionary(), numbered.get().numbers())
+                : SeriesOutcome.of(outcome);
     }
 }

@@ -132,14 +132,16 @@ public final class ReplicaWriter {
     ///   and that cannot wait for the end of a dictionary
     /// @param isBundled whether its record waits for a flush of the producer
     /// @param attempts as in [RegionRequest.WriteRerouted]
+    /// @param numbered present if `batch` has no tags
     record DecodedWrite(
             RegionRequest.Write request,
             PackedBatch batch,
             boolean isStalled,
             boolean isBundled,
-            List<InheritedKeys.Attempt> attempts) {
+            List<InheritedKeys.Attempt> attempts,
+            Optional<NumberedBatch> numbered) {
         DecodedWrite with(PackedBatch rows, boolean stalled) {
-            return new DecodedWrite(request, rows, stalled, isBundled, attempts);
+            return new DecodedWrite(request, rows, stalled, isBundled, attempts, numbered);
         }
 
         long sizeBytes() {
@@ -151,7 +153,9 @@ public final class ReplicaWriter {
     sealed interface Admission {
         /// The record is on its way to Kafka, sent by this request or by an earlier one with the
         /// same key.
-        record Sent(PendingAppend append) implements Admission {}
+        ///
+        /// @param numbered its batch, if this request has made one with numbers
+        record Sent(PendingAppend append, Optional<NumberedBatch> numbered) implements Admission {}
 
         /// An earlier request with the same key was written.
         record AlreadyWritten(Written written) implements Admission {}
@@ -169,7 +173,12 @@ public final class ReplicaWriter {
             throws InterruptedException {
         var write =
                 new DecodedWrite(
-                        request, PackedBatch.read(request.batch()), false, false, attempts);
+                        request,
+                        PackedBatch.read(request.batch()),
+                        false,
+                        false,
+                        attempts,
+                        Optional.empty());
         return await(write, admitOrStall(write), timeout);
     }
 
@@ -191,12 +200,17 @@ public final class ReplicaWriter {
         try (var _ = state.lock()) {
             state.checkServing(request.epoch());
         }
-        var batch = PackedBatch.read(request.batch());
+        var numbered =
+                Optional.of(request.batch())
+                        .filter(NumberedBatch::isNumbered)
+                        .map(NumberedBatch::decode);
+        var batch =
+                numbered.isPresent() ? numbered.get().rows() : PackedBatch.read(request.batch());
         if (batch.isTruncate()) {
             throw TerraneException.rejected(
                     ErrorCode.UNSUPPORTED, "a TRUNCATE needs its own request: region=%s", region);
         }
-        return new DecodedWrite(request, batch, false, true, List.of());
+        return new DecodedWrite(request, batch, false, true, List.of(), numbered);
     }
 
     /// @param toFlush gets the producer in which the record waits
@@ -256,7 +270,10 @@ public final class ReplicaWriter {
                     schema.version(),
                     request.schemaVersion());
         }
-        Memtable.check(write.batch(), schema);
+        write.numbered()
+                .ifPresentOrElse(
+                        batch -> Memtable.check(batch, schema),
+                        () -> Memtable.check(write.batch(), schema));
         if (write.batch().isDelete()
                 && !write.batch().isTruncate()
                 && AppendSwitch.isPreparing(schema)) {
@@ -270,7 +287,7 @@ public final class ReplicaWriter {
         state.checkLease(request.epoch());
         var unwritten = InheritedWrites.findUnwritten(data, write);
         return unwritten.isPresent()
-                ? new Admission.Sent(appendRows(write.with(unwritten.get(), write.isStalled())))
+                ? appendRows(write.with(unwritten.get(), write.isStalled()))
                 : new Admission.AlreadyWritten(
                         new Written(data.applied(), data.applied(), Optional.empty()));
     }
@@ -281,7 +298,7 @@ public final class ReplicaWriter {
             IdempotencyKey key, RegionRequest.Write request) {
         var sent = keysInFlight.get(key);
         if (sent != null) {
-            return Optional.of(new Admission.Sent(sent));
+            return Optional.of(new Admission.Sent(sent, Optional.empty()));
         }
         var offset = data.find(key);
         if (offset.isPresent()) {
@@ -314,11 +331,11 @@ public final class ReplicaWriter {
         }
     }
 
-    private PendingAppend appendRows(DecodedWrite write) {
+    private Admission appendRows(DecodedWrite write) {
         var request = write.request();
         var numbered =
-                write.isStalled()
-                        ? Optional.<NumberedBatch>empty()
+                write.isStalled() || write.numbered().isPresent()
+                        ? write.numbered().map(sent -> numberer.accept(epoch, sent))
                         : numberer.number(epoch, write.batch());
         byte[] batch = numbered.map(NumberedBatch::encode).orElse(write.batch().bytes());
         var record =
@@ -330,7 +347,7 @@ public final class ReplicaWriter {
         numbered.ifPresent(numberer::onSent);
         request.key().ifPresent(key -> keysInFlight.put(key, append));
         unflushed = unflushed.plus(UnflushedSum.of(record, write.batch().rowCount()));
-        return append;
+        return new Admission.Sent(append, numbered);
     }
 
     private WalRecord.Header nextHeader() {

@@ -62,6 +62,27 @@ final class SeriesNumberer {
         return Optional.of(NumberedBatch.of(batch, dictionary, nextNumber, known));
     }
 
+    /// The record for a batch that a frontend has numbered under this epoch.
+    ///
+    /// @throws TerraneException.Unavailable if the frontend must send the tags
+    NumberedBatch accept(Epoch epoch, NumberedBatch sent) {
+        if (isEnding
+                || !isOpen(sent.dictionary())
+                || sent.definitions().isPresent()
+                || !data.hasNumbers(epoch, dictionary, sent.numbers())) {
+            throw TerraneException.unavailable(
+                    ErrorCode.NOT_READY,
+                    "the numbers of these series have ended: dictionary=%d",
+                    sent.dictionary());
+        }
+        return new NumberedBatch(
+                dictionary, nextNumber, sent.numbers(), Optional.empty(), sent.rows());
+    }
+
+    private boolean isOpen(long sentDictionary) {
+        return sentDictionary == dictionary;
+    }
+
     void onSent(NumberedBatch batch) {
         nextNumber += batch.definedCount();
         inFlight++;

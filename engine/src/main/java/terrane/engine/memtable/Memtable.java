@@ -179,8 +179,7 @@ public final class Memtable {
             batch.definitions()
                     .ifPresent(
                             tags -> dictionary.define(batch.firstNumber(), series.numbers(tags)));
-            int[] numbers = new int[batch.numbers().length];
-            Arrays.setAll(numbers, i -> dictionary.series(batch.numbers()[i]));
+            int[] numbers = dictionary.series(batch.numbers());
             if (batch.rows().rowCount() > 0) {
                 add(offset, batch.rows(), numbers, 0);
             }
@@ -215,6 +214,16 @@ public final class Memtable {
                 Arrays.setAll(numbers, i -> dictionary.number(known[i]));
             }
             return numbers;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Whether the next record may have these numbers, as [#findNumbers] could have given them.
+    public boolean hasNumbers(Epoch epoch, long dictionaryId, int[] numbers) {
+        lock.lock();
+        try {
+            return dictionary.isOf(epoch, dictionaryId) && dictionary.namesDistinctSeries(numbers);
         } finally {
             lock.unlock();
         }

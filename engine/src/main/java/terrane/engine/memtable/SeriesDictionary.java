@@ -23,6 +23,9 @@ final class SeriesDictionary {
     /// it was in several records that were in flight together.
     private int[] numberOfSeries = new int[0];
 
+    /// A bit for each series, all clear between calls of [#namesDistinctSeries].
+    private long[] named = new long[0];
+
     boolean isOf(Epoch leader, long dictionary) {
         return epoch.equals(leader) && id == dictionary;
     }
@@ -40,6 +43,33 @@ final class SeriesDictionary {
     /// The memtable's number of a series; negative if no record has defined it.
     int series(int number) {
         return number < seriesOfNumber.length ? seriesOfNumber[number] - 1 : -1;
+    }
+
+    int[] series(int[] numbers) {
+        int[] series = new int[numbers.length];
+        for (int i = 0; i < series.length; i++) {
+            series[i] = series(numbers[i]);
+        }
+        return series;
+    }
+
+    /// Whether all of some numbers are defined, and no two for the same series.
+    boolean namesDistinctSeries(int[] numbers) {
+        if (64L * named.length < numberOfSeries.length) {
+            named = new long[Math.ceilDiv(numberOfSeries.length, 64)];
+        }
+        int count = 0;
+        for (; count < numbers.length; count++) {
+            int series = series(numbers[count]);
+            if (series < 0 || (named[series >> 6] & (1L << series)) != 0) {
+                break;
+            }
+            named[series >> 6] |= 1L << series;
+        }
+        for (int i = 0; i < count; i++) {
+            named[series(numbers[i]) >> 6] = 0;
+        }
+        return count == numbers.length;
     }
 
     /// The number of a series in the log, or [NumberedBatch#UNDEFINED].

@@ -300,6 +300,16 @@ public final class RegionData implements AutoCloseable {
         }
     }
 
+    /// See [Memtable#hasNumbers].
+    public boolean hasNumbers(Epoch epoch, long dictionary, int[] numbers) {
+        lock.lock();
+        try {
+            return current.memtable.hasNumbers(epoch, dictionary, numbers);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// How many rows replay has dropped, because a skipped record defined their series.
     public long droppedRows() {
         lock.lock();

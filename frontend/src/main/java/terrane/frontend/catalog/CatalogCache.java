@@ -213,6 +213,11 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
         return locked(CatalogView::version);
     }
 
+    /// Stays the same while each name of a logical table keeps its meaning.
+    public long metricsRevision() {
+        return locked(CatalogView::metricsRevision);
+    }
+
     public boolean loaded() {
         return locked(CatalogView::loaded);
     }

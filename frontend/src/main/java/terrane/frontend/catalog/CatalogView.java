@@ -44,6 +44,10 @@ final class CatalogView {
         return version;
     }
 
+    long metricsRevision() {
+        return logicalTables.revision();
+    }
+
     boolean loaded() {
         return loaded;
     }

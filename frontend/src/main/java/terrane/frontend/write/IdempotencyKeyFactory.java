@@ -18,6 +18,11 @@ public final class IdempotencyKeyFactory {
         this.self = self;
     }
 
+    /// Another one in each run of a frontend.
+    long seed() {
+        return self.high() ^ self.low();
+    }
+
     /// The keys of one request.
     ///
     /// @param ofClient whether they are derived from the client's own key. Then they protect only

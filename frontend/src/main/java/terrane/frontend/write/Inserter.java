@@ -15,6 +15,7 @@ import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.RegionPruner;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.write.PartialWriteReport.RegionReport;
+import terrane.frontend.write.series.Numbering;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -163,7 +164,16 @@ public final class Inserter {
     }
 
     /// A batch with a key of its own.
-    public record KeyedBatch(RegionBatch batch, IdempotencyKeyFactory.RequestKeys keys) {}
+    public record KeyedBatch(
+            RegionBatch batch, IdempotencyKeyFactory.RequestKeys keys, Numbering numbering) {
+        public KeyedBatch(RegionBatch batch, IdempotencyKeyFactory.RequestKeys keys) {
+            this(batch, keys, Numbering.NONE);
+        }
+
+        boolean hasNumbering() {
+            return !(numbering instanceof Numbering.None);
+        }
+    }
 
     /// What became of the rows of one region: the first `writtenRows` are in the log, the next
     /// `unknownRows` may be, and the others are not.
@@ -180,7 +190,12 @@ public final class Inserter {
     /// the columns of the partition rule.
     public int[] locate(Table table, RowBatch batch) {
         var stored = LogicalRows.toStored(new TableRows(table, List.of(batch)));
-        return prunerOf(stored.table()).locate(stored.batches().getFirst());
+        return locateStored(stored.table(), stored.batches().getFirst());
+    }
+
+    /// As [#locate], for a table that has regions.
+    int[] locateStored(Table table, RowBatch batch) {
+        return prunerOf(table).locate(batch);
     }
 
     /// Blocks until each region has written its batches or has failed, and throws no failure.
@@ -403,15 +418,13 @@ public final class Inserter {
             for (var keyed : batches) {
                 var batch = keyed.batch();
                 report.trying(batch.rowCount());
-                var under =
+                var sender =
                         new RegionBatchSender(
-                                        dependencies,
-                                        batch,
-                                        keyed.keys(),
-                                        trafficOf(batch.region()),
-                                        deadline)
-                                .send();
-                report.written(batch.rowCount(), under);
+                                dependencies, keyed, trafficOf(batch.region()), deadline);
+                if (keyed.hasNumbering()) {
+                    WriteBundle.beginAlone(sender, batch, dependencies, deadline);
+                }
+                report.written(batch.rowCount(), sender.send());
             }
         } catch (TerraneException e) {
             report.failed(e);
@@ -424,7 +437,10 @@ public final class Inserter {
     private List<KeyedBatch> placed(List<KeyedBatch> batches) {
         var first = batches.getFirst().batch();
         var table = dependencies.cache().table(first.region().table()).orElse(null);
-        if (table == null || !table.partitions().isByBatch() || first.rowCount() == 0) {
+        if (table == null
+                || !table.partitions().isByBatch()
+                || first.rowCount() == 0
+                || batches.getFirst().hasNumbering()) {
             return batches;
         }
         var placed = new ArrayList<KeyedBatch>(batches.size());

@@ -25,9 +25,12 @@ import terrane.frontend.session.Session;
 import terrane.frontend.write.cardinality.RequestSeries;
 import terrane.frontend.write.cardinality.SeriesAdmission;
 import terrane.frontend.write.refused.RefusedRows;
+import terrane.frontend.write.series.SampleColumns;
+import terrane.frontend.write.series.SingleSamples;
 import terrane.query.promql.Labels;
 import terrane.query.result.JsonBuffer;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,9 +83,6 @@ public final class MetricSamples {
     /// Of all series. References to symbols let a small request have very many.
     private static final long TEXT_BYTES_MAX = HeapLimit.of(128L << 20, 16);
 
-    /// As many milliseconds fit into a table of nanoseconds.
-    private static final long TIME_MAX = Long.MAX_VALUE / 1_000_000;
-
     /// As many as [RefusedRows] takes in a second.
     private static final int REFUSALS_MAX = RefusedRows.NEW_ENTRIES_MAX;
 
@@ -97,6 +97,22 @@ public final class MetricSamples {
 
     /// A metric and the names of some labels, which many series have in common.
     public record Shape(String metric, List<String> labels) {}
+
+    /// A request whose labels are decoded only as far as they are needed.
+    public interface Request {
+        int seriesCount();
+
+        /// Adds the series that have one float sample.
+        void findSingles(SingleSamples singles);
+
+        /// @param isLeftOut by the rows of [#findSingles]; empty if that was not called
+        /// @param sampleOfRow gets the number of each such row's sample; stays as it is if that is
+        ///   left out or refused
+        MetricSamples decode(boolean[] isLeftOut, int[] sampleOfRow) throws IOException;
+
+        /// Only some rows of [#findSingles]. Any thread may call this.
+        MetricSamples decode(int[] rows) throws IOException;
+    }
 
     private final Dictionary shapeKeys = new Dictionary();
     private final List<Shape> shapes = new ArrayList<>();
@@ -405,7 +421,7 @@ public final class MetricSamples {
     }
 
     private boolean accepts(long millis) {
-        if (shape < 0 || millis > TIME_MAX || millis < -TIME_MAX) {
+        if (shape < 0 || !SampleColumns.isInBounds(millis)) {
             refuseOfSeries(shape < 0 ? skipReason : OUT_OF_BOUNDS);
             return false;
         }
@@ -639,6 +655,11 @@ public final class MetricSamples {
                                 refused.count)));
     }
 
+    /// Whether there is nothing to write or to report, apart from metadata.
+    boolean isEmpty() {
+        return shapes.isEmpty() && refusals.isEmpty();
+    }
+
     public long refusedCount() {
         return refusedCount;
     }
@@ -664,7 +685,8 @@ public final class MetricSamples {
         return cachedShapes;
     }
 
-    int count() {
+    /// How many samples were added; the next one gets this number.
+    public int count() {
         return count;
     }
 
@@ -690,18 +712,24 @@ public final class MetricSamples {
         writtenExemplars = written;
     }
 
+    /// The numbers of the samples that [#rows(Table, Map)] has.
+    int[] written(Map<Integer, String> dataIds) {
+        var isOwn = isOfShapes(dataIds);
+        return rows(limited.isEmpty() ? isOwn : row -> isOwn.test(row) && !limited.get(row));
+    }
+
     /// The rows of one physical table.
     ///
     /// @param dataIds by the numbers of the shapes that belong there
     public TableRows rows(Table physical, Map<Integer, String> dataIds) {
         var ids = new Dictionary();
         int[] idOf = new int[shapes.size()];
-        Arrays.fill(idOf, -1);
+
         dataIds.forEach((number, id) -> {
             byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
             idOf[number] = ids.code(bytes, 0, bytes.length);
         });
-        int[] rows = rows(row -> idOf[shapeOf[row]] >= 0 && !limited.get(row));
+        int[] rows = written(dataIds);
         var batches = new ArrayList<RowBatch>();
         for (int from = 0; from < rows.length; from += RowBatch.ROWS_MAX) {
             batches.add(
@@ -719,11 +747,7 @@ public final class MetricSamples {
     }
 
     private RowBatch batch(TableSchema schema, Dictionary ids, int[] idOf, int[] rows) {
-        var type = schema.timeIndex().type();
-        long factor = type.unitsPerSecond() / 1_000;
-        var time =
-                new ColumnValues.Longs(
-                        MetricTables.TIME_COLUMN, type, Optional.empty(), new long[rows.length]);
+
         var id =
                 new ColumnValues.Bytes(
                         MetricTables.DATA_ID_COLUMN,
@@ -738,39 +762,21 @@ public final class MetricSamples {
                         Optional.empty(),
                         labelTexts.entries(),
                         new int[rows.length]);
-        double[] numbers = new double[rows.length];
-        var present = new BitSet(rows.length);
         for (int i = 0; i < rows.length; i++) {
-            int row = rows[i];
-            time.values()[i] = factor == 0 ? Math.floorDiv(times[row], 1_000) : times[row] * factor;
-            id.codes()[i] = idOf[shapeOf[row]];
-            labels.codes()[i] = labelsOf[row];
-            if (!SampleSink.isAbsent(values[row])) {
-                numbers[i] = values[row];
-                present.set(i);
-            }
+            id.codes()[i] = idOf[shapeOf[rows[i]]];
+            labels.codes()[i] = labelsOf[rows[i]];
         }
         var columns =
                 new ArrayList<ColumnValues>(
                         List.of(
-                                time,
-                                new ColumnValues.Doubles(
-                                        MetricTables.VALUE_COLUMN,
-                                        ColumnType.FLOAT64,
-                                        validity(present, rows),
-                                        numbers),
+                                SampleColumns.times(schema, times, rows),
+                                SampleColumns.values(values, rows),
                                 id,
                                 labels));
         if (!histogramShapes.isEmpty()) {
             histogramColumn(rows).ifPresent(columns::add);
         }
         return new RowBatch(schema.version(), rows.length, columns);
-    }
-
-    private static Optional<long[]> validity(BitSet present, int[] rows) {
-        return present.cardinality() == rows.length
-                ? Optional.empty()
-                : Optional.of(Arrays.copyOf(present.toLongArray(), (rows.length + 63) >> 6));
     }
 
     /// Without bytes for the stale marker of a histogram.
@@ -796,7 +802,7 @@ public final class MetricSamples {
                         new ColumnValues.Bytes(
                                 MetricTables.HISTOGRAM_COLUMN,
                                 ColumnType.BINARY,
-                                validity(present, rows),
+                                SampleColumns.validity(present, rows.length),
                                 stored.toArray(byte[][]::new),
                                 codes));
     }

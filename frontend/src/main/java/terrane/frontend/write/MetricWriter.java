@@ -20,11 +20,14 @@ import terrane.frontend.session.AuditLog;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.cardinality.SeriesAdmission;
 import terrane.frontend.write.refused.RefusedRows;
+import terrane.frontend.write.series.SeriesNumberCache;
+import terrane.frontend.write.series.SingleSamples;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
 import terrane.query.sql.system.InformationSchemaTable;
 import terrane.wire.message.FrontendRequest;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -49,6 +52,9 @@ final class MetricWriter {
     /// Of one change. Larger ones would be cut, and each part would look at all metrics again.
     private static final int NEW_METRICS_MAX = 2_000;
 
+    /// A request with fewer series gains more from a [WriteCoalescer].
+    private static final int NUMBERED_SERIES_MIN = 17;
+
     private final CatalogCache cache;
     private final DdlClient ddl;
     private final Inserter inserter;
@@ -58,6 +64,7 @@ final class MetricWriter {
     private final Clock clock;
     private final ExemplarWriter exemplars;
     private final SeriesAdmission admission;
+    private final SeriesNumberCache numbers;
 
     /// One change at a time: all shards of a sender bring the same new metrics.
     private final ReentrantLock changing = new ReentrantLock();
@@ -84,6 +91,7 @@ final class MetricWriter {
         this.audit = audit;
         this.refused = refused;
         this.clock = clock;
+        this.numbers = new SeriesNumberCache(clock, keys.seed());
         this.admission = new SeriesAdmission(cache, inserter.rpcClient(), ddl.level(), clock);
         this.exemplars = new ExemplarWriter(cache, ddl, inserter, keys, clock);
     }
@@ -95,7 +103,54 @@ final class MetricWriter {
     long write(MetricSamples samples, Session session, String physical)
             throws InterruptedException {
         var deadline = inserter.deadline();
-        long written = writeSamples(samples, session, physical, deadline);
+        long written = writeSamples(samples, session, physical, deadline, Optional.empty());
+        describe(samples, session, physical, deadline, written);
+        return written;
+    }
+
+    /// As [#write(MetricSamples, Session, String)], and spares the labels of known series.
+    WriteService.WrittenSamples write(
+            MetricSamples.Request request, Session session, String physical)
+            throws IOException, InterruptedException {
+        if (request.seriesCount() < NUMBERED_SERIES_MIN
+                || !ddl.level().isKnownToHave(FormatLevel.NUMBERED_WRITES)
+                || !mayWriteAll(session)) {
+            var samples = request.decode(new boolean[0], new int[0]);
+            return new WriteService.WrittenSamples(write(samples, session, physical), samples);
+        }
+        var deadline = inserter.deadline();
+        var singles = new SingleSamples(numbers, session.schema(), request.seriesCount());
+        request.findSingles(singles);
+        var write =
+                new NumberedWrite(
+                        inserter, cache, numbers, session.schema(), singles.fingerprints());
+        var numbered =
+                new NumberedSamples(request, singles, write, samples -> find(samples, session));
+        var others = numbered.others();
+        long written =
+                others.isEmpty()
+                        ? numbered.write(List.of(), Map.of(), keys.fresh(), deadline)
+                        : writeSamples(others, session, physical, deadline, Optional.of(numbered));
+        describe(others, session, physical, deadline, written);
+        return new WriteService.WrittenSamples(written, others);
+    }
+
+    private static boolean mayWriteAll(Session session) {
+        return session.client()
+                .allows(Privilege.WRITE, new AccessScope.OneDatabase(session.schema()));
+    }
+
+    /// Writes the metadata that is due.
+    private void describe(
+            MetricSamples samples,
+            Session session,
+            String physical,
+            WriteDeadline deadline,
+            long written)
+            throws InterruptedException {
+        if (samples.metadata().isEmpty()) {
+            return;
+        }
         var due =
                 samples.metadata().stream()
                         .filter(labels -> isDue(labels.with("db", session.schema())))
@@ -112,7 +167,7 @@ final class MetricWriter {
                 metadata.add(clock.now().toEpochMilli(), 1);
             }
             try {
-                writeSamples(metadata, session, physical, deadline);
+                writeSamples(metadata, session, physical, deadline, Optional.empty());
             } catch (TerraneException.Rejected e) {
                 if (written == 0) {
                     throw e; // otherwise the sender must hear what became of its samples
@@ -126,7 +181,6 @@ final class MetricWriter {
                             labels.with("db", session.schema()),
                             clock.nanosAfter(MetricSamples.METADATA_INTERVAL)));
         }
-        return written;
     }
 
     private boolean isDue(Labels description) {
@@ -137,7 +191,11 @@ final class MetricWriter {
     /// @throws TerraneException.Rejected if no metric of the request can be written, because of a
     ///   privilege, the database or the physical table
     private long writeSamples(
-            MetricSamples samples, Session session, String physical, WriteDeadline deadline)
+            MetricSamples samples,
+            Session session,
+            String physical,
+            WriteDeadline deadline,
+            Optional<NumberedSamples> numbered)
             throws InterruptedException {
         var shapes = samples.shapes();
         var forbidden = forbidden(shapes, session);
@@ -179,13 +237,18 @@ final class MetricWriter {
             }
         }
         samples.refuseShapes(reasons);
-        if (dataIds.isEmpty() && ofRequest != null) {
+        if (dataIds.isEmpty()
+                && ofRequest != null
+                && numbered.filter(NumberedSamples::hasKnown).isEmpty()) {
             samples.report(refused, session);
             throw ofRequest;
         }
         var rows = admittedRows(samples, dataIds, deadline);
         long written =
-                inserter.writeBatches(inserter.splitStored(rows), keys.fresh(), deadline).rows();
+                numbered.isPresent()
+                        ? numbered.get().write(rows, dataIds, keys.fresh(), deadline)
+                        : inserter.writeBatches(inserter.splitStored(rows), keys.fresh(), deadline)
+                                .rows();
         writeExemplars(samples, dataIds, reasons, deadline);
         samples.report(refused, session);
         return written;
@@ -286,7 +349,7 @@ final class MetricWriter {
             List<MetricSamples.Shape> shapes, Session session) {
         var client = session.client();
         var errors = new HashMap<String, TerraneException>();
-        if (client.allows(Privilege.WRITE, new AccessScope.OneDatabase(session.schema()))) {
+        if (mayWriteAll(session)) {
             return errors;
         }
         for (var shape : shapes) {
@@ -299,7 +362,7 @@ final class MetricWriter {
         return errors;
     }
 
-    private static TerraneException dropped() {
+    static TerraneException dropped() {
         return TerraneException.unavailable(
                 ErrorCode.NOT_READY, "a metric was dropped meanwhile; send the request again");
     }

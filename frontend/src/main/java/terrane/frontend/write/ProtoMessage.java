@@ -38,18 +38,26 @@ public record ProtoMessage(byte[] bytes, int from, int length) {
 
     public List<ProtoMessage> all(int field) throws IOException {
         var found = new ArrayList<ProtoMessage>();
+        collect(field, found, field, found);
+        return found;
+    }
+
+    /// As [#all] for two fields, in one pass.
+    public void collect(
+            int field, List<ProtoMessage> values, int other, List<ProtoMessage> otherValues)
+            throws IOException {
         var in = open();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            if (tag != sizedTag(field)) {
+            if (tag != sizedTag(field) && tag != sizedTag(other)) {
                 in.skipField(tag);
                 continue;
             }
+            var found = tag == sizedTag(field) ? values : otherValues;
             if (found.size() == REPEATED_MAX) {
                 throw new IOException("it has too many rows; send fewer: max=" + REPEATED_MAX);
             }
             found.add(next(in));
         }
-        return found;
     }
 
     /// Empty if the field is missing.

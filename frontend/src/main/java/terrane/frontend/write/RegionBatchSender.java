@@ -23,6 +23,7 @@ import terrane.frontend.catalog.RegionLeader;
 import terrane.frontend.catalog.RegionPruner;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.write.WriteResult.Acknowledged;
+import terrane.frontend.write.series.Numbering;
 import terrane.wire.message.RegionRequest;
 import terrane.wire.message.RegionRequest.Describe;
 import terrane.wire.message.RegionRequest.Write;
@@ -125,7 +126,8 @@ final class RegionBatchSender {
     }
 
     private final Dependencies dependencies;
-    private final RegionBatch batch;
+    private RegionBatch batch;
+    private Numbering numbering = Numbering.NONE;
     private final IdempotencyKey key;
     private final IdempotencyKeyFactory.RequestKeys keys;
     private final RegionTraffic traffic;
@@ -172,10 +174,23 @@ final class RegionBatchSender {
         this.room = share.compareTo(ATTEMPT_TIME_MIN) < 0 ? share : ATTEMPT_TIME_MIN;
     }
 
+    RegionBatchSender(
+            Dependencies dependencies,
+            Inserter.KeyedBatch keyed,
+            RegionTraffic traffic,
+            long deadlineNanos) {
+        this(dependencies, keyed.batch(), keyed.keys(), traffic, deadlineNanos);
+        this.numbering = keyed.numbering();
+    }
+
     /// Makes the first attempt, for a [WriteBundle] to send. [#send] goes on from its outcome.
     ///
-    /// @return empty if the leader must first be asked for the region's offset
+    /// @return empty if the leader must first be asked for the region's offset, or the batch has
+    ///   the numbers of another leader
     Optional<Write> beginInBundle(RegionLeader known) {
+        if (numbering instanceof Numbering.Known(var epoch, _) && !epoch.equals(known.epoch())) {
+            return Optional.empty();
+        }
         since = keys.ofClient() ? Optional.empty() : traffic.end();
         if (since.isEmpty() && !keys.ofClient()) {
             return Optional.empty();
@@ -186,7 +201,12 @@ final class RegionBatchSender {
         return Optional.of(request(known.epoch(), known.leader().orElseThrow()));
     }
 
-    void endInBundle(RegionRequest.WriteOutcome outcome) {
+    void endInBundle(RegionRequest.SeriesOutcome reply) {
+        if (numbering instanceof Numbering.Wanted(var learner) && reply.numbers().length > 0) {
+            learner.learn(
+                    Objects.requireNonNull(bundled).epoch(), reply.dictionary(), reply.numbers());
+        }
+        var outcome = reply.outcome();
         outcome.written().ifPresent(this::learn);
         isWrittenInBundle = outcome.written().isPresent();
         if (outcome.isUnknown()) {
@@ -226,6 +246,9 @@ final class RegionBatchSender {
             var acknowledged =
                     batch.isUncut() ? reroute(Optional.empty(), began) : sendMeasured(began);
             dependencies.meters().written(batch.rowCount(), dependencies.clock().nanos() - began);
+            if (isWrittenInBundle && numbering instanceof Numbering.Known) {
+                dependencies.meters().writtenByNumber(batch.rowCount());
+            }
             done = true;
             return acknowledged;
         } finally {
@@ -240,6 +263,9 @@ final class RegionBatchSender {
         var sent = first == null ? traffic.gaps.sent(began) : first.sent();
         List<Acknowledged> acknowledged = List.of();
         try {
+            if (!isWrittenInBundle && numbering instanceof Numbering.Known known) {
+                restoreTags(known);
+            }
             if (first != null && isWrittenInBundle) {
                 acknowledged = List.of(new Acknowledged(batch.region(), first.epoch()));
             } else if (!unknown && keys.isFresh() && WriteCoalescer.isSmall(batch)) {
@@ -250,6 +276,21 @@ final class RegionBatchSender {
             return acknowledged;
         } finally {
             measure(sent, acknowledged);
+        }
+    }
+
+    private void restoreTags(Numbering.Known known) {
+        try {
+            batch =
+                    new RegionBatch(
+                            batch.region(),
+                            batch.table(),
+                            batch.number(),
+                            batch.rowCount(),
+                            batch.schemaVersion(),
+                            known.withTags().get());
+        } catch (TerraneException e) {
+            throw refusal(e);
         }
     }
 
@@ -538,7 +579,7 @@ final class RegionBatchSender {
     }
 
     /// What a refusal means for the whole write: an earlier attempt may have succeeded.
-    private TerraneException refusal(Rejected e) {
+    private TerraneException refusal(TerraneException e) {
         return unknown
                 ? new Uncertain(
                         ErrorCode.OUTCOME_UNKNOWN,

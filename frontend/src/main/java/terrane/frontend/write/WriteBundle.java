@@ -9,6 +9,7 @@ import terrane.core.rows.RegionBatch;
 import terrane.frontend.catalog.RegionLeader;
 import terrane.frontend.write.Inserter.KeyedBatch;
 import terrane.frontend.write.PartialWriteReport.RegionReport;
+import terrane.frontend.write.series.Numbering;
 import terrane.wire.message.RegionRequest;
 import terrane.wire.message.RegionRequest.Write;
 import terrane.wire.message.RegionRequest.WriteAll;
@@ -35,6 +36,7 @@ final class WriteBundle {
     private final Address leader;
     private final List<Member> members = new ArrayList<>();
     private long bytes;
+    private boolean hasNumbering;
 
     /// @param place of its region in the request
     private record Member(int place, KeyedBatch keyed, RegionLeader route) {}
@@ -72,6 +74,7 @@ final class WriteBundle {
             }
             bundle.members.add(new Member(place, keyed, route));
             bundle.bytes += keyed.batch().bytes().length;
+            bundle.hasNumbering |= keyed.hasNumbering();
         }
         all.removeIf(bundle -> bundle.members.size() < 2);
         return all;
@@ -86,16 +89,46 @@ final class WriteBundle {
         if (batches.size() > 1
                 || batch.isUncut()
                 || batch.rowCount() == 0
-                || (regionCount < SMALL_BATCHES_MIN && WriteCoalescer.isSmall(batch))
+                || (regionCount < SMALL_BATCHES_MIN
+                        && !batches.getFirst().hasNumbering()
+                        && WriteCoalescer.isSmall(batch))
                 || (lacksOffset(batch.region(), dependencies)
-                        && !dependencies.cache().level().isKnownToHave(FormatLevel.BUNDLES))
-                || dependencies.cache().lostLog(batch.region()).isPresent()) {
+                        && !dependencies.cache().level().isKnownToHave(FormatLevel.BUNDLES))) {
             return Optional.empty();
         }
-        return dependencies
-                .cache()
-                .leader(batch.region())
-                .filter(known -> known.leader().isPresent() && !known.handingOver());
+        return route(batch.region(), dependencies);
+    }
+
+    private static Optional<RegionLeader> route(
+            RegionId region, RegionBatchSender.Dependencies dependencies) {
+        var cache = dependencies.cache();
+        return cache.lostLog(region).isPresent()
+                ? Optional.empty()
+                : cache.leader(region)
+                        .filter(known -> known.leader().isPresent() && !known.handingOver());
+    }
+
+    /// Makes the first attempt of a batch with a [Numbering] that is in no bundle, if its region
+    /// has a leader.
+    static void beginAlone(
+            RegionBatchSender sender,
+            RegionBatch batch,
+            RegionBatchSender.Dependencies dependencies,
+            long deadlineNanos)
+            throws InterruptedException {
+        var route = route(batch.region(), dependencies).orElse(null);
+        if (route == null || dependencies.clock().passed(deadlineNanos)) {
+            return;
+        }
+        var write = sender.beginInBundle(route);
+        if (write.isPresent()) {
+            var bundle = new WriteBundle(dependencies, route.leader().orElseThrow().address());
+            bundle.hasNumbering = true;
+            bundle.call(
+                    List.of(write.get()),
+                    List.of(new Begun(0, batch, sender)),
+                    dependencies.clock().until(deadlineNanos));
+        }
     }
 
     private static boolean lacksOffset(
@@ -186,8 +219,7 @@ final class WriteBundle {
             var batch = member.keyed().batch();
             var traffic = dependencies.traffic().apply(batch.region());
             var sender =
-                    new RegionBatchSender(
-                            dependencies, batch, member.keyed().keys(), traffic, deadlineNanos);
+                    new RegionBatchSender(dependencies, member.keyed(), traffic, deadlineNanos);
             var write = sender.beginInBundle(member.route());
             write.ifPresent(writes::add);
             (write.isPresent() ? sent : unwritten).add(new Begun(member.place(), batch, sender));
@@ -211,8 +243,14 @@ final class WriteBundle {
             throws InterruptedException {
         var atMost = attemptTimeout(left);
         try {
+            var client = dependencies.rpcClient();
             var outcomes =
-                    dependencies.rpcClient().call(leader, new WriteAll(writes), atMost).outcomes();
+                    hasNumbering
+                            ? client.call(leader, new RegionRequest.WriteSeries(writes), atMost)
+                                    .outcomes()
+                            : client.call(leader, new WriteAll(writes), atMost).outcomes().stream()
+                                    .map(RegionRequest.SeriesOutcome::of)
+                                    .toList();
             for (int i = 0; i < sent.size(); i++) {
                 sent.get(i).sender().endInBundle(outcomes.get(i));
             }

@@ -9,6 +9,7 @@ import java.time.Duration;
 /// The metrics of writes.
 public final class WriteMeters {
     private final Counter rows;
+    private final Counter numberedRows;
     private final Counter failures;
     private final Counter redirects;
     private final Counter repeats;
@@ -17,6 +18,7 @@ public final class WriteMeters {
 
     public WriteMeters(MeterRegistry registry) {
         rows = registry.counter("terrane_frontend_rows_written");
+        numberedRows = registry.counter("terrane_frontend_rows_written_by_number");
         failures = registry.counter("terrane_frontend_write_failures");
         redirects = registry.counter("terrane_frontend_write_redirects");
         repeats = registry.counter("terrane_frontend_write_repeats");
@@ -31,6 +33,10 @@ public final class WriteMeters {
     void written(long count, long nanos) {
         rows.increment((double) count);
         parts.record(Duration.ofNanos(nanos));
+    }
+
+    void writtenByNumber(long count) {
+        numberedRows.increment((double) count);
     }
 
     void failed() {

@@ -16,6 +16,7 @@ import terrane.frontend.session.Session;
 import terrane.frontend.write.refused.RefusedRows;
 import terrane.wire.message.FrontendRequest;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -211,6 +212,15 @@ public final class WriteService {
     public long write(MetricSamples samples, Session session, String physical)
             throws InterruptedException {
         return metrics.write(samples, session, physical);
+    }
+
+    /// @param decoded tells of refusals, histograms and exemplars
+    public record WrittenSamples(long count, MetricSamples decoded) {}
+
+    /// See [MetricWriter#write].
+    public WrittenSamples write(MetricSamples.Request request, Session session, String physical)
+            throws IOException, InterruptedException {
+        return metrics.write(request, session, physical);
     }
 
     /// See [Inserter#truncate].

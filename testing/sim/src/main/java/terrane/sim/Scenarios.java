@@ -174,6 +174,20 @@ public final class Scenarios {
                 usual.name() + NUMBERED, usual.kinds(), usual.faults(), usual.shape().numbering());
     }
 
+    /// As [#numbered(long)], with frontends that send the numbers. Under every other seed, regions
+    /// split and merge.
+    public static Scenario byNumber(long seed) {
+        return byNumber(seed % 2 == 0 ? numbered(seed) : repartitioning(numbered(seed)));
+    }
+
+    private static Scenario byNumber(Scenario usual) {
+        return new Scenario(
+                usual.name() + SimulationRun.BY_NUMBER,
+                usual.kinds(),
+                usual.faults(),
+                usual.shape().numbering());
+    }
+
     /// Migrations, compactions, and five other kinds of fault that the seed selects.
     public static Scenario mixed(long seed) {
         var random = new SimRandom(seed);
@@ -250,6 +264,12 @@ public final class Scenarios {
         if (name.endsWith(REPARTITIONING)) {
             return repartitioning(
                     named(name.substring(0, name.length() - REPARTITIONING.length()), seed));
+        }
+        if (name.endsWith(SimulationRun.BY_NUMBER)) {
+            return byNumber(
+                    named(
+                            name.substring(0, name.length() - SimulationRun.BY_NUMBER.length()),
+                            seed));
         }
         if (name.endsWith(NUMBERED)) {
             return numbered(named(name.substring(0, name.length() - NUMBERED.length()), seed));

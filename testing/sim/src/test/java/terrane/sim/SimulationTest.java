@@ -106,6 +106,14 @@ class SimulationTest {
         assertThat(bad).as("replay with Scenarios.numbered(N)").isEmpty();
     }
 
+    @Test
+    void requestsWithSeriesNumbersKeepTheSamePromises() {
+        for (long seed = FIRST; seed < FIRST + NUMBERED; seed++) {
+            var report = new SimulationRun(Scenarios.byNumber(seed), seed).execute();
+            assertThat(report.problems()).as(report.text()).isEmpty();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {"flushes", "stale", "passing", "unreadable-followed", "recreated", "idling"})

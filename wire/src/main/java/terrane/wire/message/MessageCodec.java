@@ -62,14 +62,20 @@ public final class MessageCodec {
         int rowBytes =
                 switch (message) {
                     case RegionRequest.Write write -> write.batch().length;
-                    case RegionRequest.WriteAll(var writes) ->
-                            writes.stream()
-                                    .mapToInt(write -> write.batch().length + HEADER_BYTES)
-                                    .sum();
+                    case RegionRequest.WriteAll(var writes) -> sizeBytes(writes);
+                    case RegionRequest.WriteSeries(var writes) -> sizeBytes(writes);
                     case RegionRequest.ScanChunk chunk -> chunk.arrow().length;
                     default -> 0;
                 };
         return new ByteWriter(rowBytes + HEADER_BYTES);
+    }
+
+    private static int sizeBytes(List<RegionRequest.Write> writes) {
+        int bytes = 0;
+        for (var write : writes) {
+            bytes += write.batch().length + HEADER_BYTES;
+        }
+        return bytes;
     }
 
     /// @param message a [Request] or a [Reply]

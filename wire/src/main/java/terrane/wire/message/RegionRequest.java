@@ -64,6 +64,25 @@ public sealed interface RegionRequest<R extends Reply> extends Request<R> {
         }
     }
 
+    /// As [WriteAll]. A batch may be a `NumberedBatch` without definitions, and the reply has the
+    /// numbers of the other batches' series. From format level 13 on.
+    record WriteSeries(List<Write> writes) implements RegionRequest<WrittenSeries> {
+        @Override
+        public RegionId region() {
+            return writes.getFirst().region();
+        }
+    }
+
+    /// @param outcomes one for each write
+    record WrittenSeries(List<SeriesOutcome> outcomes) implements Reply {}
+
+    /// @param numbers for each series of a batch that came with tags; empty if its record has none
+    record SeriesOutcome(WriteOutcome outcome, long dictionary, int[] numbers) {
+        public static SeriesOutcome of(WriteOutcome outcome) {
+            return new SeriesOutcome(outcome, 0, new int[0]);
+        }
+    }
+
     /// Asks what [Describe] would say of `applied`, for regions that one datanode has. From format
     /// level 12 on.
     record GetOffsets(List<RegionId> regions) implements RegionRequest<Offsets> {

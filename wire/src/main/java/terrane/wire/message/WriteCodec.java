@@ -3,16 +3,20 @@ package terrane.wire.message;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
+import terrane.core.rows.NumberedBatch;
 import terrane.core.wal.IdempotencyKey;
+import terrane.wire.message.RegionRequest.SeriesOutcome;
 import terrane.wire.message.RegionRequest.Write;
 import terrane.wire.message.RegionRequest.WriteAll;
 import terrane.wire.message.RegionRequest.WriteOutcome;
+import terrane.wire.message.RegionRequest.WriteSeries;
 import terrane.wire.message.RegionRequest.Written;
 import terrane.wire.message.RegionRequest.WrittenAll;
+import terrane.wire.message.RegionRequest.WrittenSeries;
 
 import java.util.stream.Stream;
 
-/// Encodes and decodes writes and their replies: tags 40, 50, and 245 to 248.
+/// Encodes and decodes writes and their replies: tags 40, 50, and 245 to 251 but 249.
 final class WriteCodec {
     private WriteCodec() {}
 
@@ -41,18 +45,52 @@ final class WriteCodec {
                 MessageType.reply(
                         246,
                         WrittenAll.class,
-                        (out, m) ->
-                                out.list(
-                                        m.outcomes(),
-                                        (to, each) ->
-                                                to.optional(each.written(), WriteCodec::written)
-                                                        .bool(each.isUnknown())),
-                        in ->
-                                new WrittenAll(
-                                        in.list(each ->
-                                                new WriteOutcome(
-                                                        each.optional(WriteCodec::written),
-                                                        each.bool())))));
+                        (out, m) -> out.list(m.outcomes(), WriteCodec::outcome),
+                        in -> new WrittenAll(in.list(WriteCodec::outcome))),
+                MessageType.request(
+                        250,
+                        WriteSeries.class,
+                        WrittenSeries.class,
+                        (out, m) -> out.list(m.writes(), WriteCodec::write),
+                        in -> new WriteSeries(in.list(WriteCodec::write))),
+                MessageType.reply(
+                        251,
+                        WrittenSeries.class,
+                        (out, m) -> out.list(m.outcomes(), WriteCodec::series),
+                        in -> new WrittenSeries(in.list(WriteCodec::series))));
+    }
+
+    private static void outcome(ByteWriter out, WriteOutcome m) {
+        out.optional(m.written(), WriteCodec::written).bool(m.isUnknown());
+    }
+
+    private static WriteOutcome outcome(ByteReader in) {
+        return new WriteOutcome(in.optional(WriteCodec::written), in.bool());
+    }
+
+    private static void series(ByteWriter out, SeriesOutcome m) {
+        outcome(out, m.outcome());
+        out.varint(m.dictionary()).varint(m.numbers().length);
+        long last = 0;
+        for (int number : m.numbers()) {
+            out.signed(number - last);
+            last = number;
+        }
+    }
+
+    private static SeriesOutcome series(ByteReader in) {
+        var outcome = outcome(in);
+        long dictionary = in.varint();
+        int[] numbers = new int[in.count(1)];
+        long last = 0;
+        for (int i = 0; i < numbers.length; i++) {
+            last += in.signed();
+            if (last < 0 || last >= NumberedBatch.NUMBERS_MAX) {
+                throw in.corrupt("series number " + last);
+            }
+            numbers[i] = (int) last;
+        }
+        return new SeriesOutcome(outcome, dictionary, numbers);
     }
 
     static void write(ByteWriter out, Write m) {

@@ -42,7 +42,8 @@ class MessageCodecTest {
                     "messages-region-sizes.golden",
                     "messages-inherited-changes.golden",
                     "messages-bundled-writes.golden",
-                    "messages-new-tables.golden");
+                    "messages-new-tables.golden",
+                    "messages-numbered-writes.golden");
 
     /// The golden file's labels of messages whose classes have other names now. Names are not sent.
     private static final Map<Class<?>, String> LABELS =

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -202,6 +203,7 @@ final class RandomMessages {
             case "boolean", "Boolean" -> below(2) == 0;
             case "String" -> text();
             case "byte[]" -> text().repeat(below(20)).getBytes(UTF_8);
+            case "int[]" -> IntStream.generate(() -> below(1 << 26)).limit(below(4)).toArray();
             case "long[]" -> LongStream.generate(this::next).limit(below(4)).toArray();
             case "ByteBuffer" -> ByteBuffer.wrap(text().repeat(below(20)).getBytes(UTF_8));
             case "Duration" -> Duration.ofNanos(number());

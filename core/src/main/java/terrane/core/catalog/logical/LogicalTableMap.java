@@ -40,6 +40,13 @@ public final class LogicalTableMap {
     private final Map<Group, SharedGroup> groups = new LinkedHashMap<>();
     private long sizeBytes;
 
+    private long revision;
+
+    /// Stays the same while tables are only added.
+    public long revision() {
+        return revision;
+    }
+
     /// About what the tables take in memory. Equal tables give equal numbers.
     public long sizeBytes() {
         return sizeBytes;
@@ -148,6 +155,7 @@ public final class LogicalTableMap {
     }
 
     public void clear() {
+        revision++;
         blocks.clear();
         groups.clear();
         sizeBytes = 0;
@@ -162,6 +170,7 @@ public final class LogicalTableMap {
     }
 
     private void release(LogicalEntry entry) {
+        revision++;
         sizeBytes -= entry.sizeBytes();
         var left =
                 groups.computeIfPresent(

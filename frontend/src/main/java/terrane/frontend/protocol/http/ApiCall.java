@@ -46,6 +46,7 @@ import java.util.function.IntFunction;
 public final class ApiCall {
     public static final String PROTOBUF = "application/x-protobuf";
     private static final String JSON = "application/json";
+    private static final String CATALOG = "greptime-";
 
     /// A decoded body takes about so many times its size.
     private static final long EXPANSION = 8;
@@ -124,7 +125,7 @@ public final class ApiCall {
         var session =
                 new Session(
                         client,
-                        database.replaceFirst("^greptime-", ""),
+                        database.substring(database.startsWith(CATALOG) ? CATALOG.length() : 0),
                         timeout.orElse(limits.timeout()));
         session.readPreferenceFrom(this::header);
         return session;
@@ -207,7 +208,7 @@ public final class ApiCall {
     /// Reads a message.
     public interface Decoder<T> {
         /// @param message its bytes belong to another request afterwards
-        T decode(ProtoMessage message) throws IOException;
+        T decode(ProtoMessage message) throws IOException, InterruptedException;
     }
 
     /// As [#body] for a block, in memory that the next request uses again. Senders of metrics send

@@ -41,7 +41,7 @@ public final class HttpLogin {
     /// @throws terrane.core.TerraneException if the client may not use the endpoint
     Session.Client client(Audience audience, ServerRequest request) throws InterruptedException {
         var peer = request.remotePeer();
-        var connection = "http[%s:%d]".formatted(peer.host(), peer.port());
+        var connection = "http[" + peer.host() + ":" + peer.port() + "]";
         if (audience == Audience.EVERYBODY) {
             return new Session.Client(new Login(Optional.empty(), false), connection, access);
         }

@@ -7,6 +7,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.TableName;
 
+import java.util.List;
 import java.util.Optional;
 
 /// Reads the query parameters and headers of requests.
@@ -16,7 +17,10 @@ final class Parameters {
     private Parameters() {}
 
     static Optional<String> query(ServerRequest request, String name) {
-        return request.query().first(name).asOptional().filter(value -> !value.isEmpty());
+        var values = request.query().all(name, List::of);
+        return values.isEmpty() || values.getFirst().isEmpty()
+                ? Optional.empty()
+                : Optional.of(values.getFirst());
     }
 
     /// The database of a write, by any of the parameters that clients use.

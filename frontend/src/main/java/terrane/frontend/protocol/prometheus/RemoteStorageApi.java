@@ -27,7 +27,9 @@ import java.util.stream.Stream;
 
 /// The endpoints of remote write and remote read.
 public record RemoteStorageApi(QueryService reads, WriteService writes, ShapeCache shapes) {
-    private static final String WRITTEN = "X-Prometheus-Remote-Write-%s-Written";
+    private static final String SAMPLES = "X-Prometheus-Remote-Write-Samples-Written";
+    private static final String HISTOGRAMS = "X-Prometheus-Remote-Write-Histograms-Written";
+    private static final String EXEMPLARS = "X-Prometheus-Remote-Write-Exemplars-Written";
 
     public RemoteStorageApi(QueryService reads, WriteService writes) {
         this(reads, writes, new ShapeCache());
@@ -48,8 +50,7 @@ public record RemoteStorageApi(QueryService reads, WriteService writes, ShapeCac
             call.send(200, "text/plain", new byte[] {'1'});
             return;
         }
-        List.of("Samples", "Histograms", "Exemplars")
-                .forEach(kind -> call.setHeader(WRITTEN.formatted(kind), "0"));
+        List.of(SAMPLES, HISTOGRAMS, EXEMPLARS).forEach(header -> call.setHeader(header, "0"));
         var type = call.contentType();
         boolean isSecond = type.contains("io.prometheus.write.v2.Request");
         if (type.contains("proto=") && !isSecond && !type.contains("prometheus.WriteRequest")) {
@@ -61,20 +62,19 @@ public record RemoteStorageApi(QueryService reads, WriteService writes, ShapeCac
                                     + " io.prometheus.write.v2.Request"));
             return;
         }
-        var samples =
+        var physical = call.parameter("physical_table").orElse(MetricTables.DEFAULT_NAME);
+        var result =
                 call.decodeBlock(body ->
-                        isSecond
-                                ? RemoteWrite.decodeSecond(body, shapes)
-                                : RemoteWrite.decodeFirst(body, shapes));
-        long written =
-                writes.write(
-                        samples,
-                        call.session(),
-                        call.parameter("physical_table").orElse(MetricTables.DEFAULT_NAME));
+                        writes.write(
+                                new RemoteWriteRequest(body, isSecond, shapes),
+                                call.session(),
+                                physical));
+        var samples = result.decoded();
+        long written = result.count();
         long histograms = samples.writtenHistograms();
-        call.setHeader(WRITTEN.formatted("Samples"), Long.toString(written - histograms));
-        call.setHeader(WRITTEN.formatted("Histograms"), Long.toString(histograms));
-        call.setHeader(WRITTEN.formatted("Exemplars"), Long.toString(samples.writtenExemplars()));
+        call.setHeader(SAMPLES, Long.toString(written - histograms));
+        call.setHeader(HISTOGRAMS, Long.toString(histograms));
+        call.setHeader(EXEMPLARS, Long.toString(samples.writtenExemplars()));
         if (samples.refusedCount() > 0) {
             throw TerraneException.rejected(
                     samples.code(),

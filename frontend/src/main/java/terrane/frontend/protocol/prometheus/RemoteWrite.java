@@ -17,9 +17,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Decodes the requests of remote write.
+/// Decodes series and metadata of one request of remote write.
 public final class RemoteWrite {
     private static final List<String> TYPES =
             List.of(
@@ -48,7 +49,12 @@ public final class RemoteWrite {
     /// Null in version 1.0.
     private final @Nullable List<ProtoMessage> symbols;
 
-    private RemoteWrite(@Nullable List<ProtoMessage> symbols, int seriesCount) {
+    private final PlainSeriesReader plain;
+    private final Set<String> described = new HashSet<>();
+
+    RemoteWrite(
+            byte[] body, @Nullable List<ProtoMessage> symbols, int seriesCount, ShapeCache shapes) {
+        this.plain = new PlainSeriesReader(body, shapes, samples);
         this.symbols = symbols;
         samples.expect(seriesCount);
     }
@@ -60,20 +66,7 @@ public final class RemoteWrite {
 
     /// Version 1.0: `prometheus.WriteRequest`.
     static MetricSamples decodeFirst(ProtoMessage request, ShapeCache shapes) throws IOException {
-        var all = request.all(1);
-        var decoder = new RemoteWrite(null, all.size());
-        var plain = new PlainSeriesReader(request.bytes(), shapes, decoder.samples);
-        for (var series : all) {
-            if (!plain.readFirst(series)) {
-                decoder.readLabels(series);
-                decoder.series(series, 4, 3);
-            }
-        }
-        for (var metadata : request.all(3)) {
-            decoder.samples.describe(
-                    metadata.text(2), type(metadata), metadata.text(4), metadata.text(5));
-        }
-        return decoder.samples;
+        return new RemoteWriteRequest(request, false, shapes).decode(new boolean[0], new int[0]);
     }
 
     /// For a single request of version 2.0.
@@ -83,31 +76,43 @@ public final class RemoteWrite {
 
     /// Version 2.0: `io.prometheus.write.v2.Request`, whose texts are references to symbols.
     static MetricSamples decodeSecond(ProtoMessage request, ShapeCache shapes) throws IOException {
-        var symbols = request.all(4);
-        var all = request.all(5);
-        var decoder = new RemoteWrite(symbols, all.size());
-        var described = new HashSet<String>();
-        var plain = new PlainSeriesReader(request.bytes(), shapes, decoder.samples);
-        for (var series : all) {
-            if (!plain.readSecond(series, symbols)) {
-                decoder.readLabels(series);
-                decoder.series(series, 3, 4);
+        return new RemoteWriteRequest(request, true, shapes).decode(new boolean[0], new int[0]);
+    }
+
+    MetricSamples samples() {
+        return samples;
+    }
+
+    void addSeries(ProtoMessage series) throws IOException {
+        if (symbols == null) {
+            if (!plain.readFirst(series)) {
+                readLabels(series);
+                series(series, 4, 3);
             }
-            var metric = decoder.samples.metric();
-            var metadata = described.contains(metric) ? ProtoMessage.EMPTY : series.message(5);
-            if (metadata.length() > 0) {
-                described.add(metric);
-                var type = type(metadata);
-                decoder.samples.describe(
-                        type.equals("histogram") || type.equals("summary")
-                                ? PART.matcher(metric).replaceFirst("")
-                                : metric,
-                        type,
-                        brief(symbol(symbols, metadata.number(3))),
-                        brief(symbol(symbols, metadata.number(4))));
-            }
+            return;
         }
-        return decoder.samples;
+        if (!plain.readSecond(series, symbols)) {
+            readLabels(series);
+            series(series, 3, 4);
+        }
+        var metric = samples.metric();
+        var metadata = described.contains(metric) ? ProtoMessage.EMPTY : series.message(5);
+        if (metadata.length() > 0) {
+            described.add(metric);
+            var type = type(metadata);
+            samples.describe(
+                    type.equals("histogram") || type.equals("summary")
+                            ? PART.matcher(metric).replaceFirst("")
+                            : metric,
+                    type,
+                    brief(symbol(symbols, metadata.number(3))),
+                    brief(symbol(symbols, metadata.number(4))));
+        }
+    }
+
+    /// Of version 1.0.
+    void addMetadata(ProtoMessage metadata) throws IOException {
+        samples.describe(metadata.text(2), type(metadata), metadata.text(4), metadata.text(5));
     }
 
     /// Each series may refer to the same long symbol.

@@ -4,6 +4,7 @@ import terrane.core.HeapLimit;
 import terrane.core.cardinality.ActiveSeries;
 import terrane.core.cardinality.SeriesStamps;
 import terrane.core.time.Clock;
+import terrane.frontend.write.series.SeriesNumberCache;
 
 import java.time.Duration;
 import java.util.BitSet;
@@ -16,6 +17,10 @@ final class AdmittedCache {
     private static final long BYTES_MAX = HeapLimit.of(128L << 20, 32);
 
     private static final long MINUTE_NANOS = Duration.ofMinutes(1).toNanos();
+
+    /// A series that has passed may go on by its number, unseen here.
+    private static final long KEPT_MINUTES =
+            ActiveSeries.REPORT_MINUTES - SeriesNumberCache.LIFETIME.toMinutes();
 
     private final Clock clock;
     private final long startNanos;
@@ -52,8 +57,7 @@ final class AdmittedCache {
         int now = 1 + (int) ((clock.nanos() - startNanos) / MINUTE_NANOS);
         if (now > minute) {
             minute = now;
-            series.replaceAll(
-                    stamp -> now - stamp < ActiveSeries.REPORT_MINUTES ? stamp : SeriesStamps.NONE);
+            series.replaceAll(stamp -> now - stamp < KEPT_MINUTES ? stamp : SeriesStamps.NONE);
         }
     }
 

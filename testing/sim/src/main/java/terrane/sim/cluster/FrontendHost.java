@@ -18,6 +18,7 @@ import terrane.frontend.write.Inserter;
 import terrane.frontend.write.WriteGapReporter;
 import terrane.frontend.write.WriteLimits;
 import terrane.frontend.write.WriteMeters;
+import terrane.frontend.write.series.SeriesNumberCache;
 import terrane.sim.net.SimTransport;
 import terrane.sim.world.SimProcess;
 import terrane.wire.Reply;
@@ -28,6 +29,7 @@ import terrane.wire.rpc.ReplyStream;
 import terrane.wire.rpc.RequestHandler;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 
 /// A machine with a frontend, without its HTTP server.
@@ -45,6 +47,7 @@ public final class FrontendHost extends SimHost {
             MetasrvClient metasrv,
             DdlClient changer,
             Inserter writer,
+            SeriesNumberCache numbers,
             Function<ReadPreference, DistributedTableSource> readers) {}
 
     FrontendHost(SimEnvironment environment, String name, long number) {
@@ -87,6 +90,7 @@ public final class FrontendHost extends SimHost {
                                         "requests to this frontend", limits.heldBytesMax()),
                                 meters,
                                 new WriteGapReporter(metasrv, meters)),
+                        new SeriesNumberCache(clock, 0),
                         preference ->
                                 new DistributedTableSource(
                                         cache, followers.client(preference), clock, QUERY_TIMEOUT));
@@ -114,14 +118,25 @@ public final class FrontendHost extends SimHost {
             }
             if (request instanceof RegionRequest.WriteAll(var writes)
                     && answer instanceof RegionRequest.WrittenAll(var outcomes)) {
-                for (int i = 0; i < writes.size(); i++) {
-                    var one = writes.get(i);
-                    outcomes.get(i)
-                            .written()
-                            .ifPresent(each -> invariantChecker.acknowledged(one, each));
-                }
+                observe(writes, outcomes);
+            }
+            if (request instanceof RegionRequest.WriteSeries(var writes)
+                    && answer instanceof RegionRequest.WrittenSeries(var outcomes)) {
+                observe(
+                        writes,
+                        outcomes.stream().map(RegionRequest.SeriesOutcome::outcome).toList());
             }
             return answer;
+        }
+
+        private void observe(
+                List<RegionRequest.Write> writes, List<RegionRequest.WriteOutcome> outcomes) {
+            for (int i = 0; i < writes.size(); i++) {
+                var one = writes.get(i);
+                outcomes.get(i)
+                        .written()
+                        .ifPresent(each -> invariantChecker.acknowledged(one, each));
+            }
         }
 
         @Override

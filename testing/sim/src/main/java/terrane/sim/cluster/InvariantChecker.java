@@ -215,9 +215,17 @@ public final class InvariantChecker implements SimBroker.LogObserver {
         }
     }
 
+    private long numberedWrites;
+
+    /// How many acknowledged batches a frontend has sent without tags.
+    long numberedWrites() {
+        return numberedWrites;
+    }
+
     /// Checks that the record of an acknowledged write is in the log and that replay applies it.
     void acknowledged(RegionRequest.Write write, RegionRequest.Written written) {
         acknowledged++;
+        numberedWrites += NumberedBatch.isNumbered(write.batch()) ? 1 : 0;
         var log = regions.get(write.region());
         if (write.key()
                 .filter(key ->

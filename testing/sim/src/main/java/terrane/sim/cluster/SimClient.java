@@ -3,9 +3,13 @@ package terrane.sim.cluster;
 import terrane.core.Incarnation;
 import terrane.core.TerraneException;
 import terrane.core.partition.PartitionRule;
+import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowBatch;
+import terrane.core.rows.RowBatchSplitter;
+import terrane.core.table.Table;
 import terrane.frontend.session.ReadPreference;
 import terrane.frontend.write.IdempotencyKeyFactory;
+import terrane.frontend.write.NumberedWrite;
 import terrane.frontend.write.TableRows;
 import terrane.sim.cluster.FrontendClient.Reply;
 import terrane.sim.engine.PlainEngine;
@@ -23,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /// One client. It does one thing after the other and records all of it in the history.
 final class SimClient {
@@ -73,12 +78,62 @@ final class SimClient {
 
     /// Writes as a client without a key of its own does: once, whatever the outcome.
     void writeWithoutKey(String table, List<Row> rows) throws InterruptedException {
+        writeOnce(rows, (parts, key) -> write(parts, table, TestTables.batch(rows), false, key));
+    }
+
+    /// As [#writeWithoutKey], in the way of remote write: known series go by their numbers.
+    void writeByNumber(String table, List<Row> rows) throws InterruptedException {
+        writeOnce(
+                rows,
+                (parts, key) ->
+                        new NumberedRows(TestTables.batch(rows))
+                                .write(
+                                        parts,
+                                        parts.changer().existing(TestTables.name(table)),
+                                        key));
+    }
+
+    private record NumberedRows(RowBatch all) implements NumberedWrite.Source {
+        void write(FrontendHost.Parts parts, Table table, IdempotencyKeyFactory.RequestKeys key)
+                throws InterruptedException {
+            var name = table.name().table();
+            var fingerprints = parts.numbers().newFingerprints(name, all.rowCount());
+            var hosts = (ColumnValues.Bytes) all.column(TestTables.HOST).orElseThrow();
+            for (int row = 0; row < all.rowCount(); row++) {
+                byte[] host = hosts.dictionary()[hosts.codes()[row]];
+                fingerprints.add(host, 0, host.length);
+            }
+            var write =
+                    new NumberedWrite(
+                            parts.writer(), parts.cache(), parts.numbers(), name, fingerprints);
+            boolean[] isKnown = write.known();
+            int[] others =
+                    IntStream.range(0, isKnown.length).filter(row -> !isKnown[row]).toArray();
+            var tagged =
+                    new NumberedWrite.Tagged(new TableRows(table, withTags(table, others)), others);
+            var _ = write.write(this, List.of(tagged), key, parts.writer().deadline());
+        }
+
+        @Override
+        public RowBatch withoutTags(Table table, int[] rows) {
+            var columns = RowBatchSplitter.select(all, rows).columns();
+            return new RowBatch(
+                    all.schemaVersion(), rows.length, columns.subList(1, columns.size()));
+        }
+
+        @Override
+        public List<RowBatch> withTags(Table table, int[] rows) {
+            return List.of(RowBatchSplitter.select(all, rows));
+        }
+    }
+
+    private void writeOnce(List<Row> rows, Request request) throws InterruptedException {
         long began = now();
         var reply =
                 frontends.call(
                         frontend(),
                         parts -> {
-                            write(parts, table, TestTables.batch(rows), false, keys.fresh());
+                            request.send(parts, keys.fresh());
                             return true;
                         },
                         ATTEMPT_TIMEOUT);

@@ -30,6 +30,9 @@ public final class SimulationRun {
     /// In the names of the scenarios in which clients read from followers.
     public static final String READING_FOLLOWERS = "-reading-followers";
 
+    /// In the name of a scenario whose frontends send the numbers of series.
+    public static final String BY_NUMBER = "-by-number";
+
     /// Ends the names of the scenarios in which the log has partitions by batch.
     public static final String BY_BATCH = "-by-batch";
 
@@ -212,6 +215,9 @@ public final class SimulationRun {
         if (scenario.name().startsWith(COALESCING)) {
             work.addSmallWriters();
         }
+        if (scenario.name().contains(BY_NUMBER)) {
+            work.addNumberingWriters();
+        }
         if (scenario.shape().isAging()) {
             work.restTables();
         }
@@ -222,7 +228,9 @@ public final class SimulationRun {
     }
 
     private boolean lacksNumberedRecord(SimCluster cluster) {
-        return scenario.shape().isNumbering() && cluster.invariantChecker().dependentRecords() == 0;
+        var checker = cluster.invariantChecker();
+        return (scenario.shape().isNumbering() && checker.dependentRecords() == 0)
+                || (scenario.name().contains(BY_NUMBER) && checker.numberedWrites() == 0);
     }
 
     private boolean lacksFollowerRead(SimCluster cluster) {

@@ -43,6 +43,8 @@ public final class Workload {
     /// Ids of the clients whose writes share records.
     private static final List<Integer> SMALL_WRITERS = List.of(8, 10, 12, 14, 16);
 
+    private static final List<Integer> NUMBERING_WRITERS = List.of(9, 11, 15);
+
     private static final int FIRST_SHARING_WRITER = 30;
     private static final int SHARING_WRITERS = 2;
     private static final int KEYLESS_WRITER = 18;
@@ -91,6 +93,7 @@ public final class Workload {
     private boolean remaking;
     private boolean hasOneRegionWriters;
     private boolean hasSmallWriters;
+    private boolean hasNumberingWriters;
     private boolean restsTables;
     private boolean sharesSeries;
     private boolean readsFollowers;
@@ -141,6 +144,23 @@ public final class Workload {
     /// [#start].
     void shareSeries() {
         sharesSeries = true;
+    }
+
+    /// Adds clients whose frontends name series by number. Call this before [#start].
+    void addNumberingWriters() {
+        hasNumberingWriters = true;
+    }
+
+    /// Sometimes it pauses, so that its numbers are old.
+    private void writeByNumber(SimClient client, int id, int number) throws InterruptedException {
+        var rows =
+                TestTables.hosts(id).stream()
+                        .map(host -> TestTables.row(TestTables.LOG, host, number))
+                        .toList();
+        client.writeByNumber(TestTables.LOG, rows);
+        if (number % id == id - 1) {
+            client.pause(Duration.ofSeconds(1));
+        }
     }
 
     /// Writes to one table at a time, so that the regions of the other one are idle for a while.
@@ -249,6 +269,10 @@ public final class Workload {
                     (client, number) ->
                             client.read(
                                     number % 2 == 0 ? TestTables.LOG : TestTables.GAUGE, STALE));
+        }
+        if (hasNumberingWriters) {
+            NUMBERING_WRITERS.forEach(
+                    id -> repeat(id, (client, number) -> writeByNumber(client, id, number)));
         }
         if (hasSmallWriters) {
             SMALL_WRITERS.forEach(

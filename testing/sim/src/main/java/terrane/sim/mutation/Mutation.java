@@ -309,6 +309,16 @@ record Mutation(String name, List<MethodPatch> cuts) {
                                     "Epoch.equals",
                                     new True())),
                     of(
+                            "sent-numbers-keep-their-dictionary",
+                            cut(numberer(), "accept", "SeriesNumberer.isOpen", new True())),
+                    of(
+                            "sent-numbers-keep-their-epoch",
+                            cut(
+                                    "terrane.frontend.write.RegionBatchSender",
+                                    "beginInBundle",
+                                    "Epoch.equals",
+                                    new True())),
+                    of(
                             "numbers-need-the-level",
                             cut(
                                     DATANODE + "region.RegionServer",
