@@ -25,7 +25,8 @@ public record Release(int format, String commit) {
                     new Release(8, "7329bc9e"),
                     new Release(9, "67f2fbc5"),
                     new Release(10, "cd5e7e46"),
-                    new Release(11, "2dee01dd"));
+                    new Release(11, "2dee01dd"),
+                    new Release(12, "7d1544c3"));
 
     private static final Path ROOT = Path.of(System.getProperty("terrane.root", "../.."));
 
