@@ -18,7 +18,7 @@ import terrane.core.catalog.CatalogObjectCodec;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableName;
 import terrane.frontend.protocol.prometheus.RemoteWrite;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.query.promql.Labels;
 import terrane.query.promql.RawSeries;
 import terrane.wire.message.FrontendRequest;

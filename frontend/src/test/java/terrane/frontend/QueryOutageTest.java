@@ -12,7 +12,7 @@ import terrane.core.WalPartition;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.table.MetricTables;
 import terrane.frontend.protocol.prometheus.RemoteWrite;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.query.promql.Labels;
 import terrane.query.promql.RawSeries;
 import terrane.wire.message.UnreadableRecordReport;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.xerial.snappy.Snappy;
 
 import terrane.core.scan.SampleSink;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 
 import java.io.IOException;
 import java.net.http.HttpResponse.BodyHandlers;

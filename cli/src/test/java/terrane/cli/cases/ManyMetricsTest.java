@@ -10,7 +10,7 @@ import org.xerial.snappy.Snappy;
 import terrane.cli.client.PrometheusClient;
 import terrane.core.bytes.ByteWriter;
 import terrane.frontend.protocol.prometheus.RemoteWrite;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.query.promql.Labels;
 import terrane.query.promql.RawSeries;
 

@@ -2,7 +2,7 @@ package terrane.cli.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import static terrane.frontend.write.ProtoMessage.sizedTag;
+import static terrane.frontend.write.proto.ProtoMessage.sizedTag;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,11 @@ class NumberedWritePropertyTest {
                     var second = cluster.open("numbered_second")) {
                 // Another unit, and a mode that shows a doubled sample.
                 second.execute(
-                        "CREATE TABLE %s (greptime_timestamp TIMESTAMP(9) TIME INDEX, greptime_value DOUBLE) ENGINE = metric WITH (physical_metric_table = '', append_mode = 'true')"
+"""
+CREATE TABLE %s (greptime_timestamp TIMESTAMP(9) TIME INDEX,
+    greptime_value DOUBLE)
+ENGINE = metric WITH (physical_metric_table = '', append_mode = 'true')
+"""
                                 .formatted(TABLE));
                 double before = byNumber(first);
                 var sessions = List.of(first, second);
@@ -96,13 +100,13 @@ class NumberedWritePropertyTest {
 
     private void disturb(CaseSession session, int turn, List<Sample> stored)
             throws IOException, InterruptedException {
-        var region =
-                Answer.cells(
-                        session.run(
-                                        "SELECT region_id, peer_id FROM information_schema.region_peers WHERE table_schema = '%s' AND table_name = '%s' ORDER BY 1"
-                                                .formatted(session.database(), TABLE))
-                                .rows()
-                                .getFirst());
+        var peers =
+"""
+SELECT region_id, peer_id FROM information_schema.region_peers
+WHERE table_schema = '%s' AND table_name = '%s' ORDER BY 1
+"""
+                        .formatted(session.database(), TABLE);
+        var region = Answer.cells(session.run(peers).rows().getFirst());
         int leader = Integer.parseInt(region.get(2));
         switch (turn % 5) {
             case 0 -> session.execute("ADMIN flush_table('%s')".formatted(TABLE));
@@ -205,7 +209,8 @@ class NumberedWritePropertyTest {
             int own = metric;
             var answer =
                     session.run(
-                            "SELECT %d, host, epoch_ms(greptime_timestamp), greptime_value FROM m%1$d ORDER BY 3"
+                            ("SELECT %d, host, epoch_ms(greptime_timestamp), greptime_value"
+                                            + " FROM m%1$d ORDER BY 3")
                                     .formatted(metric));
             assertThat(answer.rows())
                     .as("%s with %s", answer.error(), dice)

@@ -24,6 +24,7 @@ import terrane.core.table.TableSchema;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.cardinality.RequestSeries;
 import terrane.frontend.write.cardinality.SeriesAdmission;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.frontend.write.refused.RefusedRows;
 import terrane.frontend.write.series.SampleColumns;
 import terrane.frontend.write.series.SingleSamples;

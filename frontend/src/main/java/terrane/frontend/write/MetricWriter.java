@@ -202,14 +202,7 @@ final class MetricWriter {
         var reasons = new TreeMap<Integer, String>();
         checkLevel(samples, reasons);
         var tables = find(samples, session);
-        var missing = new ArrayList<MetricSamples.Shape>();
-        for (int i = 0; i < shapes.size(); i++) {
-            if (tables.get(i).isEmpty()
-                    && !reasons.containsKey(i)
-                    && !forbidden.containsKey(shapes.get(i).metric())) {
-                missing.add(shapes.get(i));
-            }
-        }
+        var missing = missing(shapes, tables, reasons.keySet(), forbidden.keySet());
         var failures = new ConcurrentHashMap<String, TerraneException>();
         if (!missing.isEmpty()) {
             deadline.await(() -> provide(missing, session, physical, failures));
@@ -252,6 +245,23 @@ final class MetricWriter {
         writeExemplars(samples, dataIds, reasons, deadline);
         samples.report(refused, session);
         return written;
+    }
+
+    /// The shapes for which a table must be created or extended.
+    private static List<MetricSamples.Shape> missing(
+            List<MetricSamples.Shape> shapes,
+            List<Optional<CatalogObject.LogicalTable>> tables,
+            Set<Integer> refusedShapes,
+            Set<String> forbiddenMetrics) {
+        var missing = new ArrayList<MetricSamples.Shape>();
+        for (int i = 0; i < shapes.size(); i++) {
+            if (tables.get(i).isEmpty()
+                    && !refusedShapes.contains(i)
+                    && !forbiddenMetrics.contains(shapes.get(i).metric())) {
+                missing.add(shapes.get(i));
+            }
+        }
+        return missing;
     }
 
     /// @param dataIds by physical table and the number of a shape

@@ -23,7 +23,7 @@ import terrane.e2e.cluster.HttpCalls;
 import terrane.e2e.cluster.StorageChoice;
 import terrane.e2e.cluster.TestCluster;
 import terrane.frontend.protocol.prometheus.RemoteWrite;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.query.promql.Labels;
 import terrane.query.promql.RawSeries;
 import terrane.wire.tls.CertificateAuthority;

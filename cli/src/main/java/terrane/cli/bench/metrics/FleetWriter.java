@@ -3,7 +3,7 @@ package terrane.cli.bench.metrics;
 import org.xerial.snappy.Snappy;
 
 import terrane.frontend.protocol.prometheus.RemoteWrite;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.query.promql.Labels;
 import terrane.query.promql.RawSeries;
 

@@ -17,7 +17,7 @@ import terrane.core.TerraneException;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.frontend.session.Session;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.query.text.Packing;
 import terrane.query.text.TextInput;
 

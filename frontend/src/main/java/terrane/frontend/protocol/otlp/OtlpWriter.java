@@ -23,9 +23,9 @@ import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.protocol.http.HttpError;
 import terrane.frontend.session.Session;
-import terrane.frontend.write.ProtoMessage;
 import terrane.frontend.write.WriteService;
 import terrane.frontend.write.log.LogWriter;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.frontend.write.refused.RefusedRows;
 import terrane.query.text.TextInput;
 

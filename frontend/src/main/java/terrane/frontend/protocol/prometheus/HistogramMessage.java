@@ -9,7 +9,7 @@ import terrane.core.histogram.HistogramCodec;
 import terrane.core.histogram.NativeHistogram;
 import terrane.core.histogram.NativeHistogram.ResetHint;
 import terrane.core.scan.SampleSink;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.query.promql.PromValues;
 
 import java.io.IOException;

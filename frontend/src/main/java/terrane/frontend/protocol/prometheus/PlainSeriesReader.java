@@ -3,7 +3,7 @@ package terrane.frontend.protocol.prometheus;
 import com.google.protobuf.WireFormat;
 
 import terrane.frontend.write.MetricSamples;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 
 import java.util.List;
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteWriter;
 import terrane.frontend.write.MetricSamples;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.frontend.write.refused.RefusedRows;
 import terrane.query.promql.RawSeries;
 

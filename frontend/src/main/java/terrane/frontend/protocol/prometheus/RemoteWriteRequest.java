@@ -3,7 +3,7 @@ package terrane.frontend.protocol.prometheus;
 import org.jspecify.annotations.Nullable;
 
 import terrane.frontend.write.MetricSamples;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.frontend.write.refused.RefusedRows;
 import terrane.frontend.write.series.SingleSamples;
 /// One request of remote write, of which only the series that the writer asks for are decoded.

@@ -2,7 +2,7 @@ package terrane.frontend.protocol.prometheus;
 
 import com.google.protobuf.WireFormat;
 
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -1,6 +1,6 @@
 package terrane.frontend.protocol.prometheus;
 
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 /// Adds the series that have one float sample to [SingleSamples], under the bytes of their labels.
 // It does not check these: only bytes that were decoded and written before have a number.
 import terrane.frontend.write.series.SampleColumns;

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 import terrane.core.bytes.ByteWriter;
 import terrane.frontend.write.MetricSamples;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

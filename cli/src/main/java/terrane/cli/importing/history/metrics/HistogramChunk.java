@@ -4,7 +4,7 @@ import terrane.core.histogram.NativeHistogram;
 import terrane.core.histogram.NativeHistogram.ResetHint;
 import terrane.core.scan.SampleSink;
 import terrane.frontend.protocol.prometheus.HistogramMessage;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 
 import java.io.IOException;
 import java.util.Arrays;

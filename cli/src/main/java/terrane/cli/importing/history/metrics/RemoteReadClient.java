@@ -12,7 +12,7 @@ import terrane.core.bytes.ByteWriter;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.TimeRange;
 import terrane.frontend.protocol.prometheus.HistogramMessage;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.Labels;
 

@@ -10,7 +10,7 @@ import terrane.core.bytes.ByteWriter;
 import terrane.core.histogram.NativeHistogram;
 import terrane.frontend.protocol.prometheus.HistogramMessage;
 import terrane.frontend.protocol.prometheus.RemoteWrite;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.query.promql.Labels;
 import terrane.query.promql.RawSeries;
 

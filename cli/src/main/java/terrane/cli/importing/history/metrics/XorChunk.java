@@ -1,6 +1,6 @@
 package terrane.cli.importing.history.metrics;
 
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 
 import java.io.IOException;
 

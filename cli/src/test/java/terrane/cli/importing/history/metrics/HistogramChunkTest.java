@@ -10,7 +10,7 @@ import terrane.core.histogram.NativeHistogram;
 import terrane.core.histogram.NativeHistogram.ResetHint;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.TimeRange;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 import terrane.query.promql.Labels;
 
 import java.io.IOException;

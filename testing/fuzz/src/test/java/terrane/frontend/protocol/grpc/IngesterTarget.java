@@ -8,7 +8,7 @@ import terrane.core.table.MergeMode;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
-import terrane.frontend.write.ProtoMessage;
+import terrane.frontend.write.proto.ProtoMessage;
 
 import java.io.IOException;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-package terrane.frontend.write;
+package terrane.frontend.write.proto;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
