@@ -53,6 +53,9 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets frontends name series by the numbers that leaders have given them.
     public static final FormatLevel NUMBERED_WRITES = new FormatLevel(13);
 
+    /// Lets scans count the values of percentiles in buckets.
+    public static final FormatLevel RANKS = NUMBERED_WRITES;
+
     /// The highest level that this program knows.
     public static final FormatLevel CURRENT = NUMBERED_WRITES;
 

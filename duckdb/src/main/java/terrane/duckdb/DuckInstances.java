@@ -4,6 +4,7 @@ import org.duckdb.DuckDBConnection;
 import org.duckdb.DuckDBDriver;
 
 import terrane.core.Quoting;
+import terrane.duckdb.function.RankFunctions;
 
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -23,6 +24,7 @@ record DuckInstances(
         DuckDBConnection parallel,
         DuckDBConnection serial,
         LentRowsFunction lentRows,
+        RankFunctions ranks,
         DuckDatabase.Limits limits) {
     private static final long SERIAL_BYTES_MIN = 16L << 20;
     private static final long SERIAL_BYTES_MAX = 128L << 20;
@@ -30,8 +32,9 @@ record DuckInstances(
     /// @param folders which SQL may read and write
     static DuckInstances one(DuckDatabase.Limits limits, List<Path> folders) {
         var lentRows = new LentRowsFunction();
-        var only = start(properties(limits), folders, lentRows);
-        return new DuckInstances(only, only, lentRows, limits);
+        var ranks = new RankFunctions();
+        var only = start(properties(limits), folders, lentRows, ranks);
+        return new DuckInstances(only, only, lentRows, ranks, limits);
     }
 
     /// Their statements can use no files.
@@ -45,8 +48,9 @@ record DuckInstances(
         properties.setProperty("temp_directory", ""); // it fails instead of spilling
         return new DuckInstances(
                 first.parallel,
-                start(properties, List.of(), first.lentRows),
+                start(properties, List.of(), first.lentRows, first.ranks),
                 first.lentRows,
+                first.ranks,
                 limits);
     }
 
@@ -65,7 +69,10 @@ record DuckInstances(
 
     /// An instance that reads files streams its results, because they may not fit into memory.
     private static DuckDBConnection start(
-            Properties properties, List<Path> folders, LentRowsFunction lentRows) {
+            Properties properties,
+            List<Path> folders,
+            LentRowsFunction lentRows,
+            RankFunctions ranks) {
         properties.setProperty(
                 DuckDBDriver.JDBC_STREAM_RESULTS, Boolean.toString(!folders.isEmpty()));
         try {
@@ -73,6 +80,7 @@ record DuckInstances(
             DuckSetup.apply(connection);
             sandbox(connection, folders);
             lentRows.register(connection);
+            ranks.register(connection);
             return connection.unwrap(DuckDBConnection.class);
         } catch (SQLException e) {
             throw new IllegalStateException("DuckDB cannot be started: " + properties, e);

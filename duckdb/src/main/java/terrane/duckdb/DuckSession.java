@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
+import terrane.duckdb.function.RankFunctions;
 
 import java.io.IOException;
 import java.sql.SQLException;
@@ -159,6 +160,11 @@ public final class DuckSession implements AutoCloseable {
     /// @return what stands in the place of a table's name
     public String lend(LentRows rows) {
         return keep(instances.lentRows().lend(rows)).sql();
+    }
+
+    /// Begins a search for percentiles, which ends with this session.
+    public RankFunctions.OpenSearch searchRanks() {
+        return keep(instances.ranks().open());
     }
 
     /// Runs a step on a platform thread and waits for it. It has ended when this returns or throws,

@@ -52,6 +52,12 @@ public record PieceRequest(
                         .anyMatch(RowExpr.Label.class::isInstance);
     }
 
+    public boolean hasRanks() {
+        return shape instanceof Shape.Grouped grouped
+                && grouped.partials().stream()
+                        .anyMatch(each -> each.reduction() == Reduction.RANKS);
+    }
+
     public boolean hasTopOfSpans() {
         return shape instanceof Shape.TopOfGroups each && each.spans().isPresent();
     }
@@ -195,7 +201,10 @@ public record PieceRequest(
         SPREAD,
         /// The second operand, null or not, of the row in which the first is least.
         AT_MIN,
-        AT_MAX
+        AT_MAX,
+        /// Of a double, a text with `ValueBuckets`. A `RankRequest` follows the operand. From
+        /// format level 13 on.
+        RANKS
     }
 
     public record Partial(Reduction reduction, List<RowExpr> operands) {

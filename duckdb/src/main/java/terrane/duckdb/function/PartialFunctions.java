@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.LongToDoubleFunction;
 import java.util.stream.DoubleStream;
 
 /// Combines what regions have computed of a variance or a percentile. As in [SketchFunctions], a
@@ -87,11 +88,17 @@ public final class PartialFunctions {
     /// @param parts of each a value, and how often it occurs
     private static double quantile(double[] parts, double fraction) {
         var counts = counts(parts);
-        long total = total(counts);
+        return quantile(total(counts), rank -> at(counts, rank), fraction);
+    }
+
+    /// @param values by their ranks, from 0
+    static double quantile(long total, LongToDoubleFunction values, double fraction) {
         double rank = (double) (total - 1) * fraction;
-        double low = at(counts, (long) Math.floor(rank));
+        double low = values.applyAsDouble((long) Math.floor(rank));
         double share = rank - Math.floor(rank);
-        return share == 0 ? low : low * (1 - share) + at(counts, (long) Math.ceil(rank)) * share;
+        return share == 0
+                ? low
+                : low * (1 - share) + values.applyAsDouble((long) Math.ceil(rank)) * share;
     }
 
     /// Chooses a value as `quantile_disc` does.
@@ -99,7 +106,11 @@ public final class PartialFunctions {
     /// @param decimal the fraction once more if it is a DECIMAL, which is not rounded; else empty
     private static double discreteQuantile(double[] parts, double fraction, String decimal) {
         var counts = counts(parts);
-        long total = total(counts);
+        return discreteQuantile(total(counts), rank -> at(counts, rank), fraction, decimal);
+    }
+
+    static double discreteQuantile(
+            long total, LongToDoubleFunction values, double fraction, String decimal) {
         long above =
                 decimal.isEmpty()
                         ? (long) Math.floor((double) total - (double) total * fraction)
@@ -107,7 +118,7 @@ public final class PartialFunctions {
                                 .subtract(new BigDecimal(decimal))
                                 .multiply(BigDecimal.valueOf(total))
                                 .longValue();
-        double value = at(counts, Math.max(1, total - above) - 1);
+        double value = values.applyAsDouble(Math.max(1, total - above) - 1);
         if (Double.isFinite(value) && Math.abs(value) >= 0x1p53) {
             throw Arguments.refused("a value may have lost digits"); // the next method answers
         }

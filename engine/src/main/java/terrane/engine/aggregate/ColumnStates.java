@@ -2,6 +2,7 @@ package terrane.engine.aggregate;
 
 import terrane.core.scan.AggregateRequest.Function;
 import terrane.engine.page.ValuePage;
+import terrane.engine.statistics.ValueRange;
 
 import java.util.Arrays;
 
@@ -99,13 +100,25 @@ final class ColumnStates {
 
     /// Whether this is a least or greatest value that the bounds of some rows cannot beat.
     boolean keepsExtreme(int state, ValuePage page, int from, int to) {
-        if (counts[state] == 0 || (function != Function.MIN && function != Function.MAX)) {
-            return false;
-        }
-        long key = isDouble ? ValuePage.sortKey(doubles[state]) : longs[state];
-        return function == Function.MIN
-                ? key <= page.lowerBound(from, to)
-                : key >= page.upperBound(from, to);
+        return hasExtreme(state)
+                && (function == Function.MIN
+                        ? key(state) <= page.lowerBound(from, to)
+                        : key(state) >= page.upperBound(from, to));
+    }
+
+    boolean keepsExtreme(int state, ValueRange range) {
+        return hasExtreme(state)
+                && (function == Function.MIN
+                        ? key(state) <= range.least()
+                        : key(state) >= range.most());
+    }
+
+    private boolean hasExtreme(int state) {
+        return counts[state] > 0 && (function == Function.MIN || function == Function.MAX);
+    }
+
+    private long key(int state) {
+        return isDouble ? ValuePage.sortKey(doubles[state]) : longs[state];
     }
 
     /// Adds the first or the last of some values.

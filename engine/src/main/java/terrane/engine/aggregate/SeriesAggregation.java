@@ -11,6 +11,9 @@ import terrane.engine.series.RowConditions;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SortedSource;
 import terrane.engine.series.SourcePages;
+import terrane.engine.statistics.RowGroup;
+import terrane.engine.statistics.RowGroupMemo;
+import terrane.engine.statistics.ValueRange;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -28,6 +31,9 @@ final class SeriesAggregation implements Closeable {
     private final GroupStates states;
     private final SourcePages pages;
     private final RowConditions conditions;
+
+    /// Of each column.
+    private final RowGroupMemo<List<ValueRange>> ranges;
 
     /// For each aggregate the place of its column in [SeriesRequest#columns].
     private final int[] places;
@@ -70,6 +76,8 @@ final class SeriesAggregation implements Closeable {
         this.states = states;
         this.pages = new SourcePages(source, series.columns());
         this.conditions = new RowConditions(series);
+        this.ranges =
+                new RowGroupMemo<>(group -> series.columns().stream().map(group::range).toList());
         List<Aggregate> aggregates = request.aggregates();
         this.places = new int[aggregates.size()];
         boolean needsTimes = request.bucketLength() != 0 || !times.equals(TimeRange.ALL);
@@ -101,16 +109,28 @@ final class SeriesAggregation implements Closeable {
                 && source.firstRow(series[next]) == endRow) {
             endRow = source.endRow(series[next++]);
         }
-        while (row < endRow) {
+        for (row = skip(row, endRow); row < endRow; ) {
             int end = Math.min(endRow, source.pageEnd(row));
             addRows(row, end, group);
-            row = end;
+            row = skip(end, endRow);
         }
         return next;
     }
 
+    /// Passes over the row groups in which no row meets the conditions.
+    private int skip(int from, int to) {
+        int row = from;
+        while (row < to
+                && !conditions.isEmpty()
+                && source.rowGroup(row) instanceof RowGroup group
+                && !conditions.mayHold(group)) {
+            row = group.endRow();
+        }
+        return row;
+    }
+
     private void addSeries(int firstRow, int endRow, int group) throws IOException {
-        int row = firstRow;
+        int row = skip(firstRow, endRow);
         while (row < endRow) {
             var page = source.times(row);
             int end = Math.min(endRow, page.endRow());
@@ -125,7 +145,7 @@ final class SeriesAggregation implements Closeable {
             if (to < end) {
                 return;
             }
-            row = end;
+            row = skip(end, endRow);
         }
     }
 
@@ -152,10 +172,21 @@ final class SeriesAggregation implements Closeable {
         for (int i = 0; i < places.length; i++) {
             if (places[i] == SeriesRequest.TIME) {
                 addTimes(states.column(i), runs);
+            } else if (ignoresTimes && needsOnlyCount(states.column(i), places[i], runs)) {
+                addCounts(states.column(i), runs);
             } else {
                 addValues(states.column(i), places[i], runs);
             }
         }
+    }
+
+    /// Whether the row group shows that some runs of one state have no null and no new extreme.
+    private boolean needsOnlyCount(ColumnStates column, int place, StateRuns runs) {
+        var group = column.function() == Function.SUM ? null : source.rowGroup(runs.begin(0));
+        var range = group == null ? ValueRange.ANY : ranges.of(group).get(place);
+        return !range.mayBeNull()
+                && (column.function() == Function.COUNT
+                        || column.keepsExtreme(runs.state(0), range));
     }
 
     /// Cuts rows of one series where a span of time ends.

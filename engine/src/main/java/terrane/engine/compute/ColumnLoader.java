@@ -3,17 +3,18 @@ package terrane.engine.compute;
 import terrane.core.rows.ColumnValues;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.engine.page.TextMemo;
 import terrane.engine.series.SeriesRequest;
 
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.function.ToLongFunction;
 
 /// Puts the values of a field or of the time index into a vector, once for each block.
 final class ColumnLoader implements CompiledExpr.Step {
     private final int place;
     private final boolean isUnsigned;
-    private final ToLongFunction<byte[]> ofText;
+    private final boolean isText;
+    private final TextMemo ofText;
     private final RowVector vector;
     private long serial = -1;
 
@@ -22,7 +23,8 @@ final class ColumnLoader implements CompiledExpr.Step {
     ColumnLoader(Column column, int place, ToLongFunction<byte[]> ofText) {
         this.place = place;
         this.isUnsigned = column.type() == ColumnType.UINT64;
-        this.ofText = ofText;
+        this.isText = column.type().physical() == ColumnType.Physical.BYTES;
+        this.ofText = new TextMemo(ofText);
         this.vector = new RowVector(column.type().physical() == ColumnType.Physical.DOUBLE);
     }
 
@@ -39,7 +41,7 @@ final class ColumnLoader implements CompiledExpr.Step {
 
     private RowVector load(RowBlock block) throws IOException {
         int count = block.count();
-        if (!(block.run() instanceof PageRun run)) {
+        if (isText || !(block.run() instanceof PageRun run)) {
             return copy(block.run().values(place), block.from(), count);
         }
         if (place == SeriesRequest.TIME) {
@@ -70,20 +72,9 @@ final class ColumnLoader implements CompiledExpr.Step {
 
     private void convert(ColumnValues.Bytes texts, int from, int count) {
         long[] into = vector.longs();
-        byte[][] dictionary = texts.dictionary();
-        boolean isRepeated = dictionary.length <= count;
-        long[] known = new long[isRepeated ? dictionary.length : 0];
-        Arrays.fill(known, -1);
+        boolean hasNulls = texts.validity().isPresent();
         for (int i = 0; i < count; i++) {
-            int code = texts.codes()[from + i];
-            if (texts.isNull(from + i)) {
-                into[i] = 0;
-            } else if (!isRepeated) {
-                into[i] = ofText.applyAsLong(dictionary[code]);
-            } else {
-                known[code] = known[code] < 0 ? ofText.applyAsLong(dictionary[code]) : known[code];
-                into[i] = known[code];
-            }
+            into[i] = hasNulls && texts.isNull(from + i) ? 0 : ofText.of(texts, from + i);
         }
     }
 }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
+import terrane.core.cardinality.SeriesHash;
 import terrane.core.rows.Dictionary;
 import terrane.core.rows.TagBytes;
 import terrane.core.scan.RowExpr;
@@ -15,6 +16,9 @@ import terrane.core.table.MetricTables;
 import terrane.engine.filter.TextMatcher;
 import terrane.engine.index.LabelText;
 import terrane.engine.series.SeriesRequest;
+import terrane.engine.statistics.ExprRanges;
+import terrane.engine.statistics.RowGroup;
+import terrane.engine.statistics.ValueRange;
 
 import java.io.IOException;
 import java.util.HashMap;
@@ -66,6 +70,10 @@ final class ExprCompiler {
         return request.schema().column(id).orElseThrow();
     }
 
+    ValueRange range(RowExpr expression, RowGroup group) {
+        return new ExprRanges(request.schema(), group).of(expression);
+    }
+
     int timeId() {
         return request.schema().timeIndex().id();
     }
@@ -107,6 +115,18 @@ final class ExprCompiler {
             case RowExpr.Call call -> shared(call);
             case RowExpr.Given _ -> throw refused(expression);
         };
+    }
+
+    /// As [#compile], but a text gives a number that is the same for every compiler.
+    CompiledExpr hashed(RowExpr key) {
+        ToLongFunction<byte[]> hash = text -> SeriesHash.of(text) >>> 1;
+        if (key instanceof RowExpr.Label label) {
+            return load(label, hash);
+        }
+        return key instanceof RowExpr.Stored(int id)
+                        && column(id).type().physical() == ColumnType.Physical.BYTES
+                ? load(column(id), hash)
+                : compile(key);
     }
 
     static void check(boolean isValid, Object part) {

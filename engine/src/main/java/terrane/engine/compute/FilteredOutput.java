@@ -7,6 +7,7 @@ import terrane.engine.mask.Masks;
 import terrane.engine.series.RowCollector;
 import terrane.engine.series.RowConditions;
 import terrane.engine.series.SeriesRequest;
+import terrane.engine.statistics.RowGroup;
 
 import java.io.IOException;
 
@@ -41,6 +42,11 @@ final class FilteredOutput implements PieceOutput {
     @Override
     public boolean wants(TimeRange times) {
         return spilled + rows.count() < limit;
+    }
+
+    @Override
+    public boolean wants(RowGroup group) {
+        return conditions.mayHold(group);
     }
 
     @Override

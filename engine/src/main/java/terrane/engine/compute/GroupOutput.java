@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.TimeSpans;
 import terrane.core.scan.RowExpr;
+import terrane.engine.group.GroupCache;
+import terrane.engine.group.KeyTable;
 import terrane.engine.series.RowCollector;
 
 import java.io.IOException;
@@ -36,7 +38,7 @@ final class GroupOutput implements PieceOutput {
     private final List<CompiledExpr> rowKeys;
     private final Optional<TimeSpans> spans;
     private final CompiledExpr times;
-    private final List<PartialStates> partials;
+    private final List<GroupPartial> partials;
     private final RowCollector rows;
     private final long groupsMax;
     private final long tagGroupsLimit;
@@ -84,7 +86,12 @@ final class GroupOutput implements PieceOutput {
                 shape);
         this.times = compiler.compile(new RowExpr.Stored(compiler.timeId()));
         this.partials =
-                shape.partials().stream().map(each -> PartialStates.of(each, compiler)).toList();
+                shape.partials().stream()
+                        .map(each ->
+                                each.reduction() == PieceRequest.Reduction.RANKS
+                                        ? new RankStates(each, shape, compiler)
+                                        : PartialStates.of(each, compiler))
+                        .toList();
         this.rows = rows;
         this.tagGroupsLimit = tagGroupsLimit;
         this.groupsMax = PieceWorker.BYTES_MAX / (rowBytes + 32L * (1 + partials.size()));
@@ -156,7 +163,8 @@ final class GroupOutput implements PieceOutput {
         }
     }
 
-    private void addStretch(RowBlock block, @Nullable RowVector passed, int from, int to) {
+    private void addStretch(RowBlock block, @Nullable RowVector passed, int from, int to)
+            throws IOException {
         int first = passed == null ? from : passed.firstTrue(from, to);
         if (first < to) {
             int group = group(block, first);
@@ -172,7 +180,8 @@ final class GroupOutput implements PieceOutput {
             @Nullable RowVector condition,
             int from,
             int to,
-            long @Nullable [] rowTimes) {
+            long @Nullable [] rowTimes)
+            throws IOException {
         long[] passed = condition == null ? null : condition.longs();
         int count = 0;
         for (int row = from; row < to; row++) {

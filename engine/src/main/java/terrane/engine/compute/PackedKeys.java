@@ -2,6 +2,8 @@ package terrane.engine.compute;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.engine.group.GroupCache;
+
 /// Makes one integer of the keys of each row of a block, for a [GroupCache]. Equal keys have the
 /// same one in every block, and other keys have another.
 final class PackedKeys {

@@ -26,16 +26,22 @@ final class PageRun implements SeriesRun {
     private final List<Column> columns;
     private final SourcePages pages;
     private final @Nullable ColumnValues[] copies;
+    private final int[] textIds;
     private int number;
     private int firstRow;
     private int count;
 
-    /// @param columns as in a [SeriesRequest]; none has texts
+    /// @param columns as in a [SeriesRequest]
     PageRun(SortedSource source, List<Column> columns) {
         this.source = source;
         this.series = source.series();
         this.columns = columns;
         this.pages = new SourcePages(source, columns);
+        this.textIds =
+                columns.stream()
+                        .filter(column -> column.type().physical() == ColumnType.Physical.BYTES)
+                        .mapToInt(Column::id)
+                        .toArray();
         this.copies = new ColumnValues[columns.size()];
     }
 
@@ -45,6 +51,9 @@ final class PageRun implements SeriesRun {
         number = seriesNumber;
         firstRow = row;
         count = Math.min(RowBlock.ROWS_MAX, Math.min(end, source.pageEnd(row)) - row);
+        for (int id : textIds) {
+            count = Math.min(count, source.textsEnd(id, row) - row);
+        }
         Arrays.fill(copies, null);
         return row + count;
     }
@@ -107,7 +116,11 @@ final class PageRun implements SeriesRun {
             times().read(firstRow, firstRow + count, values);
             return new ColumnValues.Longs(column.id(), column.type(), Optional.empty(), values);
         }
-        var page = page(place);
+        boolean isText = column.type().physical() == ColumnType.Physical.BYTES;
+        if (isText && source.hasColumn(column.id())) {
+            return source.texts(column, firstRow, firstRow + count);
+        }
+        var page = isText ? null : page(place);
         if (page == null) {
             return ColumnValues.nulls(column.id(), column.type(), count);
         }

@@ -7,6 +7,7 @@ import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Reduction;
 import terrane.core.table.ColumnType;
+import terrane.engine.group.Sums;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -14,8 +15,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/// One partial aggregate of all groups.
-final class PartialStates {
+/// A partial aggregate with a few numbers for each group.
+final class PartialStates implements GroupPartial {
     /// A block of smaller integers has a sum that fits.
     private static final long SUMMAND_BOUND = Long.MAX_VALUE / RowBlock.ROWS_MAX;
 
@@ -71,7 +72,8 @@ final class PartialStates {
         return reduction == Reduction.AT_MIN || reduction == Reduction.AT_MAX;
     }
 
-    void resize(int groups) {
+    @Override
+    public void resize(int groups) {
         thirds = reduction == Reduction.SPREAD ? Arrays.copyOf(thirds, groups) : thirds;
         counts = Arrays.copyOf(counts, groups);
         results = reduction == Reduction.COUNT ? counts : Arrays.copyOf(results, groups);
@@ -81,8 +83,8 @@ final class PartialStates {
                         : Arrays.copyOf(seconds, groups);
     }
 
-    /// Computes the operands for the calls that follow.
-    void load(RowBlock block, @Nullable RowVector passed) throws IOException {
+    @Override
+    public void load(RowBlock block, @Nullable RowVector passed) throws IOException {
         values = first.of(block);
         companions = isSingle ? values : last.of(block);
         long[] valid = values.validity();
@@ -98,8 +100,8 @@ final class PartialStates {
         counted = mask;
     }
 
-    /// Adds neighbouring rows of one group.
-    void addStretch(int group, int from, int to) {
+    @Override
+    public void addStretch(int group, int from, int to) {
         int count = counted == null ? to - from : counted.countTrue(from, to);
         if (count == 0) {
             return;
@@ -120,13 +122,12 @@ final class PartialStates {
             }
             case SPREAD -> addSpread(group, from, to, count);
             case MIN, MAX, AT_MIN, AT_MAX -> addExtreme(group, from, to, count);
+            case RANKS -> throw new IllegalStateException(reduction.name());
         }
     }
 
-    /// Adds rows of any groups.
-    ///
-    /// @param groups by the places in `rows`
-    void addRows(int[] rows, int[] groups, int count) {
+    @Override
+    public void addRows(int[] rows, int[] groups, int count) {
         long[] valid = values.validity();
         if (reduction == Reduction.COUNT) {
             for (int i = 0; i < count; i++) {
@@ -296,8 +297,8 @@ final class PartialStates {
         }
     }
 
-    /// The results by group; null for a group without a value.
-    List<ColumnValues> columns() {
+    @Override
+    public List<ColumnValues> columns() {
         var numbers = new ColumnValues.Longs(0, ColumnType.INT64, Optional.empty(), counts);
         return switch (reduction) {
             case COUNT -> List.of(numbers);
@@ -305,6 +306,7 @@ final class PartialStates {
             case SPREAD ->
                     List.of(numbers, column(results, 1), column(thirds, 1), column(seconds, 1));
             case MIN, MAX, AT_MIN, AT_MAX -> List.of(column(results, 2));
+            case RANKS -> throw new IllegalStateException(reduction.name());
         };
     }
 

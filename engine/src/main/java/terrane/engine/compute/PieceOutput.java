@@ -3,6 +3,7 @@ package terrane.engine.compute;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.scan.TimeRange;
+import terrane.engine.statistics.RowGroup;
 
 import java.io.IOException;
 
@@ -20,6 +21,11 @@ interface PieceOutput {
     ///
     /// @param series has only its tags
     default boolean wants(RowBlock series) throws IOException {
+        return true;
+    }
+
+    /// Whether a row of the series at hand in a row group could change the result.
+    default boolean wants(RowGroup group) {
         return true;
     }
 

@@ -18,6 +18,8 @@ import terrane.engine.series.RowCollector;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesRun;
 import terrane.engine.series.SortedSource;
+import terrane.engine.statistics.RowGroup;
+import terrane.engine.statistics.RowGroupMemo;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -38,6 +40,9 @@ public final class PieceWorker {
     private final Optional<CompiledExpr> onTags;
     private final Optional<CompiledExpr> onRows;
     private final PieceOutput output;
+
+    /// Whether a row may pass [#onRows].
+    private final RowGroupMemo<Boolean> mayPass;
 
     /// Those filters of [#onRows] that are tested in whole pages, where rows are in pages.
     private final Optional<PageFilter> inPages;
@@ -73,6 +78,9 @@ public final class PieceWorker {
         this.onTags = all(request.filters().stream().filter(compiler::readsOnlyTags), compiler);
         var filters = request.filters().stream().filter(f -> !compiler.readsOnlyTags(f)).toList();
         this.onRows = all(filters.stream(), compiler);
+        this.mayPass =
+                new RowGroupMemo<>(group ->
+                        filters.stream().allMatch(each -> compiler.range(each, group).mayBeTrue()));
         var builder = new PageFilterBuilder(series);
         var parts =
                 filters.stream()
@@ -184,6 +192,7 @@ public final class PieceWorker {
                     && (onTags.isEmpty() || wants(run.series(), numbers[next]))) {
                 end = source.endRow(numbers[next++]);
             }
+            row = skip(source, row, end);
             if (times.from() > Long.MIN_VALUE) {
                 row = source.firstAtOrAfter(row, end, times.from());
             }
@@ -199,8 +208,23 @@ public final class PieceWorker {
                     row = run.moveTo(number, row, end);
                     add(run, 0);
                 }
+                row = skip(source, row, end);
             }
         }
+    }
+
+    /// Passes over the row groups that cannot change the result.
+    private int skip(SortedSource source, int from, int to) {
+        int row = from;
+        while (row < to && source.rowGroup(row) instanceof RowGroup group && !wants(group)) {
+            row = Math.min(to, group.endRow());
+        }
+        return row;
+    }
+
+    /// Whether a row of the series at hand in a row group could change the result.
+    public boolean wants(RowGroup group) {
+        return (onRows.isEmpty() || mayPass.of(group)) && output.wants(group);
     }
 
     /// Adds some rows of one page. Each block begins with a row that passes [#inPages].

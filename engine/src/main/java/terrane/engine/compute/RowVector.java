@@ -2,6 +2,7 @@ package terrane.engine.compute;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.engine.group.Sums;
 import terrane.engine.mask.Masks;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;

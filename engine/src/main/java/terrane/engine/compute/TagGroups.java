@@ -1,6 +1,7 @@
 package terrane.engine.compute;
 
 import terrane.core.scan.RowExpr;
+import terrane.engine.group.KeyTable;
 
 import java.io.IOException;
 import java.util.List;

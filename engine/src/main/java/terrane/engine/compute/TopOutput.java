@@ -8,6 +8,9 @@ import terrane.core.scan.PieceRequest.SortKey;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.TimeRange;
 import terrane.engine.series.RowCollector;
+import terrane.engine.statistics.RowGroup;
+import terrane.engine.statistics.RowGroupMemo;
+import terrane.engine.statistics.ValueRange;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,6 +43,9 @@ final class TopOutput implements PieceOutput {
 
     /// Whether no row of a block is better than one that was offered before it.
     private final boolean isInOrder;
+
+    /// Of the first key.
+    private final RowGroupMemo<ValueRange> ranges;
 
     private final TagGroups groups;
 
@@ -134,6 +140,8 @@ final class TopOutput implements PieceOutput {
         this.spans = grouped.spans().orElse(null);
         ExprCompiler.check(spans == null || spans.length() > 0, grouped);
         this.keys = shape.keys().stream().map(key -> key(key, compiler)).toList();
+        this.ranges =
+                new RowGroupMemo<>(group -> compiler.range(shape.keys().getFirst().value(), group));
         this.limit = shape.count();
         this.ties = shape.ties();
         this.keptMax = PieceWorker.BYTES_MAX / (2L * rowBytes + CANDIDATE_BYTES);
@@ -216,6 +224,22 @@ final class TopOutput implements PieceOutput {
         return limit > 0
                 && !keys.isEmpty()
                 && (!isTime(keys.getFirst().order()) || canEnter(times.from(), times.to()));
+    }
+
+    @Override
+    public boolean wants(RowGroup group) {
+        if (spans != null
+                || limit == 0
+                || !isFull()
+                || keys.isEmpty()
+                || keys.getFirst().numbers().isEmpty()
+                || best.element().ranks[0] != 0) {
+            return true;
+        }
+        long bound = ranges.of(group).best(keys.getFirst().order());
+        boolean canTie =
+                keys.size() > 1 || ties != PieceRequest.Ties.ANY || bound == Long.MIN_VALUE;
+        return bound < threshold() || (canTie && bound == threshold());
     }
 
     /// The directed value of the first key that a row needs at least.

@@ -1,10 +1,10 @@
-package terrane.engine.compute;
+package terrane.engine.group;
 
 import java.util.Arrays;
 
 /// Remembers the groups of recent keys that fit into one integer. It is several times as fast as
 /// the [KeyTable] of all groups, which has keys of any width.
-final class GroupCache {
+public final class GroupCache {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     /// With at most a quarter of the places in use, most keys are at the first one.
@@ -27,12 +27,12 @@ final class GroupCache {
 
     /// @param context stands for what else the rows of a group have in common
     /// @return -1 if it is not known
-    int find(int context, long key) {
+    public int find(int context, long key) {
         return (int) entries[place(entries, context, key) + 1] - 1;
     }
 
     /// Adds a key that is not known.
-    void put(int context, long key, int group) {
+    public void put(int context, long key, int group) {
         if (context != lastContext && size > MIXED_KEYS_MAX) {
             entries = new long[Math.min(entries.length, 2 * SPARSENESS * MIXED_KEYS_MAX)];
             size = 0;

@@ -1,9 +1,9 @@
-package terrane.engine.compute;
+package terrane.engine.group;
 
 import java.util.Arrays;
 
 /// Numbers tuples of integers from 0, in the order in which they come.
-final class KeyTable {
+public final class KeyTable {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private final int width;
@@ -14,22 +14,22 @@ final class KeyTable {
 
     private int size;
 
-    KeyTable(int width) {
+    public KeyTable(int width) {
         this.width = width;
         this.keys = new long[width * places.length / 2];
     }
 
-    int size() {
+    public int size() {
         return size;
     }
 
     /// @return -1 if the tuple has no number
-    int find(long[] key) {
+    public int find(long[] key) {
         return places[place(key, 0)] - 1;
     }
 
     /// Gives a new tuple the next number.
-    int number(long[] key) {
+    public int number(long[] key) {
         int place = place(key, 0);
         if (places[place] > 0) {
             return places[place] - 1;

@@ -1,13 +1,13 @@
-package terrane.engine.compute;
+package terrane.engine.group;
 
 import org.jspecify.annotations.Nullable;
 
 /// Adds up parts of arrays. Values go into several sums, because the processor adds these at once.
-final class Sums {
+public final class Sums {
     private Sums() {}
 
     /// The caller knows that the sum fits.
-    static long of(long[] values, int from, int to) {
+    public static long of(long[] values, int from, int to) {
         long a = 0;
         long b = 0;
         int i = from;
@@ -22,7 +22,7 @@ final class Sums {
     }
 
     /// @param counted 1 for each value that counts, and else 0
-    static long of(long[] values, long[] counted, int from, int to) {
+    public static long of(long[] values, long[] counted, int from, int to) {
         long sum = 0;
         for (int i = from; i < to; i++) {
             sum += values[i] & -counted[i];
@@ -31,7 +31,7 @@ final class Sums {
     }
 
     /// @throws ArithmeticException if the sum does not fit
-    static long exact(long[] values, long @Nullable [] counted, int from, int to) {
+    public static long exact(long[] values, long @Nullable [] counted, int from, int to) {
         long sum = 0;
         for (int i = from; i < to; i++) {
             sum = Math.addExact(sum, counted == null ? values[i] : values[i] & -counted[i]);
@@ -39,11 +39,11 @@ final class Sums {
         return sum;
     }
 
-    static double of(double[] values, int from, int to) {
+    public static double of(double[] values, int from, int to) {
         return ofDeviations(values, from, to, 0);
     }
 
-    static double ofDeviations(double[] values, int from, int to, double origin) {
+    public static double ofDeviations(double[] values, int from, int to, double origin) {
         double a = 0;
         double b = 0;
         double c = 0;
@@ -62,7 +62,8 @@ final class Sums {
     }
 
     /// Of the deviations of two arrays from an origin each.
-    static double ofProducts(double[] xs, double x, double[] ys, double y, int from, int to) {
+    public static double ofProducts(
+            double[] xs, double x, double[] ys, double y, int from, int to) {
         double a = 0;
         double b = 0;
         double c = 0;

@@ -5,6 +5,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// A column of a data file.
@@ -117,6 +118,11 @@ public record FileColumn(int fieldId, String name, ColumnType type, boolean null
             case TIMESTAMP_SECOND, INT32, UINT32, DATE -> true;
             default -> false;
         };
+    }
+
+    /// A bound in the footer, as an integer or the bits of a double.
+    public long number(byte[] bound) {
+        return fromFile(PageBuffer.getLong(Arrays.copyOf(bound, Long.BYTES), 0));
     }
 
     /// The inverse of [#toFile].

@@ -1,5 +1,7 @@
 package terrane.engine.parquet;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.table.ColumnType;
@@ -21,7 +23,10 @@ public final class ParquetFooter {
     private static final int TAIL_BYTES = 1 << 16;
 
     /// About what a footer takes for each column of a row group.
-    private static final long CHUNK_BYTES = 400;
+    private static final long CHUNK_BYTES = 464;
+
+    /// Longer bounds, which are texts, are not kept in memory.
+    private static final int BOUND_BYTES_MAX = 16;
 
     private FileColumn[] columns = new FileColumn[0];
     private int[] groupEnds = new int[0];
@@ -312,8 +317,26 @@ public final class ParquetFooter {
                 }
                 case 4 -> chunk.isCompressed = in.i32() == FooterEncoder.ZSTD;
                 case 11 -> chunk.dictionaryPosition = in.i64();
+                case 12 -> decodeStatistics(in, chunk);
                 default -> in.skip();
             }
+        }
+    }
+
+    private static void decodeStatistics(ThriftReader in, ColumnChunk chunk) {
+        for (int id = in.field(0); id != 0; id = in.field(id)) {
+            switch (id) {
+                case 3 -> chunk.nullCount = (int) in.i64();
+                case 5 -> chunk.max = in.binary();
+                case 6 -> chunk.min = in.binary();
+                default -> in.skip();
+            }
+        }
+        if (chunk.min == null
+                || chunk.max == null
+                || Math.max(chunk.min.length, chunk.max.length) > BOUND_BYTES_MAX) {
+            chunk.min = null;
+            chunk.max = null;
         }
     }
 
@@ -361,6 +384,18 @@ public final class ParquetFooter {
     /// The row behind a row group.
     public int groupEnd(int group) {
         return groupEnds[group];
+    }
+
+    /// What a row group has of a column.
+    ///
+    /// @param least null if it is not known, as is `most`. A text, or a number for
+    ///   [FileColumn#number]
+    public record Statistics(int nullCount, byte @Nullable [] least, byte @Nullable [] most) {}
+
+    /// @param column see [#index]
+    public Statistics statistics(int column, int group) {
+        var chunk = chunk(column, group);
+        return new Statistics(chunk.nullCount, chunk.min, chunk.max);
     }
 
     public int groupOf(int row) {

@@ -5,6 +5,7 @@ import org.apache.arrow.memory.BufferAllocator;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.scan.PieceRequest;
+import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.SeriesChoice;
 import terrane.core.scan.TimeRange;
@@ -18,6 +19,7 @@ import terrane.engine.filter.LabelChoice;
 import terrane.engine.index.LabelRange;
 import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
 import terrane.engine.series.DataFileIndexCache;
@@ -30,6 +32,9 @@ import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
 import terrane.engine.series.SliceReader;
 import terrane.engine.series.WantedSeries;
+import terrane.engine.series.WordSearch;
+import terrane.engine.statistics.ExprRanges;
+import terrane.engine.statistics.RowGroup;
 import terrane.engine.window.WindowStage;
 
 import java.io.IOException;
@@ -87,7 +92,12 @@ final class PieceScan {
         void read(PieceWorker worker) throws IOException;
     }
 
-    private record Task(TimeRange times, Reading reading) {}
+    /// @param best see [#best]
+    private record Task(TimeRange times, long best, Reading reading) {
+        Task(TimeRange times, Reading reading) {
+            this(times, Long.MIN_VALUE, reading);
+        }
+    }
 
     PieceScan(
             PieceRequest request,
@@ -234,6 +244,28 @@ final class PieceScan {
         } else {
             tasks.sort(Comparator.comparingLong(task -> task.times().from()));
         }
+        tasks.sort(Comparator.comparingLong(Task::best));
+    }
+
+    /// For first rows by a field, the best key that some rows of a file may have. Tasks with good
+    /// keys come first, so that the others need not be decoded.
+    private long best(ParquetFooter footer, int from, int to) {
+        if (!(request.shape() instanceof PieceRequest.Shape.Top top)
+                || top.keys().isEmpty()
+                || top.keys()
+                        .getFirst()
+                        .value()
+                        .equals(new RowExpr.Stored(region.schema().timeIndex().id()))) {
+            return Long.MIN_VALUE;
+        }
+        var key = top.keys().getFirst();
+        long best = Long.MAX_VALUE;
+        for (int row = from; row < to; ) {
+            var group = RowGroup.of(footer, row, null);
+            best = Math.min(best, new ExprRanges(region.schema(), group).of(key.value()).best(key));
+            row = group.endRow();
+        }
+        return best;
     }
 
     /// How many threads should call [#work].
@@ -244,12 +276,14 @@ final class PieceScan {
 
     private boolean isDirect(Overlap.Group part) throws IOException {
         var memtables = part.memtables().stream().sorted().map(region.memtables()::get).toList();
-        boolean hasTexts =
-                series.columns().stream()
-                        .anyMatch(c -> c.type().physical() == ColumnType.Physical.BYTES);
+        // Only a merge asks the filters of words.
+        boolean hasSearch =
+                series.rowConditions().stream()
+                        .anyMatch(each -> WordSearch.of(each, region.schema()).isPresent());
         // Memtables of metrics are not sorted into blocks.
         boolean hasRecords = !memtables.isEmpty() && SeriesFilter.hasLabels(region.schema());
-        if (hasTexts
+        if (hasSearch
+                || (hasTexts() && SeriesFilter.hasLabels(region.schema()))
                 || hasRecords
                 || part.hasDeletes(region.memtables())
                 || !memtables.stream().allMatch(MemtableSnapshot::isUnique)) {
@@ -265,6 +299,11 @@ final class PieceScan {
         return region.schema().mergeMode() == MergeMode.APPEND
                 || part.isUnique(region.memtables())
                 || separation.holds(dataFiles, memtables);
+    }
+
+    private boolean hasTexts() {
+        return series.columns().stream()
+                .anyMatch(c -> c.type().physical() == ColumnType.Physical.BYTES);
     }
 
     private DataFileIndex index(SourceFile file) throws IOException {
@@ -321,6 +360,10 @@ final class PieceScan {
             tasks.add(
                     new Task(
                             times,
+                            best(
+                                    index.footer(),
+                                    index.index().firstRow(some[0]),
+                                    index.index().endRow(some[some.length - 1])),
                             worker -> {
                                 try (var source =
                                         new DataFileRows(
@@ -370,6 +413,7 @@ final class PieceScan {
 
         try (var reader = SliceReader.open(series, slice, own, files)) {
             reader.selectShare(share, shares);
+            reader.skipUnless(worker::wants);
             for (var run = reader.next(worker::wants);
                     run.isPresent() && worker.wants(slice.times());
                     run = reader.next(worker::wants)) {

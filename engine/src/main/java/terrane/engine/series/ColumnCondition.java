@@ -6,10 +6,13 @@ import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.Words;
+import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.engine.mask.Masks;
+import terrane.engine.page.TextMemo;
 import terrane.engine.page.ValuePage;
+import terrane.engine.statistics.RowGroup;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -55,6 +58,7 @@ final class ColumnCondition {
     private final byte[][] texts;
 
     private final boolean areTerms;
+    private final TextMemo ofTexts = new TextMemo(text -> holds(text) ? 1 : 0);
 
     private ColumnCondition(Predicate predicate, ColumnType type) {
         this.type = type;
@@ -150,6 +154,26 @@ final class ColumnCondition {
         return type == ColumnType.UINT64 ? value ^ Long.MIN_VALUE : value;
     }
 
+    /// Whether a row of a row group may meet the condition.
+    boolean mayHold(RowGroup group, Column column) {
+        var range = group.range(column);
+        if (wantsNull || !range.hasValues()) {
+            return wantsNull && range.mayBeNull();
+        }
+        if (type.physical() == ColumnType.Physical.BYTES) {
+            return ranges.length > 0
+                    || areTerms
+                    || textOperator != Operator.EQ
+                    || Arrays.stream(texts).anyMatch(text -> group.mayHave(column, text));
+        }
+        if (isReal && type.physical() == ColumnType.Physical.LONG) {
+            return true;
+        }
+        return isNegated
+                ? range.least() < range.most() || holds(range.least())
+                : Arrays.stream(joined).anyMatch(keys -> range.overlaps(keys[0], keys[1]));
+    }
+
     /// Whether [#find] is possible: the keys are those of a page.
     boolean canTestPages() {
         return switch (type.physical()) {
@@ -200,6 +224,9 @@ final class ColumnCondition {
                     ? narrow(all.values(), rows, count)
                     : narrowToListed(all.values(), rows, count);
         }
+        if (!hasNulls && values instanceof ColumnValues.Bytes all) {
+            return narrow(all, rows, count);
+        }
         if (!hasNulls && values instanceof ColumnValues.Doubles all) {
             return narrow(all.values(), rows, count);
         }
@@ -245,6 +272,16 @@ final class ColumnCondition {
         return kept;
     }
 
+    private int narrow(ColumnValues.Bytes values, int[] rows, int count) {
+        int kept = 0;
+        for (int i = 0; i < count; i++) {
+            int row = rows[i];
+            rows[kept] = row;
+            kept += (int) ofTexts.of(values, row);
+        }
+        return kept;
+    }
+
     private int narrow(double[] values, int[] rows, int count) {
         int kept = 0;
         for (int i = 0; i < count; i++) {
@@ -262,7 +299,7 @@ final class ColumnCondition {
                 yield holds(isReal ? ValuePage.sortKey(toDouble(value)) : wholeKey(value));
             }
             case ColumnValues.Doubles doubles -> holds(ValuePage.sortKey(doubles.values()[row]));
-            case ColumnValues.Bytes bytes -> holds(bytes.dictionary()[bytes.codes()[row]]);
+            case ColumnValues.Bytes bytes -> ofTexts.of(bytes, row) == 1;
         };
     }
 
@@ -294,7 +331,9 @@ final class ColumnCondition {
             return !wantsNull; // IS NOT NULL
         }
         if (!areTerms && textOperator == Operator.EQ) {
-            return Arrays.binarySearch(texts, value, Arrays::compareUnsigned) >= 0;
+            return texts.length == 1
+                    ? Arrays.equals(texts[0], value)
+                    : Arrays.binarySearch(texts, value, Arrays::compareUnsigned) >= 0;
         }
         for (byte[] text : texts) {
             if (areTerms

@@ -2,6 +2,7 @@ package terrane.engine.series;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.rows.ColumnValues;
 import terrane.core.scan.SampleSink;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -16,12 +17,14 @@ import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.ParquetReader;
 import terrane.engine.parquet.RangeReader;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
+import terrane.engine.statistics.RowGroup;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// The rows of a data file. Opens it only if the cache lacks a page.
 ///
@@ -47,6 +50,7 @@ public final class DataFileRows implements SortedSource {
     private int pageFrom;
 
     private int pageEnd;
+    private @Nullable RowGroup group;
     private final boolean isSparse;
 
     /// By column, the undecoded page that was read last.
@@ -192,6 +196,31 @@ public final class DataFileRows implements SortedSource {
             pageEnd = index.footer().pageEnd(timeId, row);
         }
         return pageEnd;
+    }
+
+    @Override
+    public RowGroup rowGroup(int row) {
+        group = RowGroup.of(index.footer(), row, group);
+        return group;
+    }
+
+    @Override
+    public int textsEnd(int columnId, int row) throws IOException {
+        return hasColumn(columnId) ? index.footer().pageEnd(columnId, row) : pageEnd(row);
+    }
+
+    /// Texts stay out of the cache.
+    @Override
+    public ColumnValues.Bytes texts(Column column, int from, int to) throws IOException {
+        var page = reader().page(column.id(), from);
+        var all =
+                new ColumnValues.Bytes(
+                        column.id(),
+                        column.type(),
+                        Optional.ofNullable(page.validity()),
+                        page.dictionary(),
+                        page.codes());
+        return SortedSource.part(all, from - page.firstRow(), to - page.firstRow());
     }
 
     private TimePage findTimes(int row) throws IOException {

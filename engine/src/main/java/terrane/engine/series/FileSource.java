@@ -20,6 +20,7 @@ import terrane.engine.parquet.ParquetReader;
 import terrane.engine.parquet.RangeReader;
 import terrane.engine.parquet.WordFilters;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
+import terrane.engine.statistics.RowGroup;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,6 +42,13 @@ final class FileSource implements SeriesSource {
     private final MemoryLimiter memory;
     private final long pageBytes;
     private long reservedBytes;
+    private @Nullable RowGroup group;
+
+    /// The page of times that was asked for last, which need not be decoded.
+    private int pageStart;
+
+    private int pageEnd;
+
     private int lastFilter = -1;
     private boolean mayLastMatch;
 
@@ -193,8 +201,22 @@ final class FileSource implements SeriesSource {
     }
 
     @Override
-    public int blockEnd(int row) throws IOException {
-        int end = reader.page(timeId, row).endRow();
+    public RowGroup rowGroup(int row) {
+        group = RowGroup.of(index.footer(), row, group);
+        return group;
+    }
+
+    private void findPage(int row) {
+        if (row < pageStart || row >= pageEnd) {
+            pageStart = index.footer().pageStart(timeId, row);
+            pageEnd = index.footer().pageEnd(timeId, row);
+        }
+    }
+
+    @Override
+    public int blockEnd(int row) {
+        findPage(row);
+        int end = pageEnd;
         for (int id : textIds) {
             end = Math.min(end, index.footer().pageEnd(id, row));
         }
@@ -202,8 +224,9 @@ final class FileSource implements SeriesSource {
     }
 
     @Override
-    public int place(int row) throws IOException {
-        return row - reader.page(timeId, row).firstRow();
+    public int place(int row) {
+        findPage(row);
+        return row - pageStart;
     }
 
     @Override

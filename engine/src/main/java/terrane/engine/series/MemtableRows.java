@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.TimeRange;
+import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.engine.memtable.MemtableBlock;
 import terrane.engine.memtable.MemtableSnapshot;
@@ -14,8 +15,9 @@ import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 
 /// Some records of a memtable, sorted into a [MemtableBlock] when a query first needs them.
 public final class MemtableRows implements SortedSource {
@@ -33,6 +35,9 @@ public final class MemtableRows implements SortedSource {
     private final MemtableBlock block;
     private final SeriesSelector.@Nullable Selection selection;
     private @Nullable TimePage times;
+
+    /// By column. The cache may have no room for all that a scan reads.
+    private final Map<Integer, ColumnValues.Bytes> texts = new HashMap<>();
 
     /// @param selection null for all series
     MemtableRows(
@@ -149,7 +154,7 @@ public final class MemtableRows implements SortedSource {
 
     @Override
     public boolean hasColumn(int columnId) {
-        return !(column(columnId) instanceof NoValues);
+        return texts.containsKey(columnId) || !(column(columnId) instanceof NoValues);
     }
 
     @Override
@@ -173,10 +178,9 @@ public final class MemtableRows implements SortedSource {
     }
 
     @Override
-    public Optional<ColumnValues.Bytes> texts(int columnId) {
-        return column(columnId) instanceof Texts texts
-                ? Optional.of(texts.values())
-                : Optional.empty();
+    public ColumnValues.Bytes texts(Column column, int from, int to) {
+        return SortedSource.part(
+                texts.computeIfAbsent(column.id(), id -> ((Texts) column(id)).values()), from, to);
     }
 
     private ScanCache.Entry column(int columnId) {

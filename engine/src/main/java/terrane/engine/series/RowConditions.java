@@ -10,6 +10,8 @@ import terrane.engine.mask.Masks;
 import terrane.engine.memtable.BatchColumns;
 import terrane.engine.memtable.StoredColumn;
 import terrane.engine.page.ValuePage;
+import terrane.engine.statistics.RowGroup;
+import terrane.engine.statistics.RowGroupMemo;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -27,6 +29,7 @@ public final class RowConditions {
     /// For each condition whether [#find] tests it.
     private final boolean[] testsPages;
 
+    private final RowGroupMemo<Boolean> ofGroups = new RowGroupMemo<>(this::test);
     private int[] selected = new int[0];
 
     /// Of all conditions so far, of the next one, and of one of its ranges.
@@ -57,6 +60,20 @@ public final class RowConditions {
 
     public boolean isEmpty() {
         return places.length == 0;
+    }
+
+    /// Whether a row of a row group may meet all conditions.
+    public boolean mayHold(RowGroup group) {
+        return isEmpty() || ofGroups.of(group);
+    }
+
+    private boolean test(RowGroup group) {
+        for (int i = 0; i < places.length; i++) {
+            if (!conditions.get(i).mayHold(group, columns.get(places[i]))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Whether [#find] tests all conditions.

@@ -6,6 +6,7 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.table.Column;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.PagedRows;
+import terrane.engine.statistics.RowGroup;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -54,6 +55,11 @@ interface SeriesSource extends Closeable {
     /// Empty unless the rows lie in pages that have a column.
     default Optional<PagedRows> paged(Column column) throws IOException {
         return Optional.empty();
+    }
+
+    /// Null if nothing is known of the rows before they are decoded.
+    default @Nullable RowGroup rowGroup(int row) {
+        return null;
     }
 
     /// See [SeriesRun#pages].

@@ -9,9 +9,9 @@ import terrane.core.table.ColumnType.Physical;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.PagedRows;
 import terrane.engine.parquet.FileColumn;
+import terrane.engine.statistics.RowGroup;
 
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -122,7 +122,7 @@ final class SharedPageSource implements SeriesSource {
         }
         boolean isText = column.type().physical() == Physical.BYTES;
         if (isText && rows.hasColumn(column.id())) {
-            return texts(column, from, to);
+            return rows.texts(column, from, to);
         }
         var page = isText ? null : pages.page(number, from);
         if (page == null) {
@@ -155,14 +155,9 @@ final class SharedPageSource implements SeriesSource {
                 : new long[rows];
     }
 
-    private ColumnValues texts(Column column, int from, int to) {
-        var all = rows.texts(column.id()).orElseThrow();
-        return new ColumnValues.Bytes(
-                column.id(),
-                column.type(),
-                all.validity().map(bits -> Arrays.copyOfRange(bits, from >> 6, (to + 63) >> 6)),
-                all.dictionary(),
-                Arrays.copyOfRange(all.codes(), from, to));
+    @Override
+    public @Nullable RowGroup rowGroup(int row) {
+        return rows.rowGroup(row);
     }
 
     @Override

@@ -1,12 +1,17 @@
 package terrane.engine.series;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.statistics.RowGroup;
 
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Yields the rows of a slice as runs of one series each. The runs of a series come in order of
 /// time, and all of them before the next series. Several threads may each read a part of the
@@ -18,6 +23,10 @@ public final class SliceReader implements Closeable {
     private final SeriesSlice slice;
     private final OpenSlice open;
     private final Deque<SourceRows> waiting = new ArrayDeque<>();
+
+    /// Null if all row groups are read.
+    private @Nullable Predicate<RowGroup> isWanted;
+
     private int nextSeries;
     private int endSeries;
 
@@ -33,7 +42,20 @@ public final class SliceReader implements Closeable {
     public static SliceReader open(
             SeriesRequest request, SeriesSlice slice, WantedSeries wanted, FileCaches files)
             throws IOException {
-        return new SliceReader(slice, OpenSlice.open(request, slice, wanted, files));
+        var conditions =
+                request.rowConditions().isEmpty() || slice.files().isEmpty()
+                        ? null
+                        : new RowConditions(request);
+        var reader = new SliceReader(slice, OpenSlice.open(request, slice, wanted, files));
+        if (conditions != null) {
+            reader.skipUnless(conditions::mayHold);
+        }
+        return reader;
+    }
+
+    /// Lets [#next] leave out the row groups that fail a test, where their rows need no merge.
+    public void skipUnless(Predicate<RowGroup> test) {
+        isWanted = isWanted == null ? test : isWanted.and(test);
     }
 
     /// Into how many shares the series of a slice are worth dividing: one for each processor at
@@ -116,6 +138,8 @@ public final class SliceReader implements Closeable {
                 if (merged.isPresent()) {
                     return merged;
                 }
+            } else if (isUnwanted(waiting.getFirst())) {
+                skipGroup(waiting.removeFirst());
             } else if (taker.takes(waiting.getFirst())) {
                 waiting.removeFirst();
             } else {
@@ -123,6 +147,19 @@ public final class SliceReader implements Closeable {
             }
         }
         return Optional.empty();
+    }
+
+    private boolean isUnwanted(SourceRows rows) {
+        return isWanted != null
+                && rows.source().rowGroup(rows.from()) instanceof RowGroup group
+                && !isWanted.test(group);
+    }
+
+    private void skipGroup(SourceRows rows) {
+        int end = Objects.requireNonNull(rows.source().rowGroup(rows.from())).endRow();
+        if (end < rows.to()) {
+            waiting.addFirst(new SourceRows(rows.source(), rows.number(), end, rows.to()));
+        }
     }
 
     private SeriesRun nextBlock(SourceRows rows) throws IOException {

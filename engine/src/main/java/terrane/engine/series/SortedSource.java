@@ -1,14 +1,19 @@
 package terrane.engine.series;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.rows.ColumnValues;
+import terrane.core.table.Column;
+import terrane.engine.mask.Masks;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.PagedRows;
 import terrane.engine.page.ScanCache;
 import terrane.engine.page.TimePage;
+import terrane.engine.statistics.RowGroup;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.Optional;
+import java.util.Arrays;
 
 /// Rows sorted by series and time, of a data file or of a part of a memtable. Each thread needs its
 /// own; all share the [ScanCache].
@@ -28,10 +33,36 @@ public interface SortedSource extends PagedRows, Closeable {
         return times(row).endRow();
     }
 
-    /// All values of a column of texts, if the source can have such columns and some row has a
-    /// value.
-    default Optional<ColumnValues.Bytes> texts(int columnId) {
-        return Optional.empty();
+    /// As [#pageEnd], for a column of texts, whose pages may be divided further.
+    default int textsEnd(int columnId, int row) throws IOException {
+        return pageEnd(row);
+    }
+
+    /// Copies the codes of some rows of one such page.
+    ///
+    /// @param column one of texts that the source [has][#hasColumn]
+    ColumnValues.Bytes texts(Column column, int from, int to) throws IOException;
+
+    /// Some rows of a page of texts.
+    static ColumnValues.Bytes part(ColumnValues.Bytes page, int from, int to) {
+        var validity =
+                page.validity()
+                        .map(bits -> {
+                            long[] part = new long[Masks.words(to - from)];
+                            Masks.copy(bits, from, part, to - from);
+                            return part;
+                        });
+        return new ColumnValues.Bytes(
+                page.columnId(),
+                page.type(),
+                validity,
+                page.dictionary(),
+                Arrays.copyOfRange(page.codes(), from, to));
+    }
+
+    /// Null if nothing is known of the rows before they are decoded.
+    default @Nullable RowGroup rowGroup(int row) {
+        return null;
     }
 
     /// The first row from `from` on whose time is not before `time`.

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.table.Column;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
+import terrane.engine.statistics.RowGroup;
 
 import java.io.IOException;
 import java.util.List;
@@ -26,14 +27,23 @@ public final class SourcePages {
     /// The page has at least the rows of the row's [TimePage].
     ///
     /// @param column the place of a field with numbers
-    /// @return null if the source has no value of it
+    /// @return null if none of these has a value
     public @Nullable ValuePage page(int column, int row) throws IOException {
         var page = pages[column];
         if (page == null || !page.has(row)) {
             int id = columns.get(column).id();
-            page = page != null || source.hasColumn(id) ? source.values(id, row) : null;
+            page =
+                    (page != null || source.hasColumn(id)) && !isNull(column, row)
+                            ? source.values(id, row)
+                            : null;
             pages[column] = page;
         }
         return page;
+    }
+
+    /// Wide tables have many fields that most series lack.
+    private boolean isNull(int column, int row) {
+        return source.rowGroup(row) instanceof RowGroup group
+                && !group.range(columns.get(column)).hasValues();
     }
 }

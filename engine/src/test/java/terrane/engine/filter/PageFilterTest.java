@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import terrane.core.rows.ColumnValues;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
 import terrane.core.table.Column;
@@ -183,6 +184,11 @@ class PageFilterTest {
 
     /// One series in one page.
     private final class Source implements SortedSource {
+        @Override
+        public ColumnValues.Bytes texts(Column column, int from, int to) {
+            throw new UnsupportedOperationException();
+        }
+
         @Override
         public SeriesTable.View series() {
             return new SeriesTable.View(1, List.of());

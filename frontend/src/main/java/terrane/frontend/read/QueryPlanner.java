@@ -218,11 +218,11 @@ public final class QueryPlanner {
         };
     }
 
-    /// Whether the pieces of a plan that has failed may succeed if they leave its windows to
-    /// DuckDB. Not if they had too many rows already.
+    /// Whether the pieces of a plan that has failed may succeed if they leave its windows and ranks
+    /// to DuckDB. Not if they had too many rows already.
     static boolean needsCutWithoutWindows(QueryPlan failed, TerraneException e) {
         return failed instanceof QueryPlan.Pushdown(var cut, _, _)
-                && cut.hasWindows()
+                && (cut.hasWindows() || cut.hasRanks())
                 && canContinue(Method.PUSHDOWN, e)
                 && !e.text().equals(PieceLimits.EXCEEDED);
     }
@@ -342,7 +342,9 @@ public final class QueryPlanner {
                 (cut.query().filter(CutSelect::hasWindows).isPresent()
                                 && !cache.level().hasIfAvailable(FormatLevel.WINDOWS))
                         || (cut.query().filter(CutSelect::readsLabels).isPresent()
-                                && !cache.level().hasIfAvailable(FormatLevel.LABELS));
+                                && !cache.level().hasIfAvailable(FormatLevel.LABELS))
+                        || (cut.query().filter(CutSelect::hasRanks).isPresent()
+                                && !cache.level().hasIfAvailable(FormatLevel.RANKS));
         return isTooNew ? planner.cut(select, /* mayHaveWindows= */ false) : cut;
     }
 

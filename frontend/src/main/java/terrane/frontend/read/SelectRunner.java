@@ -194,7 +194,20 @@ final class SelectRunner {
                 if (sink.hasSent()) {
                     throw e;
                 } else if (QueryPlanner.needsCutWithoutWindows(plan, e)) {
-                    windowsFailure = Optional.of("with windows in the scan, " + e.text());
+                    windowsFailure =
+                            Optional.of(
+                                    "with %s in the scan, %s"
+                                            .formatted(
+                                                    plan
+                                                                            instanceof
+                                                                            QueryPlan.Pushdown(
+                                                                                    var cut,
+                                                                                    _,
+                                                                                    _)
+                                                                    && cut.hasWindows()
+                                                            ? "windows"
+                                                            : "percentiles",
+                                                    e.text()));
                 } else if (QueryPlanner.canContinue(plan.method(), e)) {
                     excluded.put(plan.method(), e.text());
                 } else if (isElsewhere && (isNews || !hasRerouted)) {

@@ -28,22 +28,44 @@ public final class CutExecutor {
             throws InterruptedException {
         try (var session = database.serialSession(database.clock().nanosAfter(atMost))) {
             var relations = new FetchedRelations(session);
+            var rounds = new RankRounds(source, session);
+            while (!tryRound(select, session, rounds, relations, sink)) {
+                rounds.next();
+            }
+        }
+    }
+
+    /// @return false if a percentile is not exact yet; the sink has got nothing then
+    private static boolean tryRound(
+            CutSelect select,
+            DuckSession session,
+            RankRounds source,
+            FetchedRelations relations,
+            RowSink sink)
+            throws InterruptedException {
+        try {
             if (!tryGuess(select, session, source, relations)) {
                 prepare(select.pieces(), select.shared(), session, source, relations);
             }
+            if (!source.isExact()) {
+                return false;
+            }
             String rest = relations.prepare(select.sql());
             // DuckDB computes the whole result before the sink gets a row.
-            var _ =
-                    session.withEnoughMemory(_ -> {
-                        Results.read(session, rest, sink);
-                        return true;
-                    });
+            return session.withEnoughMemory(
+                    _ -> Results.readIf(source::isExact, session, rest, sink));
+        } catch (TerraneException.Rejected e) {
+            if (source.isExact()) {
+                throw e;
+            }
+            // A near value may fail where the exact one does not, as in `ln(median(v))`.
+            return false;
         }
     }
 
     /// @return false if there is no guess, or it was wrong
     private static boolean tryGuess(
-            CutSelect select, DuckSession session, PieceSource source, FetchedRelations relations)
+            CutSelect select, DuckSession session, RankRounds source, FetchedRelations relations)
             throws InterruptedException {
         if (select.guess().isEmpty()) {
             return false;
@@ -51,6 +73,9 @@ public final class CutExecutor {
         var guess = select.guess().get();
         var pieces = select.pieces().stream().map(guess::apply).toList();
         prepare(pieces, select.shared(), session, source, relations);
+        if (!source.isExact()) {
+            return false;
+        }
         String check = relations.prepare(guess.check());
         boolean isRight =
                 session.run(() -> {
@@ -59,25 +84,26 @@ public final class CutExecutor {
                         return rows.next() && rows.getBoolean(1);
                     }
                 });
-        if (!isRight && !guess.hasSecondTry()) {
+        if (!isRight && !guess.hasSecondTry() && source.isExact()) {
             throw TerraneException.rejected(
                     ErrorCode.UNSUPPORTED, "too few of its first rows meet a condition of DuckDB");
         }
         return isRight;
     }
 
-    /// Makes all relations. Each round asks for the pieces whose constants can be computed by then.
+    /// Makes all relations, unless one needs a percentile that is not exact yet. Each round asks
+    /// for the pieces whose constants can be computed by then.
     private static void prepare(
             List<CutSelect.Piece> allPieces,
             List<CutSelect.Shared> allShared,
             DuckSession session,
-            PieceSource source,
+            RankRounds source,
             FetchedRelations relations)
             throws InterruptedException {
         var pieces = new ArrayList<>(allPieces);
         var shared = new ArrayList<>(allShared);
         var done = new HashSet<String>();
-        while (!pieces.isEmpty() || !shared.isEmpty()) {
+        while ((!pieces.isEmpty() || !shared.isEmpty()) && source.isExact()) {
             var next = shared.stream().filter(each -> isReady(each.query(), done)).findFirst();
             if (next.isPresent()) {
                 store(next.get(), session, relations);
@@ -90,6 +116,9 @@ public final class CutExecutor {
                 if (piece.givens().stream().allMatch(given -> isReady(given.query(), done))) {
                     ready.add(PieceConstants.fill(piece, session, relations));
                 }
+            }
+            if (!source.isExact()) {
+                return;
             }
             if (ready.isEmpty()) {
                 throw TerraneException.rejected(

@@ -8,6 +8,8 @@ import terrane.query.result.RowSink;
 
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /// Runs a query and passes its rows on, in steps of a [DuckSession]: between two steps a slow
 /// client holds no thread of DuckDB.
@@ -25,23 +27,36 @@ final class Results {
     }
 
     static void read(DuckSession session, String sql, RowSink sink) throws InterruptedException {
-        var results = session.run(() -> open(session, sql, sink).readOn(sink));
-        while (results.newRows > 0) {
+        var _ = readIf(() -> true, session, sql, sink);
+    }
+
+    /// @param isWanted is asked when the result is computed
+    /// @return whether it was
+    static boolean readIf(BooleanSupplier isWanted, DuckSession session, String sql, RowSink sink)
+            throws InterruptedException {
+        var results = session.run(() -> open(isWanted, session, sql, sink)).orElse(null);
+        while (results != null && results.newRows > 0) {
             sink.flush();
             if (results.isEnded) {
-                return;
+                break;
             }
             var _ = session.run(() -> results.readOn(sink));
         }
+        return results != null;
     }
 
-    private static Results open(DuckSession session, String sql, RowSink sink)
+    private static Optional<Results> open(
+            BooleanSupplier isWanted, DuckSession session, String sql, RowSink sink)
             throws SQLException, IOException {
         var statement = session.keep(session.statement());
         var result = session.keep(statement.executeQuery(sql).unwrap(DuckDBResultSet.class));
+        if (!isWanted.getAsBoolean()) {
+            result.close();
+            return Optional.empty();
+        }
         var reader = (ArrowReader) result.arrowExportStream(session.allocator(), BATCH_ROWS);
         sink.begin(session.keep(reader).getVectorSchemaRoot().getSchema());
-        return new Results(reader);
+        return Optional.of(new Results(reader).readOn(sink));
     }
 
     /// A batch that is not full is mostly the last, so a small result takes only one step.

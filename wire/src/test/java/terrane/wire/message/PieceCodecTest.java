@@ -31,7 +31,7 @@ class PieceCodecTest {
         assertThat(Arrays.toString(RowExpr.TextRelation.values()))
                 .startsWith("[EQUAL, LESS, GREATER, LIKE, HAS_TERM");
         assertThat(Arrays.toString(PieceRequest.Reduction.values()))
-                .startsWith("[COUNT, SUM, MIN, MAX, SPREAD, AT_MIN, AT_MAX");
+                .startsWith("[COUNT, SUM, MIN, MAX, SPREAD, AT_MIN, AT_MAX, RANKS");
     }
 
     @Test

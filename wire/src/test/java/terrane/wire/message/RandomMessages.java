@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -126,6 +127,13 @@ final class RandomMessages {
         }
         if (plain.isRecord()) {
             return record(plain, depth);
+        }
+        if (plain == PieceRequest.Reduction.class) { // those that the golden files were drawn from
+            var reductions =
+                    List.copyOf(
+                            EnumSet.range(
+                                    PieceRequest.Reduction.COUNT, PieceRequest.Reduction.AT_MAX));
+            return reductions.get(below(reductions.size()));
         }
         if (plain.isEnum()) {
             var constants = plain.getEnumConstants();

@@ -34,11 +34,13 @@ public final class QueryAnalyzer {
                     "json_tree",
                     "pg_timezone_names");
 
-    /// Scalar functions that wait, write, or tell about the process.
+    /// Scalar functions that wait, write, tell about the process, or could reach another statement.
     private static final Set<String> REFUSED_FUNCTIONS =
             Set.of(
                     "pg_sleep",
                     "sleep_ms",
+                    "__quantile_of_ranks",
+                    "__discrete_quantile_of_ranks",
                     "write_log",
                     "getenv",
                     "getvariable",

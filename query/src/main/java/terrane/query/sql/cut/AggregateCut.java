@@ -394,7 +394,7 @@ final class AggregateCut {
             return (type.isReal() || type.sql().isInteger()) && !canCompute(value);
         }
 
-        /// Exact: the scan counts each value.
+        /// Exact: the scan counts values in buckets, or else makes them keys.
         ///
         /// @param value as it is written
         private String quantile(Expr value, Expr fraction) {
@@ -407,6 +407,20 @@ final class AggregateCut {
                             builder.sqlType(fraction),
                             scope.binder());
             unless(quantiles.isPresent(), call.function() + " needs all rows");
+            var resolved = source.resolve(value);
+            if (scope.mayHaveWindows() && canCompute(resolved)) {
+                var real = builder.build(resolved, ScanType.DOUBLE);
+                return quantiles
+                        .orElseThrow()
+                        .sql(
+                                CutSelect.partName(
+                                        partial(
+                                                Reduction.RANKS,
+                                                true,
+                                                real,
+                                                List.of(),
+                                                List.of(ColumnType.STRING))));
+            }
             keep(value);
             return quantiles.orElseThrow().sql(VALUE, rowCount());
         }

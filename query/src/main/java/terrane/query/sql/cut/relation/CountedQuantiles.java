@@ -2,6 +2,7 @@ package terrane.query.sql.cut.relation;
 
 import terrane.core.Quoting;
 import terrane.duckdb.function.PartialFunctions;
+import terrane.duckdb.function.RankFunctions;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
@@ -57,17 +58,31 @@ public record CountedQuantiles(
                 ("string_agg(%1$s::VARCHAR || ',' || %2$s::VARCHAR, ',')"
                                 + " FILTER (%1$s IS NOT NULL AND %2$s > 0)")
                         .formatted(value, count);
+        return all(counts, "quantile_of_text");
+    }
+
+    /// The same over a column of `ValueBuckets`.
+    public String sql(String buckets) {
+        return all("string_agg(%s, ',')".formatted(buckets), RankFunctions.SUFFIX);
+    }
+
+    private String all(String counts, String function) {
         String all =
-                fractions.stream().map(each -> one(counts, each)).collect(Collectors.joining(", "));
+                fractions.stream()
+                        .map(each -> one(counts, function, each))
+                        .collect(Collectors.joining(", "));
         return isList ? "CASE WHEN %s IS NOT NULL THEN [%s] END".formatted(counts, all) : all;
     }
 
-    private String one(String counts, Fraction fraction) {
+    private String one(String counts, String function, Fraction fraction) {
         String arguments = "%s, '%s'::DOUBLE".formatted(counts, fraction.value());
         return discrete.isEmpty()
-                ? "__quantile_of_text(%s)".formatted(arguments)
-                : "CAST(__discrete_quantile_of_text(%s, %s) AS %s)"
+                ? "__%s(%s)".formatted(function, arguments)
+                : "CAST(__discrete_%s(%s, %s) AS %s)"
                         .formatted(
-                                arguments, Quoting.text(fraction.decimal()), discrete.get().name());
+                                function,
+                                arguments,
+                                Quoting.text(fraction.decimal()),
+                                discrete.get().name());
     }
 }

@@ -19,8 +19,8 @@ import java.util.Optional;
 ///
 /// @param subqueries says what DuckDB makes of a query that stands alone
 /// @param now not later than the statement will run
-/// @param mayHaveWindows whether scans may compute window functions and labels, and keep the ties
-///   of ranks
+/// @param mayHaveWindows whether scans may compute window functions, labels and percentiles, and
+///   keep the ties of ranks
 /// @param windowedScans by their relations; all scopes of a statement share them
 public record CutScope(
         Binder binder,

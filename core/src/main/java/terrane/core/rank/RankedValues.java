@@ -1,0 +1,99 @@
+package terrane.core.rank;
+
+import terrane.core.bytes.ByteReader;
+
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.LinkedHashSet;
+import java.util.Set;
+/// The [ValueBuckets] that make one group of a statement, in order. Buckets that overlap become
+// one.
+import java.util.stream.LongStream;
+
+public final class RankedValues {
+    private final Set<Long> groups = new LinkedHashSet<>();
+    private final long search;
+
+    // By bucket: its least and its greatest key, and how many values it and all before it have.
+    private final long[] leasts;
+    private final long[] mosts;
+    private final long[] ends;
+
+    /// @param parts each of [ValueBuckets#encode], with commas between them
+    public RankedValues(String parts) {
+        var words = LongStream.builder();
+        long named = 0;
+        for (String part : parts.split(",", -1)) {
+            var in = new ByteReader(Base64.getDecoder().decode(part));
+            named = in.varint();
+            groups.add(in.i64());
+            while (in.remaining() > 0) {
+                long count = in.varint();
+                long least = in.i64();
+                words.add(least).add(least + in.signed()).add(count);
+            }
+        }
+        search = named;
+        long[] all = words.build().toArray();
+        leasts = sorted(all, 0);
+        mosts = sorted(all, 1);
+        ends = new long[joinOverlaps()];
+        for (int at = 0; at < all.length; at += 3) {
+            int found = Arrays.binarySearch(leasts, 0, ends.length, all[at]);
+            ends[found < 0 ? -found - 2 : found] += all[at + 2];
+        }
+        for (int i = 1; i < ends.length; i++) {
+            ends[i] += ends[i - 1];
+        }
+    }
+
+    private static long[] sorted(long[] all, int word) {
+        long[] keys = new long[all.length / 3];
+        Arrays.setAll(keys, i -> all[3 * i + word]);
+        Arrays.sort(keys);
+        return keys;
+    }
+
+    /// @return how many buckets are left
+    private int joinOverlaps() {
+        int count = 0;
+        for (int i = 0; i < leasts.length; i++) {
+            if (count == 0 || leasts[i] > mosts[count - 1]) {
+                leasts[count++] = leasts[i];
+            }
+            mosts[count - 1] = mosts[i];
+        }
+        return count;
+    }
+
+    /// See [RankRequest#search].
+    public long search() {
+        return search;
+    }
+
+    /// The hashes of the scans' groups.
+    Set<Long> groups() {
+        return groups;
+    }
+
+    public long total() {
+        return ends[ends.length - 1];
+    }
+
+    private int bucket(long rank) {
+        int found = Arrays.binarySearch(ends, Math.clamp(rank, 0, total() - 1));
+        return found < 0 ? -found - 1 : found + 1;
+    }
+
+    /// No key of the value with this rank, from 0, can be less.
+    long least(long rank) {
+        int bucket = bucket(rank);
+        return rank >= ends[bucket] - 1 ? mosts[bucket] : leasts[bucket];
+    }
+
+    /// No key of the value with this rank can be greater.
+    long most(long rank) {
+        int bucket = bucket(rank);
+        return rank <= (bucket == 0 ? 0 : ends[bucket - 1]) ? leasts[bucket] : mosts[bucket];
+    }
+}

@@ -1,0 +1,77 @@
+package terrane.duckdb.function;
+
+import static org.duckdb.DuckDBColumnType.DOUBLE;
+import static org.duckdb.DuckDBColumnType.VARCHAR;
+
+import terrane.core.rank.RankRequest;
+import terrane.core.rank.RankSearch;
+import terrane.core.rank.RankedValues;
+
+import java.sql.Connection;
+/// Computes percentiles of [RankedValues] for the statements of one database, and tells their
+// searches what it has found.
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+public final class RankFunctions {
+    /// Their names end so. No client may call them, because they could reach the search of another.
+    public static final String SUFFIX = "quantile_of_ranks";
+
+    private final Map<Long, RankSearch> searches = new ConcurrentHashMap<>();
+    private final AtomicLong lastNumber = new AtomicLong();
+
+    /// A search that the functions know until this is closed.
+    public final class OpenSearch implements AutoCloseable {
+        private final long number = lastNumber.incrementAndGet();
+        private final RankSearch search = new RankSearch();
+
+        public RankSearch search() {
+            return search;
+        }
+
+        public RankRequest request() {
+            return search.request(number);
+        }
+
+        @Override
+        public void close() {
+            searches.remove(number);
+        }
+    }
+
+    public OpenSearch open() {
+        var open = new OpenSearch();
+        searches.put(open.number, open.search);
+        return open;
+    }
+
+    public void register(Connection connection) throws SQLException {
+        new Signature("__" + SUFFIX, DOUBLE, VARCHAR, DOUBLE)
+                .register(
+                        connection,
+                        row -> {
+                            var values = new RankedValues(row.text(0));
+                            return PartialFunctions.quantile(
+                                    values.total(), rank -> valueAt(values, rank), row.real(1));
+                        });
+        new Signature("__discrete_" + SUFFIX, DOUBLE, VARCHAR, DOUBLE, VARCHAR)
+                .register(
+                        connection,
+                        row -> {
+                            var values = new RankedValues(row.text(0));
+                            return PartialFunctions.discreteQuantile(
+                                    values.total(),
+                                    rank -> valueAt(values, rank),
+                                    row.real(1),
+                                    row.text(2));
+                        });
+    }
+
+    private double valueAt(RankedValues values, long rank) {
+        return Objects.requireNonNull(searches.get(values.search()), "no such search")
+                .valueAt(values, rank);
+    }
+}

@@ -1,0 +1,198 @@
+package terrane.engine.compute;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.cardinality.SeriesHash;
+import terrane.core.rank.RankRequest;
+import terrane.core.rank.ValueBuckets;
+import terrane.core.rows.ColumnValues;
+import terrane.core.scan.PieceRequest;
+import terrane.core.table.ColumnType;
+
+import java.io.IOException;
+/// The [ValueBuckets] of all groups, within a limit on their number.
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+final class RankStates implements GroupPartial {
+    /// With more values of one group, a second round is faster than to send them all.
+    private static final int FIRST_VALUES_MAX = 1 << 13;
+
+    /// Of a group whose values are not all kept. So many stay in the processor's nearer caches.
+    private static final int COARSE_BUCKETS_MAX = 1_023;
+
+    /// Of all groups. More are mostly not in those caches.
+    private static final int CACHED_BUCKETS = 1 << 13;
+
+    /// With fewer for each group, the rounds would be too many.
+    private static final int BUCKETS_MIN = 31;
+
+    /// Of all groups and partial aggregates of a thread. Their text fits into a message.
+    private static final int BUCKETS_MAX = (int) Math.min(1 << 18, PieceWorker.BYTES_MAX / 128);
+
+    /// What a group takes beside its buckets.
+    private static final int GROUP_BUCKETS = 2;
+
+    private static final long[] NO_WINDOWS = new long[0];
+
+    private final CompiledExpr operand;
+    private final RankRequest request;
+    private final List<CompiledExpr> keys;
+    private final Optional<PieceRequest.TimeSpans> spans;
+    private final int allMax;
+
+    private @Nullable ValueBuckets[] states = new ValueBuckets[0];
+    private int eachMax;
+    private int bucketCount;
+
+    /// Keeps the compiler from leaving out [ValueBuckets#touch].
+    @SuppressWarnings("unused")
+    private long touched;
+
+    private RowBlock block = new RowBlock();
+    private RowVector values = new RowVector(true);
+    private long @Nullable [] passed;
+
+    RankStates(
+            PieceRequest.Partial partial, PieceRequest.Shape.Grouped shape, ExprCompiler compiler) {
+        var given = RankRequest.of(partial);
+        ExprCompiler.check(given.isPresent(), partial.reduction());
+        this.request = given.orElseThrow();
+        this.operand = compiler.compile(partial.operands().getFirst());
+        ExprCompiler.check(operand.isReal(), partial.operands().getFirst());
+        this.keys = shape.keys().stream().map(compiler::hashed).toList();
+        this.spans = shape.spans();
+        this.allMax =
+                BUCKETS_MAX
+                        / (int)
+                                shape.partials().stream()
+                                        .filter(each -> each.reduction() == partial.reduction())
+                                        .count();
+        this.eachMax = request.windows().isEmpty() ? FIRST_VALUES_MAX : allMax / 4;
+    }
+
+    @Override
+    public void resize(int groups) {
+        states = Arrays.copyOf(states, groups);
+    }
+
+    @Override
+    public void load(RowBlock rows, @Nullable RowVector condition) throws IOException {
+        block = rows;
+        values = operand.of(rows);
+        passed = condition == null ? null : condition.longs();
+    }
+
+    @Override
+    public void addStretch(int group, int from, int to) throws IOException {
+        int row = from;
+        while (row < to && !counts(row)) {
+            row++;
+        }
+        if (row < to) {
+            var state = state(group, row);
+            int before = state.size();
+            add(state, row, to);
+            keepLimits(state, before);
+        }
+    }
+
+    private void add(ValueBuckets state, int from, int to) {
+        double[] all = values.doubles();
+        boolean areAll = passed == null && values.validity() == null;
+        for (int row = from; row < to; row++) {
+            if (areAll || counts(row)) {
+                state.add(all[row]);
+            }
+        }
+    }
+
+    private boolean counts(int row) {
+        return (passed == null || passed[row] == 1) && !values.isNull(row);
+    }
+
+    @Override
+    public void addRows(int[] rows, int[] groups, int count) throws IOException {
+        double[] all = values.doubles();
+        for (int i = 0; bucketCount > CACHED_BUCKETS && i < count; i++) {
+            var state = states[groups[i]];
+            touched += state == null ? 0 : state.touch(all[rows[i]]);
+        }
+        for (int i = 0; i < count; i++) {
+            if (!values.isNull(rows[i])) {
+                var state = state(groups[i], rows[i]);
+                int before = state.size();
+                state.add(all[rows[i]]);
+                keepLimits(state, before);
+            }
+        }
+    }
+
+    private ValueBuckets state(int group, int row) throws IOException {
+        var state = states[group];
+        if (state == null) {
+            long hash = hash(row);
+            state = new ValueBuckets(hash, request.windows().getOrDefault(hash, NO_WINDOWS));
+            states[group] = state;
+            bucketCount += GROUP_BUCKETS;
+        }
+        return state;
+    }
+
+    /// Names the group of a row in every thread, region and round. Groups with the same hash only
+    /// look at more values.
+    private long hash(int row) throws IOException {
+        long hash = spans.isPresent() ? spans.get().of(block.time(row)) : 0;
+        for (var key : keys) {
+            var vector = key.of(block);
+            hash = SeriesHash.of(hash, vector.isNull(row) ? -1 : vector.bits(row));
+        }
+        return hash;
+    }
+
+    private void keepLimits(ValueBuckets state, int sizeBefore) {
+        bucketCount += state.size() - sizeBefore;
+        if (state.size() > eachMax) {
+            eachMax = Math.min(eachMax, COARSE_BUCKETS_MAX);
+            coarsen(state);
+        }
+        while (bucketCount > allMax) {
+            long groups = Arrays.stream(states).filter(Objects::nonNull).count();
+            eachMax =
+                    Math.min(
+                            eachMax / 2,
+                            Math.clamp(allMax / 4 / groups, 4 * BUCKETS_MIN, COARSE_BUCKETS_MAX));
+            if (eachMax < BUCKETS_MIN) {
+                throw PieceWorker.tooLarge("groups");
+            }
+            Arrays.stream(states).filter(Objects::nonNull).forEach(this::coarsen);
+        }
+    }
+
+    private void coarsen(ValueBuckets state) {
+        bucketCount -= state.size();
+        state.coarsen(eachMax);
+        bucketCount += state.size();
+    }
+
+    @Override
+    public List<ColumnValues> columns() {
+        byte[][] texts = new byte[states.length][];
+        long[] valid = new long[Math.ceilDiv(states.length, Long.SIZE)];
+        for (int group = 0; group < states.length; group++) {
+            var state = states[group];
+            texts[group] = state == null ? new byte[0] : state.encode(request.search());
+            valid[group >> 6] |= state == null ? 0 : 1L << group;
+        }
+        return List.of(
+                new ColumnValues.Bytes(
+                        0,
+                        ColumnType.STRING,
+                        Optional.of(valid),
+                        texts,
+                        IntStream.range(0, states.length).toArray()));
+    }
+}
