@@ -528,7 +528,7 @@ class EvaluatorTest {
                         at(
                                 300,
                                 "label_join(avg_over_time((before * 1 or after * 1)[6m:1m]), 'm',"
-                                    + " '', '__name__')"))
+                                        + " '', '__name__')"))
                 .isEqualTo("[j, before] 1; [j, after] 4");
         assertThat(at(300, "max_over_time((gone * 2 > 3 or gone)[6m:1m])")).isEqualTo("[] 4");
     }
