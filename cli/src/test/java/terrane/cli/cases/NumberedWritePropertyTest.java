@@ -12,8 +12,6 @@ import org.xerial.snappy.Snappy;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.scan.SampleSink;
 import terrane.query.promql.Labels;
-/// Random scrapes are stored as they were sent, while flushes, moves, splits and drops end the
-// numbers by which the frontend names their series.
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,6 +20,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
+/// Random scrapes are stored as they were sent, while flushes, moves, splits and drops end the
+/// numbers by which the frontend names their series.
 @ExtendWith(CaseCluster.Shared.class)
 class NumberedWritePropertyTest {
     private static final String TABLE = "greptime_physical_table";

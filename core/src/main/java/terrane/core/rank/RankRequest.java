@@ -1,11 +1,6 @@
 package terrane.core.rank;
 
 import terrane.core.scan.PieceRequest.Partial;
-/// What the frontend adds to the value of a [PieceRequest.Reduction#RANKS].
-///
-/// @param search comes back with the counts
-/// @param windows by the hash of a group, the first and the last key of each range in which a
-// wanted rank is expected; ascending and apart
 import terrane.core.scan.RowExpr;
 
 import java.util.ArrayList;
@@ -15,6 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
+/// What the frontend adds to the value of a [PieceRequest.Reduction#RANKS].
+///
+/// @param search comes back with the counts
+/// @param windows by the hash of a group, the first and the last key of each range in which a
+///   wanted rank is expected; ascending and apart
 public record RankRequest(long search, Map<Long, long[]> windows) {
     public Partial addTo(Partial partial) {
         var operands =

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-/// Learns in each round of a statement where the ranks of one partial aggregate lie. Thread-safe.
 import java.util.stream.LongStream;
 
+/// Learns in each round of a statement where the ranks of one partial aggregate lie. Thread-safe.
 public final class RankSearch {
     /// Of one group, each of whose values is compared with all. More are joined.
     private static final int WINDOWS_MAX = 16;

@@ -6,10 +6,10 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.Set;
-/// The [ValueBuckets] that make one group of a statement, in order. Buckets that overlap become
-// one.
 import java.util.stream.LongStream;
 
+/// The [ValueBuckets] that make one group of a statement, in order. Buckets that overlap become
+/// one.
 public final class RankedValues {
     private final Set<Long> groups = new LinkedHashSet<>();
     private final long search;

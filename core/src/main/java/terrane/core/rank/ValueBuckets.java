@@ -3,11 +3,11 @@ package terrane.core.rank;
 import terrane.core.bytes.ByteWriter;
 
 import java.util.Arrays;
-/// Counts the values of one group in buckets, each with its least and its greatest value. At first
-// a bucket has one value. Not thread-safe.
 import java.util.Base64;
 import java.util.List;
 
+/// Counts the values of one group in buckets, each with its least and its greatest value. At first
+/// a bucket has one value. Not thread-safe.
 public final class ValueBuckets {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 

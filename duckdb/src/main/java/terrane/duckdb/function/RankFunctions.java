@@ -8,14 +8,14 @@ import terrane.core.rank.RankSearch;
 import terrane.core.rank.RankedValues;
 
 import java.sql.Connection;
-/// Computes percentiles of [RankedValues] for the statements of one database, and tells their
-// searches what it has found.
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
+/// Computes percentiles of [RankedValues] for the statements of one database, and tells their
+/// searches what it has found.
 public final class RankFunctions {
     /// Their names end so. No client may call them, because they could reach the search of another.
     public static final String SUFFIX = "quantile_of_ranks";

@@ -11,7 +11,6 @@ import terrane.engine.series.RowConditions;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SortedSource;
 import terrane.engine.series.SourcePages;
-import terrane.engine.statistics.RowGroup;
 import terrane.engine.statistics.RowGroupMemo;
 import terrane.engine.statistics.ValueRange;
 
@@ -120,10 +119,11 @@ final class SeriesAggregation implements Closeable {
     /// Passes over the row groups in which no row meets the conditions.
     private int skip(int from, int to) {
         int row = from;
-        while (row < to
-                && !conditions.isEmpty()
-                && source.rowGroup(row) instanceof RowGroup group
-                && !conditions.mayHold(group)) {
+        while (row < to && !conditions.isEmpty()) {
+            var group = source.rowGroup(row);
+            if (group == null || conditions.mayHold(group)) {
+                break;
+            }
             row = group.endRow();
         }
         return row;

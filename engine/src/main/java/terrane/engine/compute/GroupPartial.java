@@ -1,13 +1,13 @@
 package terrane.engine.compute;
 
 import org.jspecify.annotations.Nullable;
-/// One partial aggregate of all groups of a [GroupOutput].
 
 import terrane.core.rows.ColumnValues;
 
 import java.io.IOException;
 import java.util.List;
 
+/// One partial aggregate of all groups of a [GroupOutput].
 interface GroupPartial {
     void resize(int groups);
 

@@ -216,7 +216,11 @@ public final class PieceWorker {
     /// Passes over the row groups that cannot change the result.
     private int skip(SortedSource source, int from, int to) {
         int row = from;
-        while (row < to && source.rowGroup(row) instanceof RowGroup group && !wants(group)) {
+        while (row < to) {
+            var group = source.rowGroup(row);
+            if (group == null || wants(group)) {
+                break;
+            }
             row = Math.min(to, group.endRow());
         }
         return row;

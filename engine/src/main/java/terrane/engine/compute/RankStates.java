@@ -10,13 +10,13 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.table.ColumnType;
 
 import java.io.IOException;
-/// The [ValueBuckets] of all groups, within a limit on their number.
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
+/// The [ValueBuckets] of all groups, within a limit on their number.
 final class RankStates implements GroupPartial {
     /// With more values of one group, a second round is faster than to send them all.
     private static final int FIRST_VALUES_MAX = 1 << 13;

@@ -23,6 +23,7 @@ public final class TextMemo {
     }
 
     /// @param row not null
+    @SuppressWarnings("ReferenceEquality") // to compare the bytes would cost what this spares
     public long of(ColumnValues.Bytes values, int row) {
         int code = values.codes()[row];
         return code < texts.length && texts[code] == values.dictionary()[code]

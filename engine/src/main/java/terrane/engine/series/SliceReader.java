@@ -150,9 +150,11 @@ public final class SliceReader implements Closeable {
     }
 
     private boolean isUnwanted(SourceRows rows) {
-        return isWanted != null
-                && rows.source().rowGroup(rows.from()) instanceof RowGroup group
-                && !isWanted.test(group);
+        if (isWanted == null) {
+            return false;
+        }
+        var group = rows.source().rowGroup(rows.from());
+        return group != null && !isWanted.test(group);
     }
 
     private void skipGroup(SourceRows rows) {

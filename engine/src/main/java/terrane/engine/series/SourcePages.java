@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.table.Column;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
-import terrane.engine.statistics.RowGroup;
 
 import java.io.IOException;
 import java.util.List;
@@ -43,7 +42,7 @@ public final class SourcePages {
 
     /// Wide tables have many fields that most series lack.
     private boolean isNull(int column, int row) {
-        return source.rowGroup(row) instanceof RowGroup group
-                && !group.range(columns.get(column)).hasValues();
+        var group = source.rowGroup(row);
+        return group != null && !group.range(columns.get(column)).hasValues();
     }
 }

@@ -2,12 +2,12 @@ package terrane.engine.statistics;
 
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
-/// Finds the values that an expression may have in a row group.
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 
 import java.nio.charset.StandardCharsets;
 
+/// Finds the values that an expression may have in a row group.
 public record ExprRanges(TableSchema schema, RowGroup group) {
     /// Beyond so many texts, one mostly lies within any bounds.
     private static final int TEXTS_MAX = 16;
@@ -63,7 +63,11 @@ public record ExprRanges(TableSchema schema, RowGroup group) {
                             a.mayBeFalse() && b.mayBeFalse(),
                             a.mayBeTrue() || b.mayBeTrue(),
                             mayBeNull);
-            case NOT -> ValueRange.ofCondition(a.mayBeTrue(), a.mayBeFalse(), mayBeNull);
+            case NOT ->
+                    ValueRange.ofCondition(
+                            /* mayBeFalse= */ a.mayBeTrue(),
+                            /* mayBeTrue= */ a.mayBeFalse(),
+                            mayBeNull);
             case IS_NULL -> ValueRange.ofCondition(hasValues, mayBeNull, false);
             case LESS ->
                     ValueRange.ofCondition(

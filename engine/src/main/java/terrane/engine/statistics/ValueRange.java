@@ -1,11 +1,11 @@
 package terrane.engine.statistics;
 
 import terrane.core.scan.PieceRequest;
+import terrane.engine.page.ValuePage;
+
 /// The values that a column or an expression may have in some rows.
 ///
 /// @param least of doubles a [ValuePage#sortKey]; greater than `most` if all rows are null
-import terrane.engine.page.ValuePage;
-
 public record ValueRange(long least, long most, boolean mayBeNull, boolean isReal) {
     public static final ValueRange ANY =
             new ValueRange(Long.MIN_VALUE, Long.MAX_VALUE, true, false);

@@ -12,12 +12,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-/// Brings the samples of one request to a [NumberedWrite], and decodes the labels that it asks for.
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
+/// Brings the samples of one request to a [NumberedWrite], and decodes the labels that it asks for.
 final class NumberedSamples implements NumberedWrite.Source {
     /// Finds the table of each shape.
     interface Metrics {

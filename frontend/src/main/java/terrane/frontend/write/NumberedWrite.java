@@ -10,9 +10,6 @@ import terrane.core.rows.RowBatchSplitter;
 import terrane.core.table.Table;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.write.Inserter.KeyedBatch;
-/// Writes the rows of one request: by number those whose series the cache knows, and the others
-// with their tags, whose numbers it learns.
-/// Its client must be allowed to write to the whole database. Used once.
 import terrane.frontend.write.series.Fingerprints;
 import terrane.frontend.write.series.Numbering;
 import terrane.frontend.write.series.SeriesNumberCache;
@@ -25,6 +22,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+/// Writes the rows of one request: by number those whose series the cache knows, and the others
+/// with their tags, whose numbers it learns.
+///
+/// Its client must be allowed to write to the whole database. Used once.
 public final class NumberedWrite {
     /// What a row takes at most beside its tags.
     private static final int ROW_BYTES = 48;

@@ -5,8 +5,6 @@ import terrane.core.TerraneException;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Partial;
 import terrane.core.scan.PieceRequest.Shape;
-/// Has the pieces of one statement look for its percentiles more closely in each round, until all
-// are exact.
 import terrane.duckdb.DuckSession;
 import terrane.duckdb.function.RankFunctions;
 import terrane.query.plan.CutSelect;
@@ -16,6 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+/// Has the pieces of one statement look for its percentiles more closely in each round, until all
+/// are exact.
 final class RankRounds implements PieceSource {
     /// Each divides the values in question by some hundred, or by ten if the groups are thousands.
     private static final int ROUNDS_MAX = 8;

@@ -6,12 +6,12 @@ import terrane.frontend.write.MetricSamples;
 import terrane.frontend.write.proto.ProtoMessage;
 import terrane.frontend.write.refused.RefusedRows;
 import terrane.frontend.write.series.SingleSamples;
-/// One request of remote write, of which only the series that the writer asks for are decoded.
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
+/// One request of remote write, of which only the series that the writer asks for are decoded.
 final class RemoteWriteRequest implements MetricSamples.Request {
     private final byte[] body;
     private final ShapeCache shapes;

@@ -6,11 +6,11 @@ import terrane.frontend.write.proto.ProtoMessage;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-/// Walks over a series of remote write that has only labels and float samples, without objects. It
-// reads the samples, and finds where the labels lie.
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
+/// Walks over a series of remote write that has only labels and float samples, without objects. It
+/// reads the samples, and finds where the labels lie.
 abstract sealed class SeriesCursor permits PlainSeriesReader, SingleSampleReader {
     private static final VarHandle DOUBLE =
             MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);

@@ -1,13 +1,13 @@
 package terrane.frontend.protocol.prometheus;
 
 import terrane.frontend.write.proto.ProtoMessage;
-/// Adds the series that have one float sample to [SingleSamples], under the bytes of their labels.
-// It does not check these: only bytes that were decoded and written before have a number.
 import terrane.frontend.write.series.SampleColumns;
 import terrane.frontend.write.series.SingleSamples;
 
 import java.util.List;
 
+/// Adds the series that have one float sample to [SingleSamples], under the bytes of their labels.
+/// It does not check these: only bytes that were decoded and written before have a number.
 final class SingleSampleReader extends SeriesCursor {
     private static final int KEY_BYTES_MAX = 4 << 10;
 

@@ -7,10 +7,10 @@ import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
 
 import java.util.Arrays;
-/// Makes the columns of a physical table from some of a request's samples.
 import java.util.BitSet;
 import java.util.Optional;
 
+/// Makes the columns of a physical table from some of a request's samples.
 public final class SampleColumns {
     /// As many milliseconds fit into a table of nanoseconds.
     private static final long MILLIS_MAX = Long.MAX_VALUE / 1_000_000;

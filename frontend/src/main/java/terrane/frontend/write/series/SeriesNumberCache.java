@@ -2,7 +2,6 @@ package terrane.frontend.write.series;
 
 import com.dynatrace.hash4j.hashing.Hasher128;
 import com.dynatrace.hash4j.hashing.Hashing;
-/// Finds the region and the number of a series by its fingerprint. Thread-safe.
 
 import terrane.core.Epoch;
 import terrane.core.HeapLimit;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongPredicate;
 
+/// Finds the region and the number of a series by its fingerprint. Thread-safe.
 public final class SeriesNumberCache {
     /// Then a series goes with its tags again, so that the limits on series and the metadata hear
     /// of it.
