@@ -109,7 +109,8 @@ final class StatementWarmUp {
             }
             for (var cut : cuts) {
                 pause.await();
-                if (round % WHOLE_EVERY == 0) {
+                // Only the executor completes the request for a percentile.
+                if (round % WHOLE_EVERY == 0 || cut.hasRanks()) {
                     var json = new DiscardedJson();
                     executor.execute(cut, this::compute, TIMEOUT, json);
                     json.end();
