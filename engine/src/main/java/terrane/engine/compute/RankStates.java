@@ -48,8 +48,7 @@ final class RankStates implements GroupPartial {
     private int eachMax;
     private int bucketCount;
 
-    /// Keeps the compiler from leaving out [ValueBuckets#touch].
-    @SuppressWarnings("unused")
+    @SuppressWarnings("unused") // keeps the compiler from leaving out the reads
     private long touched;
 
     private RowBlock block = new RowBlock();

@@ -6,7 +6,6 @@ import java.util.function.ToLongFunction;
 
 /// Computes a number once for each entry of the dictionaries that pages of texts share. Not
 /// thread-safe.
-
 public final class TextMemo {
     /// A larger dictionary mostly has each text for one row.
     private static final int TEXTS_MAX = 1 << 12;

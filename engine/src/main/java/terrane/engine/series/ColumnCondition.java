@@ -23,7 +23,7 @@ import java.util.List;
 /// number and equals itself, both zeros are equal, and unsigned numbers are never negative.
 ///
 /// Numbers are turned into keys, integers in the same order. Then every comparison is whether a key
-/// lies in a range.
+/// lies in a range. Not thread-safe.
 final class ColumnCondition {
     private static final long[] EVERYTHING = {Long.MIN_VALUE, Long.MAX_VALUE};
     private static final long[] NOTHING = {Long.MAX_VALUE, Long.MIN_VALUE};

@@ -9,7 +9,6 @@ import terrane.engine.parquet.ParquetFooter;
 import java.util.Arrays;
 
 /// One row group of a data file.
-
 public final class RowGroup {
     private final ParquetFooter footer;
     private final int number;

@@ -8,7 +8,6 @@ import java.util.function.Function;
 
 /// Computes something once for each row group, of which a scan asks again for each series. Not
 /// thread-safe.
-
 public final class RowGroupMemo<T> {
     private final Function<RowGroup, T> function;
 

@@ -28,7 +28,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -128,19 +127,20 @@ final class RandomMessages {
         if (plain.isRecord()) {
             return record(plain, depth);
         }
-        if (plain == PieceRequest.Reduction.class) { // those that the golden files were drawn from
-            var reductions =
-                    List.copyOf(
-                            EnumSet.range(
-                                    PieceRequest.Reduction.COUNT, PieceRequest.Reduction.AT_MAX));
-            return reductions.get(below(reductions.size()));
-        }
         if (plain.isEnum()) {
-            var constants = plain.getEnumConstants();
-            return constants[below(constants.length)];
+            return constant(plain);
         }
         boolean isOneOf = plain.isSealed() && plain != ByteBuffer.class;
         return isOneOf ? oneOf(plain, depth) : leaf(plain);
+    }
+
+    /// The golden files were drawn from the reductions before `RANKS`.
+    private Object constant(Class<?> type) {
+        var constants =
+                Stream.of(type.getEnumConstants())
+                        .filter(each -> !each.equals(PieceRequest.Reduction.RANKS))
+                        .toList();
+        return constants.get(below(constants.size()));
     }
 
     private Ancestry ancestry() {

@@ -5,7 +5,6 @@ import java.util.function.LongPredicate;
 
 /// Maps 88 bits of a fingerprint to a value of 40 bits, in 16 bytes. When it is full it drops the
 /// obsolete values, and takes no more keys if that is not enough. Not thread-safe.
-
 final class FingerprintTable {
     /// The value of a key that is not there.
     static final long NONE = 0;

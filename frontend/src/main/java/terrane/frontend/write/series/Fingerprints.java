@@ -3,7 +3,6 @@ package terrane.frontend.write.series;
 import com.dynatrace.hash4j.hashing.Hasher128;
 
 /// For each row of one request, a hash of the bytes by which its sender names its series.
-
 public final class Fingerprints {
     private final Hasher128 hasher;
     private final long salt;

@@ -6,7 +6,6 @@ import java.util.function.Supplier;
 
 /// What the first attempt of a batch has to do with the numbers of its series. Later attempts are
 /// ordinary writes.
-
 public sealed interface Numbering {
     Numbering NONE = new None();
 

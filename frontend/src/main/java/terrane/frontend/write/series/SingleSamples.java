@@ -7,7 +7,6 @@ import java.util.List;
 
 /// The series of one request that have one float sample each, as nearly all of a scrape have. Each
 /// is a row, whose labels are not decoded yet.
-
 public final class SingleSamples {
     private final Fingerprints fingerprints;
     private final long[] times;
