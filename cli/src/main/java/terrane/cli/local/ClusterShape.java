@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,6 +30,13 @@ public record ClusterShape(int metasrvs, int datanodes, int portOffset) {
 
     /// Clusters whose offsets are multiples of this share no port, however many nodes they have.
     private static final int OFFSET_STEP = 2_000;
+
+    /// The "bad ports" of the Fetch standard that a frontend can get. Browsers do not connect to
+    /// them.
+    private static final Set<Integer> BAD_PORTS =
+            Set.of(
+                    4045, 4190, 5060, 5061, 6000, 6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697,
+                    10080);
 
     public ClusterShape {
         if (metasrvs != 1 && metasrvs != 3) {
@@ -79,6 +87,10 @@ public record ClusterShape(int metasrvs, int datanodes, int portOffset) {
     /// Returns the address for SQL and line protocol.
     public Address frontendHttp() {
         return new Address(HOST, port(4000, 0));
+    }
+
+    public boolean canBrowsersOpenConsole() {
+        return !BAD_PORTS.contains(frontendHttp().port());
     }
 
     Address frontendGrpc() {
@@ -162,9 +174,9 @@ public record ClusterShape(int metasrvs, int datanodes, int portOffset) {
                         OFFSET_STEP,
                         offset -> offset <= PORT_OFFSET_MAX,
                         offset -> offset + OFFSET_STEP)
-                .filter(offset ->
-                        new ClusterShape(metasrvs, datanodes, offset).takenPort().isEmpty())
-                .boxed()
+                .mapToObj(offset -> new ClusterShape(metasrvs, datanodes, offset))
+                .filter(shape -> shape.canBrowsersOpenConsole() && shape.takenPort().isEmpty())
+                .map(ClusterShape::portOffset)
                 .findFirst();
     }
 

@@ -61,7 +61,10 @@ public final class UpCommand implements Callable<Integer> {
         var frontend = shape.frontendHttp();
         var option = shape.portOffset() == 0 ? "" : " --frontend " + frontend;
         return List.of(
-                "open http://%s/ in a browser, or try:".formatted(frontend),
+                shape.canBrowsersOpenConsole()
+                        ? "open http://%s/ in a browser, or try:".formatted(frontend)
+                        : "browsers refuse port %d: for the console, forward another port to it, or start a new cluster with another --port-offset. Try:"
+                                .formatted(frontend.port()),
                 "  curl -d 'cpu,host=a usage=0.5' 'http://%s/v1/influxdb/write?db=public'"
                         .formatted(frontend),
                 "  curl http://%s/v1/sql --data-urlencode 'sql=SELECT * FROM cpu'"

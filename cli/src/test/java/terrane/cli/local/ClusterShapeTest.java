@@ -72,6 +72,7 @@ class ClusterShapeTest {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var shape = new ClusterShape(1, 1, taken.getLocalPort() - 4_000);
             int first = suggestedOffset(shape);
+            assertThat(4_000 + first).as("a port that browsers open").isNotEqualTo(6_000);
 
             try (var _ = new ServerSocket(4_000 + first, 1, InetAddress.getLoopbackAddress())) {
                 assertThat(suggestedOffset(shape)).isNotEqualTo(first);

@@ -3,6 +3,8 @@ package terrane.e2e.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import terrane.cli.local.ClusterShape;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -75,6 +77,7 @@ public final class UpCluster implements AutoCloseable {
         int first = (int) (ProcessHandle.current().pid() % 200);
         return IntStream.range(first, first + 200)
                 .map(i -> 1_000 + i % 200 * 100)
+                .filter(offset -> new ClusterShape(1, 1, offset).canBrowsersOpenConsole())
                 .filter(UpCluster::free)
                 .findFirst()
                 .orElseThrow();
