@@ -63,7 +63,9 @@ public final class UpCommand implements Callable<Integer> {
         return List.of(
                 shape.canBrowsersOpenConsole()
                         ? "open http://%s/ in a browser, or try:".formatted(frontend)
-                        : "browsers refuse port %d: for the console, forward another port to it, or start a new cluster with another --port-offset. Try:"
+                        : ("browsers refuse port %d: for the console, forward another port"
+                                        + " to it, or start a new cluster with another"
+                                        + " --port-offset. Try:")
                                 .formatted(frontend.port()),
                 "  curl -d 'cpu,host=a usage=0.5' 'http://%s/v1/influxdb/write?db=public'"
                         .formatted(frontend),
