@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -374,15 +375,19 @@ public final class Evaluator {
                         Edges.PLAIN,
                         scalars(call.arguments()));
         var inner = inner(subquery).steps;
-        var computed =
-                new SubqueryRollup(
-                        rollup,
-                        inner,
-                        path.stream().anyMatch(PromExpr::readsName),
-                        memory,
-                        annotations);
-        spans.forEach(inner, span -> new Evaluator(this, span).vector(subquery.inner()), computed);
-        return computed.end();
+        boolean isNameRead = path.stream().anyMatch(PromExpr::readsName);
+        var apart = new HashSet<StepSeries.Identity>();
+        long held = memory.heldBytes();
+        while (true) {
+            var computed =
+                    new SubqueryRollup(rollup, inner, isNameRead, apart, memory, annotations);
+            spans.forEach(
+                    inner, span -> new Evaluator(this, span).vector(subquery.inner()), computed);
+            if (!computed.isStale()) {
+                return computed.end();
+            }
+            memory.add(held - memory.heldBytes());
+        }
     }
 
     private List<StepSeries> aggregate(Aggregation aggregation) throws InterruptedException {

@@ -11,12 +11,15 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 
 /// Computes a function over a subquery from the subquery's [StepSpans].
 ///
 /// Series that differ only in a name that is dropped take turns in one window, as the two sides of
 /// `rate(old[5m]) or rate(new[5m])` do. They stay apart if they have samples at the same step, or
-/// if the query reads their names.
+/// if the query reads their names. If that step is in a later span than the one in which they were
+/// joined, the subquery [is evaluated again][#isStale].
 final class SubqueryRollup implements StepSpans.Receiver {
     /// Of a [Track] and its entries in the maps.
     private static final int TRACK_BYTES = 320;
@@ -31,6 +34,8 @@ final class SubqueryRollup implements StepSpans.Receiver {
     private final Steps inner;
 
     private final boolean isNameRead;
+    private final Set<StepSeries.Identity> apart;
+    private boolean isStale;
 
     /// The series of the subquery that make one series of the result.
     private static final class Track {
@@ -40,12 +45,15 @@ final class SubqueryRollup implements StepSpans.Receiver {
     /// @param inner all steps of the subquery
     /// @param isNameRead whether an expression around the subquery [reads
     ///   names][PromExpr#readsName]
+    /// @param apart series that join no other; gets those that should not have
     SubqueryRollup(
             Rollup rollup,
             Steps inner,
             boolean isNameRead,
+            Set<StepSeries.Identity> apart,
             QueryMemory memory,
             PromAnnotations annotations) {
+        this.apart = apart;
         this.isNameRead = isNameRead;
         this.rollup = rollup;
         this.inner = inner;
@@ -72,24 +80,31 @@ final class SubqueryRollup implements StepSpans.Receiver {
     }
 
     private Map<Track, StepSeries> byTrack(List<StepSeries> all) {
-        var joined = new LinkedHashMap<Track, StepSeries>();
+        var known = new LinkedHashMap<StepSeries.Identity, StepSeries>();
         var fresh = new LinkedHashMap<StepSeries.Identity, StepSeries>();
         for (var series : all) {
             var identity =
                     new StepSeries.Identity(
                             series.labels(),
                             series.isNameDropped() || rollup.function().isNameDropped());
-            var track = tracks.get(identity);
-            if (track == null) {
-                fresh.merge(identity, series, StepSeries::join);
+            (tracks.containsKey(identity) ? known : fresh)
+                    .merge(identity, series, StepSeries::join);
+        }
+        var joined = new LinkedHashMap<Track, StepSeries>();
+        known.forEach((identity, series) -> {
+            var track = Objects.requireNonNull(tracks.get(identity));
+            var others = joined.get(track);
+            if (others != null && others.overlaps(series)) {
+                apart.add(identity);
+                isStale = true;
             } else {
                 joined.merge(track, series, StepSeries::join);
             }
-        }
+        });
         fresh.forEach((identity, series) -> {
             var labels = series.finalLabels();
             var track =
-                    isNameRead || labels.hasName()
+                    isNameRead || labels.hasName() || apart.contains(identity)
                             ? new Track()
                             : nameless.computeIfAbsent(labels, _ -> new Track());
             var others = joined.get(track);
@@ -127,6 +142,11 @@ final class SubqueryRollup implements StepSpans.Receiver {
             }
         }
         window.add(progress, times, series.values(), from, times.length, false);
+    }
+
+    /// Whether it has joined series that must stay apart, so that its results are of no use.
+    boolean isStale() {
+        return isStale;
     }
 
     /// Call this once, after the last span.

@@ -479,6 +479,24 @@ class EvaluatorTest {
     }
 
     @Test
+    void seriesThatMeetOnlyInALaterSpanOfASubqueryStayApart() throws InterruptedException {
+        for (int i = 0; i < 100; i++) {
+            store("first{id='%d'}".formatted(i), 1, STALE, STALE, STALE, 1, 1);
+            store("second{id='%d'}".formatted(i), STALE, 4, 4, 4, 4, 4);
+        }
+        var query = "sum(max_over_time(({__name__=~'first|second'} * 1)[1s:200ms]))";
+        var steps = Steps.of(0, 300_000, 60_000);
+        double[] expected = {100, 500, 400, 400, 500, 500};
+        assertThat(evaluate(query, steps).getFirst().values()).isEqualTo(expected);
+        int reads = tasks.size();
+
+        limiter = new MemoryLimiter("queries", 2_000_000);
+        assertThat(evaluate(query, steps).getFirst().values()).isEqualTo(expected);
+        assertThat(tasks).hasSizeGreaterThan(4 * reads);
+        assertThat(limiter.usedBytes()).isZero();
+    }
+
+    @Test
     void nestedSubqueriesThatCannotFitGiveUpSoon() {
         for (int i = 0; i < 3_000; i++) {
             store("many{id='%d'}".formatted(i), 1);
