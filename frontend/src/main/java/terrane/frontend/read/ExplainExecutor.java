@@ -101,6 +101,12 @@ public final class ExplainExecutor {
             case QueryPlan.Rows(var query, _, _) ->
                     addScan(query.table(), query.times(), query.predicates(), rows);
             case QueryPlan.Pushdown(var query, _, _) -> addPieces(query, rows);
+            case QueryPlan.Intervals(_, var limit) ->
+                    addScan(
+                            limit.scan().table(),
+                            limit.goal().times(),
+                            limit.scan().spec().predicates(),
+                            rows);
             case QueryPlan.OnDatanode(var query, _, _) -> addDuckDb(query, session, rows);
             case QueryPlan.Distributed distributed -> {
                 var query = distributed.query();
@@ -124,6 +130,9 @@ public final class ExplainExecutor {
             case PUSHDOWN ->
                     "the leader of each region computes pieces without DuckDB, and the frontend"
                             + " runs the rest in DuckDB";
+            case INTERVALS ->
+                    "the statement runs for one interval of time after the other, until its LIMIT"
+                            + " has all rows";
             case DATANODE -> "the datanode that leads all regions runs the statement in DuckDB";
             case DISTRIBUTED ->
                     "each datanode runs a statement over its regions in DuckDB, and the frontend"

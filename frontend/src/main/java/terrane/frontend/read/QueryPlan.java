@@ -6,7 +6,9 @@ import terrane.query.plan.AggregateQuery;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.RowQuery;
 import terrane.query.plan.SelectPlan;
+import terrane.query.sql.AnalyzedSelect;
 import terrane.query.sql.distribute.DistributedSelect;
+import terrane.query.sql.limit.TimeLimit;
 import terrane.wire.message.RegionRequest.Relation;
 
 import java.util.List;
@@ -20,6 +22,7 @@ sealed interface QueryPlan {
         AGGREGATES,
         ROWS,
         PUSHDOWN,
+        INTERVALS,
         DATANODE,
         DISTRIBUTED,
         FRONTEND
@@ -54,6 +57,19 @@ sealed interface QueryPlan {
         @Override
         public Method method() {
             return Method.PUSHDOWN;
+        }
+
+        Pushdown with(CutSelect other) {
+            return new Pushdown(other, leaders, limits);
+        }
+    }
+
+    /// The statement runs for one interval of time after the other, each by another method, until
+    /// its LIMIT has all rows.
+    record Intervals(AnalyzedSelect select, TimeLimit limit) implements QueryPlan {
+        @Override
+        public Method method() {
+            return Method.INTERVALS;
         }
     }
 

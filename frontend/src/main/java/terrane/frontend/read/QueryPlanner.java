@@ -25,6 +25,7 @@ import terrane.query.plan.SelectPlan;
 import terrane.query.sql.AnalyzedSelect;
 import terrane.query.sql.PlanCache;
 import terrane.query.sql.SelectPlanner;
+import terrane.query.sql.limit.TimeLimit;
 import terrane.query.sql.parse.Statement.Select;
 import terrane.query.sql.simple.QueryScope;
 import terrane.query.sql.simple.SimpleSelectParser;
@@ -46,15 +47,19 @@ import java.util.Optional;
 /// | `AGGREGATES` | aggregates by time and tags, as [SimpleSelectParser] knows them |
 /// | `ROWS` | rows of one table as they are, as [SimpleSelectParser] knows them |
 /// | `PUSHDOWN` | [SelectPlanner#cut] finds pieces that are smaller than their tables |
+/// | `INTERVALS` | it has a [TimeLimit], but no piece has only the rows that it needs |
 /// | `DATANODE` | one datanode leads all regions that the statement reads |
 /// | `DISTRIBUTED` | one table; [SelectPlanner#distribute] can divide the statement |
 /// | `FRONTEND` | everything else |
 ///
 /// DuckDB's parser, which takes longer than a small query, reads the statement only for the last
-/// four.
+/// five.
 public final class QueryPlanner {
     /// All of them send rows at the same time, and each may send some megabytes ahead.
     private static final int ROW_REGIONS_MAX = 16;
+
+    /// From here on it is faster to count the rows that an OFFSET skips than to sort them.
+    private static final int SORTED_OFFSET_MAX = 1 << 15;
 
     private static final String NO_LEADER = "a region has no leader at the moment";
 
@@ -104,17 +109,53 @@ public final class QueryPlanner {
     QueryPlan plan(
             Select select, Session session, Map<Method, String> excluded, boolean mayHaveWindows)
             throws InterruptedException {
-        var plan = fastest(select, session, excluded, mayHaveWindows);
+        return withLeaders(() -> fastest(select, session, excluded, mayHaveWindows), excluded);
+    }
+
+    /// As [#plan], for the statement of one interval of [QueryPlan.Intervals].
+    QueryPlan planInterval(
+            AnalyzedSelect select,
+            Session session,
+            Map<Method, String> excluded,
+            boolean mayHaveWindows)
+            throws InterruptedException {
+        return withLeaders(
+                () -> {
+                    var pushdown =
+                            pushdown(select, excluded, mayHaveWindows)
+                                    .filter(plan -> !plan.select().hasUnfilteredRows());
+                    return pushdown.isPresent()
+                            ? pushdown.get().with(pushdown.get().select().withoutFirstTry())
+                            : inDuckDb(select, session, excluded, mayHaveWindows);
+                },
+                excluded);
+    }
+
+    /// The leaders of some regions whose rows stand for those of all; none if one has no leader.
+    List<LeaderHint> someLeaders(Table table, List<Predicate> predicates) {
+        return leaders(table, predicates).orElse(List.of()).stream()
+                .limit(ROW_REGIONS_MAX)
+                .toList();
+    }
+
+    private interface Planning {
+        QueryPlan plan() throws InterruptedException;
+    }
+
+    private static QueryPlan withLeaders(Planning planning, Map<Method, String> excluded)
+            throws InterruptedException {
+        var plan = planning.plan();
         // A slower method has found the leaders that a faster one lacked a moment before.
         boolean hasNewLeaders =
                 plan.method() != Method.FRONTEND && excluded.values().removeIf(NO_LEADER::equals);
-        return hasNewLeaders ? fastest(select, session, excluded, mayHaveWindows) : plan;
+        return hasNewLeaders ? planning.plan() : plan;
     }
 
     private QueryPlan fastest(
             Select select, Session session, Map<Method, String> excluded, boolean mayHaveWindows)
             throws InterruptedException {
-        if (!session.directScan().orElse(hasDirectScan)) {
+        boolean isDirect = session.directScan().orElse(hasDirectScan);
+        if (!isDirect) {
             excludeDirectScan("direct_scan is off", excluded);
             excluded.putIfAbsent(Method.PUSHDOWN, "direct_scan is off");
         }
@@ -122,13 +163,36 @@ public final class QueryPlanner {
         if (direct.isPresent()) {
             return direct.get();
         }
-        if (!session.hasDatanodeQuery()) {
-            var _ = notOnDatanodes("datanode_query is off", excluded);
-        }
         var analyzed = analyze(select, session);
         var pushdown = pushdown(analyzed, excluded, mayHaveWindows);
-        if (pushdown.isPresent()) {
+        if (pushdown.filter(plan -> plan.select().hasOnlyFirstRows(SORTED_OFFSET_MAX))
+                .isPresent()) {
             return pushdown.get();
+        }
+        var limit =
+                isDirect && !lacksLeader(excluded)
+                        ? planner.timeLimit(analyzed)
+                        : Optional.<TimeLimit>empty();
+        if (limit.isEmpty()) {
+            return pushdown.isPresent()
+                    ? pushdown.get()
+                    : inDuckDb(analyzed, session, excluded, mayHaveWindows);
+        }
+        if (pushdown.filter(plan -> plan.select().guess().isPresent()).isPresent()) {
+            return pushdown.get().with(pushdown.get().select().withoutSecondTry());
+        }
+        excluded.putIfAbsent(Method.PUSHDOWN, "a piece would read more times than it needs");
+        return new QueryPlan.Intervals(analyzed, limit.get());
+    }
+
+    private QueryPlan inDuckDb(
+            AnalyzedSelect analyzed,
+            Session session,
+            Map<Method, String> excluded,
+            boolean mayHaveWindows)
+            throws InterruptedException {
+        if (!session.hasDatanodeQuery()) {
+            var _ = notOnDatanodes("datanode_query is off", excluded);
         }
         if (!analyzed.readsOnlyTables()) {
             var _ = notOnDatanodes(NOT_ONLY_TABLES, excluded);
@@ -140,8 +204,8 @@ public final class QueryPlanner {
         }
         // The datanodes cannot run it after all, so the pieces now have no limit.
         if (excluded.remove(Method.PUSHDOWN, PieceLimits.EXCEEDED)) {
-            return pushdown(analyzed, excluded, mayHaveWindows)
-                    .orElseGet(() -> new QueryPlan.OnFrontend(plan));
+            var unlimited = pushdown(analyzed, excluded, mayHaveWindows);
+            return unlimited.isPresent() ? unlimited.get() : new QueryPlan.OnFrontend(plan);
         }
         return new QueryPlan.OnFrontend(plan);
     }
@@ -214,7 +278,7 @@ public final class QueryPlanner {
                                 case TOO_LARGE, INVALID_SQL -> true;
                                 default -> false;
                             };
-            case FRONTEND -> false;
+            case INTERVALS, FRONTEND -> false;
         };
     }
 
@@ -284,6 +348,9 @@ public final class QueryPlanner {
         boolean isMerged = count > 1 && !(query.request().selection() instanceof Selection.All);
         if (count == 0) {
             excluded.put(Method.ROWS, NO_LEADER);
+        } else if (query.offset() > SORTED_OFFSET_MAX
+                && query.request().selection() instanceof Selection.ByTime) {
+            excluded.put(Method.ROWS, "it would sort all rows that its OFFSET skips");
         } else if (count > ROW_REGIONS_MAX) {
             excluded.put(Method.ROWS, "it reads more than 16 regions");
         } else if (isMerged && !RowMerge.canMerge(query)) {
@@ -294,7 +361,7 @@ public final class QueryPlanner {
         return Optional.empty();
     }
 
-    private Optional<QueryPlan> pushdown(
+    private Optional<QueryPlan.Pushdown> pushdown(
             AnalyzedSelect select, Map<Method, String> excluded, boolean mayHaveWindows)
             throws InterruptedException {
         if (!select.readsOnlyTables()) {

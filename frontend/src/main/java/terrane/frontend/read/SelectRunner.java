@@ -23,16 +23,20 @@ import terrane.frontend.catalog.ClusterLevel;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.read.QueryPlan.Method;
 import terrane.frontend.read.follower.FollowerRouter;
+import terrane.frontend.read.pushdown.IntervalQueries;
 import terrane.frontend.read.pushdown.RegionPieces;
 import terrane.frontend.session.ReadPreference;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.execute.SelectedKeys;
+import terrane.query.plan.RowQuery;
 import terrane.query.plan.SelectPlan;
+import terrane.query.plan.TableScan;
 import terrane.query.promql.QueryMemory;
 import terrane.query.result.QueryResult;
 import terrane.query.result.RowSink;
+import terrane.query.sql.AnalyzedSelect;
 import terrane.query.sql.parse.Statement.Delete;
 import terrane.query.sql.parse.Statement.Select;
 import terrane.query.sql.parse.TqlQuery;
@@ -62,6 +66,9 @@ final class SelectRunner {
     /// No attempt begins with less time left than this, or than a quarter of all the time: it would
     /// be stopped as a slow query, and the client would not learn what is unavailable.
     private static final Duration ATTEMPT_TIME_MIN = Duration.ofSeconds(1);
+
+    /// Followers may answer a query while a leader is silent, and only speed depends on the reply.
+    private static final Duration EXTENT_TIMEOUT = Duration.ofMillis(200);
 
     /// The sources of a query's rows.
     record Sources(
@@ -150,19 +157,25 @@ final class SelectRunner {
     /// @return the plan that led to the result
     QueryPlan run(Select select, Session session, RowSink sink, Map<Method, String> excluded)
             throws InterruptedException {
+        Planning planning = windows -> planner.plan(select, session, excluded, windows);
         var answered =
                 repeat(
                         session,
-                        atMost -> attempt(select, session, atMost, sink, excluded),
+                        atMost -> attempt(planning, session, atMost, sink, excluded),
                         sink::hasSent);
         sink.end();
         return answered;
     }
 
+    /// Chooses the fastest method that is not excluded.
+    private interface Planning {
+        QueryPlan plan(boolean mayHaveWindows) throws InterruptedException;
+    }
+
     /// Tries the methods, the fastest first. If a region is elsewhere or has no leader, the method
     /// stays: a slower one would meet the same, and could then take a hundred times as long.
     private QueryPlan attempt(
-            Select select,
+            Planning planning,
             Session session,
             Duration atMost,
             RowSink sink,
@@ -172,7 +185,7 @@ final class SelectRunner {
         boolean hasRerouted = false;
         var windowsFailure = Optional.<String>empty();
         while (true) {
-            var plan = planner.plan(select, session, excluded, windowsFailure.isEmpty());
+            var plan = planning.plan(windowsFailure.isEmpty());
             if (plan instanceof QueryPlan.OnFrontend(var query)
                     && QueryPlanner.lacksLeader(excluded)) {
                 awaitLeaders(query, atMost);
@@ -262,9 +275,76 @@ final class SelectRunner {
                                             atMost),
                                     atMost,
                                     sink);
+            case QueryPlan.Intervals(var select, var limit) ->
+                    IntervalQueries.run(
+                            select,
+                            limit,
+                            new IntervalRunner(session, clock.nanosAfter(atMost)),
+                            sink);
             case QueryPlan.OnDatanode query -> remote.run(query, atMost, sink);
             case QueryPlan.Distributed query -> remote.run(query, atMost, sink);
             case QueryPlan.OnFrontend(var query) -> onFrontend(query, session, atMost, sink);
+        }
+    }
+
+    /// Runs the queries of one statement's intervals, which share its time.
+    private final class IntervalRunner implements IntervalQueries.Runner {
+        private final Session session;
+        private final long deadline;
+
+        IntervalRunner(Session session, long deadline) {
+            this.session = session;
+            this.deadline = deadline;
+        }
+
+        @Override
+        public void select(AnalyzedSelect select, RowSink sink) throws InterruptedException {
+            var excluded = new EnumMap<Method, String>(Method.class);
+            Planning planning = windows -> planner.planInterval(select, session, excluded, windows);
+            var _ =
+                    repeat(
+                            deadline,
+                            atMost -> attempt(planning, session, atMost, sink, excluded),
+                            sink::hasSent);
+        }
+
+        @Override
+        public TimeRange extent(TableScan scan) throws InterruptedException {
+            var times = new ArrayList<TimeRange>();
+            try {
+                for (var leader : planner.someLeaders(scan.table(), scan.spec().predicates())) {
+                    var request =
+                            new RegionRequest.ListChanges(
+                                    leader.region(), leader.epoch(), WalOffset.ZERO);
+                    times.addAll(
+                            sources.rpcClient()
+                                    .call(leader.address(), request, EXTENT_TIMEOUT)
+                                    .times());
+                }
+            } catch (TerraneException e) {
+                return TimeRange.ALL;
+            }
+            var all = TimeRange.union(times);
+            return all.isEmpty()
+                    ? TimeRange.ALL
+                    : new TimeRange(all.getFirst().from(), all.getLast().to());
+        }
+
+        @Override
+        public void sample(RowQuery query, RowSink sink) throws InterruptedException {
+            var leaders = planner.someLeaders(query.table(), query.predicates());
+            try {
+                if (!leaders.isEmpty()) {
+                    var plan = new QueryPlan.Rows(query, leaders.size() > 1, leaders);
+                    rows.run(plan, clock.until(deadline), sink);
+                }
+            } catch (NotLeader e) {
+                if (e.hint().filter(sources.cache()::learn).isPresent()) {
+                    sample(query, sink);
+                }
+            } catch (TerraneException e) {
+                // All other times become one interval, whose query waits or reports the error.
+            }
         }
     }
 

@@ -49,6 +49,43 @@ public record CutSelect(
         return new CutSelect(sql, others, shared, guess);
     }
 
+    /// Whether no piece has more than so many first rows of a region or of a group.
+    public boolean hasOnlyFirstRows(long countMax) {
+        return pieces.stream()
+                .allMatch(piece ->
+                        switch (piece.request().shape()) {
+                            case Shape.Top top -> top.count() <= countMax;
+                            case Shape.TopOfGroups groups -> groups.top().count() <= countMax;
+                            case Shape.Grouped _, Shape.Filtered _ -> false;
+                        });
+    }
+
+    /// Whether a piece has all rows of some times.
+    public boolean hasUnfilteredRows() {
+        return pieces.stream()
+                .anyMatch(piece -> {
+                    var request = piece.request();
+                    int timeId = piece.table().schema().timeIndex().id();
+                    return request.shape() instanceof Shape.Filtered
+                            && request.rows().predicates().isEmpty()
+                            && request.filters().stream()
+                                    .allMatch(filter ->
+                                            !(filter instanceof RowExpr.Given)
+                                                    && filter.columnIds()
+                                                            .allMatch(id -> id == timeId));
+                });
+    }
+
+    /// Fails if the first try does.
+    public CutSelect withoutSecondTry() {
+        var only = guess.map(old -> new Guess(old.relation(), old.shape(), old.check(), false));
+        return new CutSelect(sql, pieces, shared, only);
+    }
+
+    public CutSelect withoutFirstTry() {
+        return new CutSelect(sql, pieces, shared, Optional.empty());
+    }
+
     /// Whether a scan is narrowed by other relations, which no other method does.
     public boolean isNarrowedLate() {
         return pieces.stream()

@@ -2,13 +2,20 @@ package terrane.query.sql;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.scan.ScanRequest;
+import terrane.core.scan.TimeRange;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.SelectPlan;
+import terrane.query.plan.TableScan;
+import terrane.query.sql.limit.TimeLimit;
+import terrane.query.sql.tree.QueryNode;
 
 import tools.jackson.databind.JsonNode;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// A SELECT whose tree is ready for DuckDB, with what [SelectPlanner] has made of it since. Many
 /// threads may share it, so nobody changes the tree.
@@ -27,12 +34,30 @@ public final class AnalyzedSelect {
     volatile @Nullable SelectPlan printed;
     volatile @Nullable ParsedQuery<CutSelect> cut;
     volatile @Nullable ParsedQuery<CutSelect> cutWithoutWindows;
+    volatile @Nullable ParsedQuery<TimeLimit> timeLimit;
 
     /// @param readsSession whether the tree has the value of a variable, or the time of planning
     AnalyzedSelect(SelectPlan unprinted, Optional<JsonNode> tree, boolean readsSession) {
         this.unprinted = unprinted;
         this.tree = tree;
         this.readsSession = readsSession;
+    }
+
+    /// A SELECT like this one, which reads only some times of its one table.
+    ///
+    /// @param change gets a copy of the tree's root, and returns the times
+    public AnalyzedSelect narrowed(Function<QueryNode, TimeRange> change) {
+        JsonNode copy = tree.orElseThrow().deepCopy();
+        var times = change.apply(QueryNode.root(copy));
+        var scan = unprinted.scans().getFirst();
+        var spec = scan.spec();
+        var rows =
+                new ScanRequest(spec.columnIds(), times, spec.predicates(), ScanRequest.NO_LIMIT);
+        var scans = List.of(new TableScan(scan.table(), rows, scan.relation()));
+        return new AnalyzedSelect(
+                new SelectPlan(unprinted.sql(), scans, List.of(), unprinted.isReadOnce()),
+                Optional.of(copy),
+                readsSession);
     }
 
     /// Whether it reads stored tables, and nothing else.

@@ -33,6 +33,7 @@ import terrane.query.sql.expand.ViewExpansion;
 import terrane.query.sql.flow.FlowPlanner;
 import terrane.query.sql.flow.FlowQuery;
 import terrane.query.sql.json.JsonFields;
+import terrane.query.sql.limit.TimeLimit;
 import terrane.query.sql.parse.TqlQuery;
 import terrane.query.sql.rewrite.Rules;
 import terrane.query.sql.system.CatalogExpansion;
@@ -245,6 +246,29 @@ public final class SelectPlanner {
         } catch (OtherQueryException e) {
             return new ParsedQuery<>(Optional.empty(), e.reason());
         }
+    }
+
+    /// @return empty unless the SELECT can run for one interval of time after the other
+    public Optional<TimeLimit> timeLimit(AnalyzedSelect select) throws InterruptedException {
+        if (!select.readsOnlyTables() || select.unprinted.scans().size() > 1) {
+            return Optional.empty();
+        }
+        var root = QueryNode.root(select.tree.orElseThrow());
+        if (!TimeLimit.isPossible(root)) {
+            return Optional.empty();
+        }
+        var known = select.timeLimit;
+        if (known == null) {
+            var scan = select.unprinted.scans().getFirst();
+            var found =
+                    inSession(session -> {
+                        var binder = new Binder(session, functions(session), answers);
+                        return TimeLimit.of(root, scan, binder, database.clock().now());
+                    });
+            known = new ParsedQuery<>(found, "");
+            select.timeLimit = known;
+        }
+        return known.query();
     }
 
     /// The columns that a table needs for the result of a query, as fields.

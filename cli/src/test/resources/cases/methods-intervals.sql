@@ -1,0 +1,111 @@
+-- A LIMIT by time reads one interval after the other. Row i has second i / 50; the last third is in memory.
+CREATE TABLE t (host STRING PRIMARY KEY, ts TIMESTAMP(9) TIME INDEX, n BIGINT, msg STRING) PARTITION ON COLUMNS (host) (host < 'h3', host >= 'h3');
+
+INSERT INTO t SELECT 'h' || (i % 50), to_timestamp(i / 50 - 1000), i, CASE WHEN i % 30000 = 7 THEN 'Disk FULL' ELSE 'ok' END FROM range(100000) AS r(i);
+
+ADMIN flush_table('t');
+
+INSERT INTO t SELECT 'h' || (i % 50), to_timestamp(i / 50 - 1000), i, CASE WHEN i % 30000 = 7 THEN 'Disk FULL' ELSE 'ok' END FROM range(100000, 150000) AS r(i);
+
+SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 4;
+methods: INTERVALS
+| 120007 |
+| 90007 |
+| 60007 |
+| 30007 |
+
+SELECT ts AS moment, host, upper(msg) FROM t WHERE msg ~ 'FULL$' ORDER BY 1 LIMIT 9 OFFSET 3;
+methods: INTERVALS
+| 1970-01-01T00:13:20Z | h7 | DISK FULL |
+| 1970-01-01T00:23:20Z | h7 | DISK FULL |
+
+SELECT * FROM t WHERE msg ILIKE '%nothing%' ORDER BY ts DESC LIMIT 4;
+methods: INTERVALS
+columns: host | ts | n | msg
+
+-- The rows of a large OFFSET are counted, without deleted ones and with one version of each.
+DELETE FROM t WHERE n IN (5, 6);
+
+INSERT INTO t SELECT host, ts, n, 'again' FROM t WHERE n BETWEEN 1000 AND 2000;
+
+SELECT n FROM t ORDER BY ts, n LIMIT 2 OFFSET 140000;
+methods: INTERVALS
+| 140002 |
+| 140003 |
+
+SELECT ts FROM t ORDER BY ts DESC LIMIT 2 OFFSET 99999;
+methods: INTERVALS
+| 1970-01-01T00:00:00Z |
+| 1969-12-31T23:59:59Z |
+
+SELECT n FROM t ORDER BY ts DESC LIMIT 2 OFFSET 149998;
+methods: INTERVALS
+
+-- Through a view, with conditions on the time on both sides of it.
+CREATE VIEW recent AS SELECT ts AS moment, n * 2 AS twice, lower(msg) AS text FROM t WHERE ts < '1970-01-01T00:20:00Z';
+
+SELECT twice FROM recent WHERE text LIKE 'disk%' AND moment > '1969-12-31T23:50:00Z' ORDER BY moment DESC LIMIT 5;
+methods: INTERVALS
+| 180014 |
+| 120014 |
+| 60014 |
+
+-- An alias hides the time index, and windows and DISTINCT see all times.
+SELECT -n AS ts FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 2;
+| -7 |
+| -30007 |
+
+SELECT n, count(*) OVER () FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 1;
+| 120007 | 5 |
+
+SELECT DISTINCT ON (host) n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 2;
+| 120007 |
+
+SELECT n FROM t WHERE msg ILIKE '%full%' AND n <= (SELECT min(n) + 10 FROM t) ORDER BY ts DESC LIMIT 2;
+| 7 |
+
+-- A logical table, in milliseconds.
+CREATE TABLE physical (ts TIMESTAMP TIME INDEX, v DOUBLE) ENGINE = metric WITH (physical_metric_table = '');
+
+CREATE TABLE m (ts TIMESTAMP TIME INDEX, v DOUBLE, job STRING PRIMARY KEY) ENGINE = metric WITH (on_physical_table = 'physical');
+
+INSERT INTO m (ts, v, job) SELECT i / 2, i, 'j' || (i % 2) FROM range(90000) AS r(i);
+
+SELECT v, job FROM m WHERE v::VARCHAR ~ '^(3|80001)[.]' ORDER BY ts DESC LIMIT 3;
+methods: INTERVALS
+| 80001.0 | j1 |
+| 3.0 | j1 |
+
+-- Older files are not opened.
+CREATE TABLE days (ts TIMESTAMP(0) TIME INDEX, msg STRING);
+
+INSERT INTO days SELECT to_timestamp(i * 86400 * 30), 'old' FROM range(3) AS r(i);
+
+INSERT INTO days SELECT to_timestamp(86400 * 300 + i), 'm' || i FROM range(7000) AS r(i);
+
+ADMIN flush_table('days');
+
+SELECT msg FROM days WHERE msg ILIKE 'M1_' ORDER BY ts DESC LIMIT 1;
+methods: INTERVALS
+| m19 |
+
+EXPLAIN ANALYZE SELECT msg FROM days WHERE msg ILIKE 'M1_' ORDER BY ts DESC LIMIT 1;
+contains: | DATANODE | 1 | 3 | 7000 | 3 |
+
+-- Groups by buckets of time. Each is whole, and totals or what DISTINCT hides need all times.
+SELECT date_trunc('minute', ts) AS ts, count(*), sum(n + 1) FROM t GROUP BY 1 ORDER BY ts DESC LIMIT 2;
+methods: INTERVALS
+| 1970-01-01T00:33:00Z | 1000 | 149500500 |
+| 1970-01-01T00:32:00Z | 3000 | 442501500 |
+
+SELECT date_trunc('minute', ts) AS m, count(n + 1) FROM t GROUP BY ROLLUP (m) ORDER BY m DESC NULLS FIRST LIMIT 1;
+| NULL | 149998 |
+
+SELECT DISTINCT host FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 3;
+| h7 |
+
+WITH a AS (SELECT ts, lower(msg) AS text, n FROM t), b AS (SELECT * FROM a WHERE text LIKE 'disk%')
+SELECT epoch_ms(ts) AS time, n FROM b ORDER BY time DESC LIMIT 2;
+methods: INTERVALS
+| 1400000 | 120007 |
+| 800000 | 90007 |

@@ -1,0 +1,223 @@
+package terrane.query.sql.limit;
+
+import terrane.core.scan.TimeRange;
+import terrane.query.plan.IntervalSearch;
+import terrane.query.plan.OtherQueryException;
+import terrane.query.plan.TableScan;
+import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.cut.relation.CommonTables;
+import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.narrow.ConstantEvaluator;
+import terrane.query.sql.narrow.TimeBounds;
+import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.FunctionKinds;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
+import terrane.query.sql.tree.SqlNodes;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The LIMIT of a SELECT over one table whose first sort key is a [TimeKey]. Its result is that of
+/// one interval of time after the other. Nothing in it changes, so many threads may share it.
+public final class TimeLimit {
+    /// A larger LIMIT of groups is mostly a guard against huge results, and all times are needed.
+    private static final int GROUPS_MAX = 500;
+
+    /// The rows of the first interval. Each takes some milliseconds to plan and to ask for, in
+    /// which a scan computes the groups of more rows than DuckDB would test.
+    private static final int FIRST_ROWS = 1 << 16;
+
+    private static final int FIRST_ROWS_OF_GROUPS = 1 << 20;
+
+    private final TableScan scan;
+    private final TimeKey key;
+    private final IntervalSearch.Goal goal;
+
+    private TimeLimit(TableScan scan, TimeKey key, IntervalSearch.Goal goal) {
+        this.scan = scan;
+        this.key = key;
+        this.goal = goal;
+    }
+
+    /// Says quickly of most other SELECTs that they have none.
+    public static boolean isPossible(QueryNode select) {
+        return select.kind() == QueryNode.Kind.SELECT_NODE
+                && select.isOrdered()
+                && Trees.rowLimit(select).isPresent();
+    }
+
+    /// @param statement for which [#isPossible] holds; is not changed
+    /// @param scan the only one of the statement
+    /// @param now not later than the statement will run
+    public static Optional<TimeLimit> of(
+            QueryNode statement, TableScan scan, Binder binder, Instant now) {
+        var select = withoutCommonTables(statement);
+        if (RelationNode.tablesWithin(select.node()).size() > 1
+                || !needsNoOtherRows(select, binder.functions())) {
+            return Optional.empty();
+        }
+        try {
+            return FlatRelation.within(select, select.from(), Map.of(scan.relation(), scan), binder)
+                    .filter(relation -> !showsClock(select, relation))
+                    .flatMap(relation -> of(select, relation, now))
+                    .filter(limit -> limit.canSaveTimes(now));
+        } catch (OtherQueryException e) {
+            return Optional.empty();
+        }
+    }
+
+    /// A copy that has its common table expressions where they are read.
+    private static QueryNode withoutCommonTables(QueryNode statement) {
+        var select = statement.copy();
+        var readOnce = CommonTables.readOnce(select);
+        var entries = CommonTables.of(select);
+        select.node().putObject("cte_map");
+        for (var entry : entries.reversed()) {
+            if (readOnce.contains(CommonTables.name(entry))
+                    && !entry.path("value").has("aliases")) {
+                var own = CommonTables.NONE.with(entry);
+                RelationNode.tablesWithin(select.node()).stream()
+                        .filter(table -> own.find(table).isPresent())
+                        .forEach(table -> table.become(CommonTables.query(entry)));
+            }
+        }
+        return select;
+    }
+
+    /// Whether a row of the result depends only on its own row or group.
+    private static boolean needsNoOtherRows(QueryNode select, FunctionKinds functions) {
+        var distinct = Trees.modifier(select, "DISTINCT_MODIFIER");
+        return !select.node().has("sample")
+                && !select.isRange()
+                && select.node().path("group_sets").size() <= 1
+                && distinct.filter(each -> each.has("distinct_on_targets")).isEmpty()
+                && Stream.of(Trees.results(select), select.conditions(), select.groups())
+                        .flatMap(List::stream)
+                        .filter(each -> !each.isPlainStar())
+                        .flatMap(Trees::parts)
+                        .allMatch(part ->
+                                Trees.isPure(part, functions)
+                                        || Trees.isAggregate(part, functions));
+    }
+
+    /// Each interval would have another `now()`.
+    private static boolean showsClock(QueryNode select, FlatRelation relation) {
+        return Stream.of(Trees.results(select), select.groups(), relation.columns().values())
+                .flatMap(Collection::stream)
+                .flatMap(Trees::parts)
+                .anyMatch(Trees::isClock);
+    }
+
+    private static Optional<TimeLimit> of(QueryNode select, FlatRelation relation, Instant now) {
+        var scan = relation.scan();
+        var time = scan.table().schema().timeIndex();
+        var bounds =
+                new TimeBounds(
+                        time,
+                        node ->
+                                node.isObject()
+                                        && relation.stored(Expr.of(node)).equals(Optional.of(time)),
+                        now);
+        var order = Trees.modifier(select, "ORDER_MODIFIER").orElseThrow().path("orders").path(0);
+        var key =
+                sortKey(select, Expr.of(order.path("expression")))
+                        .flatMap(written ->
+                                relation.resolveColumns(written)
+                                        .flatMap(
+                                                resolved -> TimeKey.of(written, resolved, bounds)));
+        long rows = Trees.rowLimit(select).orElseThrow();
+        if (key.isEmpty() || (select.hasGroups() && rows > GROUPS_MAX)) {
+            return Optional.empty();
+        }
+        var ranges =
+                Stream.concat(
+                                relation.conditions().stream()
+                                        .map(FlatRelation.Condition::resolved),
+                                Trees.conjuncts(select).stream()
+                                        .map(each -> relation.resolve(each, select)))
+                        .map(each -> bounds.of(each.node()));
+        long limit = ConstantEvaluator.count(limitOf(select).path("limit")).orElseThrow();
+        var goal =
+                new IntervalSearch.Goal(
+                        TimeBounds.common(Stream.concat(ranges, Stream.of(scan.spec().times()))),
+                        Trees.isDescending(order),
+                        limit,
+                        rows - limit,
+                        select.hasGroups() ? FIRST_ROWS_OF_GROUPS : FIRST_ROWS,
+                        (select.hasGroups() ? rows + 1.0 : 2.0) * key.get().width());
+        return Optional.of(new TimeLimit(scan, key.get(), goal));
+    }
+
+    /// A key of ORDER BY as it would stand in WHERE, where no alias hides a column. In a valid
+    /// SELECT it has one value in each group, but DISTINCT ignores what is not selected.
+    private static Optional<Expr> sortKey(QueryNode select, Expr written) {
+        boolean isSelected =
+                Trees.modifier(select, "DISTINCT_MODIFIER").isEmpty()
+                        || select.items().stream()
+                                .map(TimeLimit::bare)
+                                .anyMatch(bare(written)::equals);
+        return Trees.itemAt(select, written)
+                .or(() -> Trees.itemCalled(select, written))
+                .or(() ->
+                        Optional.of(written)
+                                .filter(_ -> isSelected && !Trees.hasAlias(written, select)));
+    }
+
+    private static JsonNode bare(Expr expression) {
+        var copy = Trees.copy(expression).node();
+        SqlNodes.removePositions(copy);
+        return copy;
+    }
+
+    private static ObjectNode limitOf(QueryNode select) {
+        return (ObjectNode) Trees.modifier(select, "LIMIT_MODIFIER").orElseThrow();
+    }
+
+    /// Not if the first interval has all times up to now.
+    private boolean canSaveTimes(Instant now) {
+        var times = goal.times();
+        long perSecond = scan.table().schema().timeIndex().type().unitsPerSecond();
+        double last = Math.min((double) times.to(), (double) now.getEpochSecond() * perSecond);
+        return !times.isEmpty()
+                && (goal.lengthMin() == 0 || last - (double) times.from() > goal.lengthMin());
+    }
+
+    public TableScan scan() {
+        return scan;
+    }
+
+    public IntervalSearch.Goal goal() {
+        return goal;
+    }
+
+    /// Makes a copy of the SELECT return rows of one interval.
+    ///
+    /// @return the times that its scan must read, and no others
+    public TimeRange read(QueryNode select, TimeRange interval, long limit, long offset) {
+        limitOf(select).set("limit", Expr.ofInteger(limit).node());
+        limitOf(select).set("offset", Expr.ofInteger(offset).node());
+        return key.narrow(select, interval, goal.times());
+    }
+
+    /// As [#read], but it returns the number of all these rows.
+    public TimeRange count(QueryNode select, TimeRange interval) {
+        var times = key.narrow(select, interval, goal.times());
+        var rows = select.copy();
+        rows.node().remove("modifiers");
+        if (Trees.modifier(select, "DISTINCT_MODIFIER").isPresent()) {
+            var _ = Trees.distinct(rows);
+        }
+        var count = Expr.of(SqlNodes.call("count_star"));
+        select.become(QueryNode.select(List.of(count), RelationNode.subquery(rows, "__rows")));
+        return times;
+    }
+}
