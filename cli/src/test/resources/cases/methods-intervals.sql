@@ -109,3 +109,39 @@ SELECT epoch_ms(ts) AS time, n FROM b ORDER BY time DESC LIMIT 2;
 methods: INTERVALS
 | 1400000 | 120007 |
 | 800000 | 90007 |
+
+-- When something happened last or first.
+SELECT max(ts), epoch(max(ts)) FROM t WHERE n + 1 = 8;
+methods: INTERVALS
+| 1969-12-31T23:43:20Z | -1000.0 |
+
+CREATE TABLE bursts (ts TIMESTAMP TIME INDEX, msg STRING);
+
+INSERT INTO bursts SELECT i + i / 5000 * 86400000, 'm' || i FROM range(15000) AS r(i);
+
+SELECT max(ts) FROM bursts WHERE msg ILIKE 'M700_';
+methods: INTERVALS
+| 1970-01-02T00:00:07.009Z |
+
+SELECT min(ts) FROM bursts WHERE msg ILIKE 'M1400_';
+methods: INTERVALS
+| 1970-01-03T00:00:14Z |
+
+SELECT max(ts) FROM bursts WHERE msg ILIKE 'nothing';
+methods: INTERVALS
+| NULL |
+
+SELECT max(ts), count(*) FROM bursts WHERE msg ILIKE 'M%77';
+| 1970-01-03T00:00:14.977Z | 150 |
+
+SELECT max(ts) FILTER (WHERE msg = 'm77') FROM bursts WHERE msg ILIKE 'M%77';
+| 1970-01-01T00:00:00.077Z |
+
+SELECT max(ts) FROM bursts WHERE msg ILIKE 'M%77' LIMIT 0;
+
+SELECT EXISTS (SELECT * FROM t WHERE n + 1 > 7), NOT EXISTS (SELECT 1 FROM t WHERE n + 1 < 0);
+methods: PUSHDOWN
+| true | true |
+
+EXPLAIN SELECT EXISTS (SELECT * FROM t WHERE n + 1 > 7);
+contains: first 1

@@ -263,7 +263,19 @@ public final class SelectCutter {
             FlatRelation.scanOf(mention, scans)
                     .ifPresent(scan -> apply(RowsCut.whole(scan, mention, scope), scope));
         } else {
+            if (part.path("subquery_type").asString("").equals("EXISTS")) {
+                limitExists(Expr.of(part).subquery(), scope);
+            }
             part.forEach(child -> cutWithin(child, scope));
+        }
+    }
+
+    /// `EXISTS` needs one row, unless it is asked for each row of a query around it.
+    private void limitExists(QueryNode subquery, CutScope scope) {
+        if (FlatRelation.isPlain(subquery, binder.functions())
+                && FlatRelation.of(subquery.from(), scans, binder).isPresent()
+                && scope.typeAlone(subquery).isPresent()) {
+            Trees.limit(subquery, 1);
         }
     }
 

@@ -1,6 +1,7 @@
 package terrane.query.sql.limit;
 
 import terrane.core.scan.TimeRange;
+import terrane.core.table.Column;
 import terrane.query.plan.IntervalSearch;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.TableScan;
@@ -24,10 +25,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The LIMIT of a SELECT over one table whose first sort key is a [TimeKey]. Its result is that of
-/// one interval of time after the other. Nothing in it changes, so many threads may share it.
+/// one interval of time after the other. A SELECT of only the greatest or the least time counts as
+/// one with a LIMIT of 1. Nothing in it changes, so many threads may share it.
 public final class TimeLimit {
     /// A larger LIMIT of groups is mostly a guard against huge results, and all times are needed.
     private static final int GROUPS_MAX = 500;
@@ -37,6 +40,8 @@ public final class TimeLimit {
     private static final int FIRST_ROWS = 1 << 16;
 
     private static final int FIRST_ROWS_OF_GROUPS = 1 << 20;
+
+    private static final Set<String> EXTREMES = Set.of("min", "max");
 
     private final TableScan scan;
     private final TimeKey key;
@@ -51,8 +56,15 @@ public final class TimeLimit {
     /// Says quickly of most other SELECTs that they have none.
     public static boolean isPossible(QueryNode select) {
         return select.kind() == QueryNode.Kind.SELECT_NODE
-                && select.isOrdered()
-                && Trees.rowLimit(select).isPresent();
+                && (select.isOrdered() ? Trees.rowLimit(select).isPresent() : hasExtreme(select));
+    }
+
+    private static boolean hasExtreme(QueryNode select) {
+        return select.modifiers().isEmpty()
+                && !select.hasGroups()
+                && select.items().stream()
+                        .flatMap(Trees::parts)
+                        .anyMatch(part -> EXTREMES.contains(part.function()));
     }
 
     /// @param statement for which [#isPossible] holds; is not changed
@@ -68,7 +80,10 @@ public final class TimeLimit {
         try {
             return FlatRelation.within(select, select.from(), Map.of(scan.relation(), scan), binder)
                     .filter(relation -> !showsClock(select, relation))
-                    .flatMap(relation -> of(select, relation, now))
+                    .flatMap(relation ->
+                            select.isOrdered()
+                                    ? ofOrder(select, relation, now)
+                                    : ofExtreme(select, relation, binder.functions(), now))
                     .filter(limit -> limit.canSaveTimes(now));
         } catch (OtherQueryException e) {
             return Optional.empty();
@@ -117,16 +132,9 @@ public final class TimeLimit {
                 .anyMatch(Trees::isClock);
     }
 
-    private static Optional<TimeLimit> of(QueryNode select, FlatRelation relation, Instant now) {
-        var scan = relation.scan();
-        var time = scan.table().schema().timeIndex();
-        var bounds =
-                new TimeBounds(
-                        time,
-                        node ->
-                                node.isObject()
-                                        && relation.stored(Expr.of(node)).equals(Optional.of(time)),
-                        now);
+    private static Optional<TimeLimit> ofOrder(
+            QueryNode select, FlatRelation relation, Instant now) {
+        var bounds = bounds(relation, now);
         var order = Trees.modifier(select, "ORDER_MODIFIER").orElseThrow().path("orders").path(0);
         var key =
                 sortKey(select, Expr.of(order.path("expression")))
@@ -138,23 +146,69 @@ public final class TimeLimit {
         if (key.isEmpty() || (select.hasGroups() && rows > GROUPS_MAX)) {
             return Optional.empty();
         }
-        var ranges =
-                Stream.concat(
-                                relation.conditions().stream()
-                                        .map(FlatRelation.Condition::resolved),
-                                Trees.conjuncts(select).stream()
-                                        .map(each -> relation.resolve(each, select)))
-                        .map(each -> bounds.of(each.node()));
         long limit = ConstantEvaluator.count(limitOf(select).path("limit")).orElseThrow();
         var goal =
                 new IntervalSearch.Goal(
-                        TimeBounds.common(Stream.concat(ranges, Stream.of(scan.spec().times()))),
+                        times(select, relation, bounds),
                         Trees.isDescending(order),
                         limit,
                         rows - limit,
                         select.hasGroups() ? FIRST_ROWS_OF_GROUPS : FIRST_ROWS,
                         (select.hasGroups() ? rows + 1.0 : 2.0) * key.get().width());
-        return Optional.of(new TimeLimit(scan, key.get(), goal));
+        return Optional.of(new TimeLimit(relation.scan(), key.get(), goal));
+    }
+
+    /// Without a condition on a field, the scan finds such a time without reading rows.
+    private static Optional<TimeLimit> ofExtreme(
+            QueryNode select, FlatRelation relation, FunctionKinds functions, Instant now) {
+        var calls =
+                select.items().stream()
+                        .flatMap(Trees::parts)
+                        .filter(part -> Trees.isAggregate(part, functions))
+                        .toList();
+        boolean testsField =
+                conditions(select, relation)
+                        .flatMap(each -> relation.storedIn(each).stream())
+                        .anyMatch(column -> column.semantic() == Column.Semantic.FIELD);
+        if (!testsField
+                || calls.stream().map(TimeLimit::bare).distinct().count() != 1
+                || calls.getFirst().operands().size() != 1) {
+            return Optional.empty();
+        }
+        var bounds = bounds(relation, now);
+        var goal =
+                new IntervalSearch.Goal(
+                        times(select, relation, bounds),
+                        calls.getFirst().function().equals("max"),
+                        1,
+                        0,
+                        FIRST_ROWS_OF_GROUPS,
+                        0);
+        var written = calls.getFirst().operands().getFirst();
+        return relation.resolveColumns(written)
+                .flatMap(resolved -> TimeKey.of(written, resolved, bounds))
+                .filter(key -> key.form().isEmpty())
+                .map(key -> new TimeLimit(relation.scan(), key, goal));
+    }
+
+    private static TimeBounds bounds(FlatRelation relation, Instant now) {
+        var time = relation.scan().table().schema().timeIndex();
+        return new TimeBounds(
+                time,
+                node -> node.isObject() && relation.stored(Expr.of(node)).equals(Optional.of(time)),
+                now);
+    }
+
+    /// Resolved.
+    private static Stream<Expr> conditions(QueryNode select, FlatRelation relation) {
+        return Stream.concat(
+                relation.conditions().stream().map(FlatRelation.Condition::resolved),
+                Trees.conjuncts(select).stream().map(each -> relation.resolve(each, select)));
+    }
+
+    private static TimeRange times(QueryNode select, FlatRelation relation, TimeBounds bounds) {
+        var ranges = conditions(select, relation).map(each -> bounds.of(each.node()));
+        return TimeBounds.common(Stream.concat(ranges, Stream.of(relation.scan().spec().times())));
     }
 
     /// A key of ORDER BY as it would stand in WHERE, where no alias hides a column. In a valid
@@ -203,9 +257,16 @@ public final class TimeLimit {
     ///
     /// @return the times that its scan must read, and no others
     public TimeRange read(QueryNode select, TimeRange interval, long limit, long offset) {
-        limitOf(select).set("limit", Expr.ofInteger(limit).node());
-        limitOf(select).set("offset", Expr.ofInteger(offset).node());
-        return key.narrow(select, interval, goal.times());
+        var all = goal.times();
+        if (select.isOrdered()) {
+            limitOf(select).set("limit", Expr.ofInteger(limit).node());
+            limitOf(select).set("offset", Expr.ofInteger(offset).node());
+        } else if (goal.isDescending() ? interval.from() > all.from() : interval.to() < all.to()) {
+            // Only the last interval may say that there is no such time.
+            var hasRows = SqlNodes.isLess(SqlNodes.integer(0), SqlNodes.call("count_star"));
+            select.node().set("having", hasRows);
+        }
+        return key.narrow(select, interval, all);
     }
 
     /// As [#read], but it returns the number of all these rows.
