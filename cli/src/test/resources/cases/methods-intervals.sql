@@ -145,3 +145,11 @@ methods: PUSHDOWN
 
 EXPLAIN SELECT EXISTS (SELECT * FROM t WHERE n + 1 > 7);
 contains: first 1
+
+-- A statement that writes reads all times at once, or it would find its own rows.
+CREATE TABLE own (ts TIMESTAMP TIME INDEX, msg STRING);
+
+INSERT INTO own SELECT i, 'm' FROM range(80000) AS r(i);
+
+INSERT INTO own SELECT ts + INTERVAL '1 hour', msg FROM own WHERE msg ILIKE 'M' ORDER BY ts LIMIT 1000000;
+affected: 80000

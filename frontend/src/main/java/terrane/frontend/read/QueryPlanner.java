@@ -70,6 +70,7 @@ public final class QueryPlanner {
     private final CatalogCache cache;
     private final Clock clock;
     private final boolean hasDirectScan;
+    private final boolean hasIntervals;
     private final Followers followers;
 
     /// Finds the datanode that is asked instead of a region's leader.
@@ -85,7 +86,13 @@ public final class QueryPlanner {
     ///   something else
     public QueryPlanner(
             SelectPlanner planner, CatalogCache cache, Clock clock, boolean hasDirectScan) {
-        this(new PlanCache(planner, clock), cache, clock, hasDirectScan, _ -> Optional.empty());
+        this(
+                new PlanCache(planner, clock),
+                cache,
+                clock,
+                hasDirectScan,
+                true,
+                _ -> Optional.empty());
     }
 
     private QueryPlanner(
@@ -93,7 +100,9 @@ public final class QueryPlanner {
             CatalogCache cache,
             Clock clock,
             boolean hasDirectScan,
+            boolean hasIntervals,
             Followers followers) {
+        this.hasIntervals = hasIntervals;
         this.followers = followers;
         this.clock = clock;
         this.hasDirectScan = hasDirectScan;
@@ -114,11 +123,12 @@ public final class QueryPlanner {
 
     /// As [#plan], for the statement of one interval of [QueryPlan.Intervals].
     QueryPlan planInterval(
-            AnalyzedSelect select,
+            AnalyzedSelect interval,
             Session session,
             Map<Method, String> excluded,
             boolean mayHaveWindows)
             throws InterruptedException {
+        var select = interval.withTable(this::withCurrentRegions);
         return withLeaders(
                 () -> {
                     var pushdown =
@@ -131,11 +141,16 @@ public final class QueryPlanner {
                 excluded);
     }
 
-    /// The leaders of some regions whose rows stand for those of all; none if one has no leader.
-    List<LeaderHint> someLeaders(Table table, List<Predicate> predicates) {
-        return leaders(table, predicates).orElse(List.of()).stream()
-                .limit(ROW_REGIONS_MAX)
-                .toList();
+    /// The leaders of some regions whose rows stand for those of all; empty if one has none.
+    Optional<List<LeaderHint>> someLeaders(Table table, List<Predicate> predicates) {
+        return leaders(withCurrentRegions(table), predicates)
+                .map(all -> all.stream().limit(ROW_REGIONS_MAX).toList());
+    }
+
+    /// Regions may split and merge between two intervals.
+    private Table withCurrentRegions(Table table) {
+        var now = cache.table(table.id()).orElse(table).partitions();
+        return new Table(table.id(), table.name(), table.schema(), now, table.storage());
     }
 
     private interface Planning {
@@ -170,7 +185,7 @@ public final class QueryPlanner {
             return pushdown.get();
         }
         var limit =
-                isDirect && !lacksLeader(excluded)
+                isDirect && hasIntervals && !lacksLeader(excluded)
                         ? planner.timeLimit(analyzed)
                         : Optional.<TimeLimit>empty();
         if (limit.isEmpty()) {
@@ -212,7 +227,13 @@ public final class QueryPlanner {
 
     /// Plans for reads that go to followers.
     QueryPlanner with(Followers asked) {
-        return new QueryPlanner(plans, cache, clock, hasDirectScan, asked);
+        return new QueryPlanner(plans, cache, clock, hasDirectScan, hasIntervals, asked);
+    }
+
+    /// Plans for statements that write what they read: a later interval would find the rows that an
+    /// earlier one has written.
+    QueryPlanner withoutIntervals() {
+        return new QueryPlanner(plans, cache, clock, hasDirectScan, false, followers);
     }
 
     Optional<TableRoute.Leader> follower(RegionId region) throws InterruptedException {
@@ -348,7 +369,8 @@ public final class QueryPlanner {
         boolean isMerged = count > 1 && !(query.request().selection() instanceof Selection.All);
         if (count == 0) {
             excluded.put(Method.ROWS, NO_LEADER);
-        } else if (query.offset() > SORTED_OFFSET_MAX
+        } else if (hasIntervals
+                && query.offset() > SORTED_OFFSET_MAX
                 && query.request().selection() instanceof Selection.ByTime) {
             excluded.put(Method.ROWS, "it would sort all rows that its OFFSET skips");
         } else if (count > ROW_REGIONS_MAX) {

@@ -134,7 +134,7 @@ public final class QueryService {
     /// from leaders, whatever the session prefers, because a write may depend on its rows.
     public void run(Statement.Select select, Session session, RowSink sink)
             throws InterruptedException {
-        selects.run(select, session, sink);
+        selects.withoutIntervals().run(select, session, sink);
     }
 
     /// Runs PromQL as a query that has a time limit and can be killed.

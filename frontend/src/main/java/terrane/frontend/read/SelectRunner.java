@@ -120,6 +120,11 @@ final class SelectRunner {
                         router.client(preference));
     }
 
+    /// See [QueryPlanner#withoutIntervals].
+    SelectRunner withoutIntervals() {
+        return with(planner.withoutIntervals(), sources.rpcClient());
+    }
+
     private SelectRunner with(QueryPlanner otherPlanner, RpcClient rpcClient) {
         var others = new Sources(sources.cache(), rpcClient, sources.virtual(), sources.level());
         return new SelectRunner(otherPlanner, executor, others, clock, promqlMemory);
@@ -251,7 +256,11 @@ final class SelectRunner {
         } catch (Rejected e) {
             throw repeatable(e);
         }
-        throw new Unavailable(
+        throw hadNoLeader();
+    }
+
+    private static Unavailable hadNoLeader() {
+        return new Unavailable(
                 ErrorCode.NOT_READY,
                 "a region has had no leader; repeat the query",
                 Duration.ZERO,
@@ -312,7 +321,9 @@ final class SelectRunner {
         public TimeRange extent(TableScan scan) throws InterruptedException {
             var times = new ArrayList<TimeRange>();
             try {
-                for (var leader : planner.someLeaders(scan.table(), scan.spec().predicates())) {
+                for (var leader :
+                        planner.someLeaders(scan.table(), scan.spec().predicates())
+                                .orElse(List.of())) {
                     var request =
                             new RegionRequest.ListChanges(
                                     leader.region(), leader.epoch(), WalOffset.ZERO);
@@ -332,18 +343,32 @@ final class SelectRunner {
 
         @Override
         public void sample(RowQuery query, RowSink sink) throws InterruptedException {
+            try {
+                var _ = repeat(deadline, atMost -> sample(query, atMost, sink), () -> false);
+            } catch (TerraneException e) {
+                // All other times become one interval, whose query reports what is wrong.
+            }
+        }
+
+        private boolean sample(RowQuery query, Duration atMost, RowSink sink)
+                throws InterruptedException {
             var leaders = planner.someLeaders(query.table(), query.predicates());
             try {
-                if (!leaders.isEmpty()) {
-                    var plan = new QueryPlan.Rows(query, leaders.size() > 1, leaders);
-                    rows.run(plan, clock.until(deadline), sink);
+                if (leaders.isEmpty()) {
+                    var scan = new TableScan(query.table(), query.request().rows(), "");
+                    regions(atMost).awaitLeaders(List.of(scan));
+                    throw hadNoLeader();
                 }
+                var some = leaders.get();
+                if (!some.isEmpty()) {
+                    rows.run(new QueryPlan.Rows(query, some.size() > 1, some), atMost, sink);
+                }
+                return true;
             } catch (NotLeader e) {
-                if (e.hint().filter(sources.cache()::learn).isPresent()) {
-                    sample(query, sink);
-                }
-            } catch (TerraneException e) {
-                // All other times become one interval, whose query waits or reports the error.
+                e.hint().ifPresent(sources.cache()::learn);
+                throw e;
+            } catch (Rejected e) {
+                throw repeatable(e);
             }
         }
     }

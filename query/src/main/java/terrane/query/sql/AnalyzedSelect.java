@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
+import terrane.core.table.Table;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.SelectPlan;
@@ -16,6 +17,7 @@ import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// A SELECT whose tree is ready for DuckDB, with what [SelectPlanner] has made of it since. Many
 /// threads may share it, so nobody changes the tree.
@@ -53,11 +55,22 @@ public final class AnalyzedSelect {
         var spec = scan.spec();
         var rows =
                 new ScanRequest(spec.columnIds(), times, spec.predicates(), ScanRequest.NO_LIMIT);
-        var scans = List.of(new TableScan(scan.table(), rows, scan.relation()));
-        return new AnalyzedSelect(
-                new SelectPlan(unprinted.sql(), scans, List.of(), unprinted.isReadOnce()),
-                Optional.of(copy),
-                readsSession);
+        return with(new TableScan(scan.table(), rows, scan.relation()), copy);
+    }
+
+    /// The same SELECT of one table, with a later state of that table and the same columns.
+    public AnalyzedSelect withTable(UnaryOperator<Table> change) {
+        var scan = unprinted.scans().getFirst();
+        var table = change.apply(scan.table());
+        return table.equals(scan.table())
+                ? this
+                : with(new TableScan(table, scan.spec(), scan.relation()), tree.orElseThrow());
+    }
+
+    private AnalyzedSelect with(TableScan scan, JsonNode other) {
+        var plan =
+                new SelectPlan(unprinted.sql(), List.of(scan), List.of(), unprinted.isReadOnce());
+        return new AnalyzedSelect(plan, Optional.of(other), readsSession);
     }
 
     /// Whether it reads stored tables, and nothing else.

@@ -63,6 +63,13 @@ public final class OrdinaryQueries {
             newest-of-each: SELECT team, max(usage_user) FROM %1$s AS c WHERE greptime_timestamp \
               = (SELECT max(greptime_timestamp) FROM %1$s WHERE hostname = c.hostname) GROUP BY \
               team ORDER BY team
+            search: SELECT hostname, greptime_timestamp, usage_user FROM %1$s WHERE \
+              CAST(usage_user + usage_idle AS VARCHAR) ~ '^19[0-9]$' ORDER BY greptime_timestamp \
+              DESC, hostname LIMIT 100
+            far-page: SELECT * FROM %1$s ORDER BY greptime_timestamp, hostname LIMIT 100 OFFSET \
+              1000000
+            newest-buckets: SELECT date_trunc('minute', greptime_timestamp) AS minute, \
+              avg(usage_user + usage_system) FROM %1$s GROUP BY minute ORDER BY minute DESC LIMIT 5
             """;
 
     /// The queries by their names, in the order in which they are asked.
