@@ -153,3 +153,19 @@ INSERT INTO own SELECT i, 'm' FROM range(80000) AS r(i);
 
 INSERT INTO own SELECT ts + INTERVAL '1 hour', msg FROM own WHERE msg ILIKE 'M' ORDER BY ts LIMIT 1000000;
 affected: 80000
+
+-- Tools for charts wrap a statement. What does more than choose columns needs all of its rows.
+SELECT m + 1 FROM (SELECT * FROM (SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 4 OFFSET 1) AS a(m)) AS b LIMIT 3;
+methods: INTERVALS
+| 90008 |
+| 60008 |
+| 30008 |
+
+SELECT count(*) FROM (SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 9);
+| 5 |
+
+SELECT * FROM (SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 5) LIMIT 1 OFFSET 4;
+| 7 |
+
+SELECT * FROM (SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 5) WHERE n < 9;
+| 7 |

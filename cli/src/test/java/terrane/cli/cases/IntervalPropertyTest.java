@@ -7,6 +7,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Executors;
 
 /// A random statement with a LIMIT by time gives the same rows in intervals as at once.
 @ExtendWith(CaseCluster.Shared.class)
@@ -60,6 +61,33 @@ class IntervalPropertyTest {
         assertThat(divided).isGreaterThan(Dice.rounds(QUERIES) / 4);
     }
 
+    @Test
+    void intervalsFollowSplitsAndMerges(CaseCluster cluster) throws Exception {
+        String query =
+                "SELECT n FROM t0 WHERE n::VARCHAR ~ '777$' ORDER BY ts, n LIMIT 99 OFFSET 9";
+        String halves = "(host < 'h1', host >= 'h1' AND host < 'h2')";
+        try (var session = cluster.open("interval_splits");
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            create(session, 0);
+            var expected = session.runOnce("SET direct_scan = false; " + query);
+            var changes =
+                    threads.submit(() -> {
+                        for (int round = 0; round < 3; round++) {
+                            session.execute(
+                                    "ALTER TABLE t0 SPLIT PARTITION (host < 'h2') INTO " + halves);
+                            session.execute("ALTER TABLE t0 MERGE PARTITION " + halves);
+                        }
+                        return true;
+                    });
+            do {
+                assertThat(session.runOnce("SET query_timeout = '20s'; " + query))
+                        .isEqualTo(expected);
+            } while (!changes.isDone());
+            assertThat(changes.get()).isTrue();
+            assertThat(expected.rows()).hasSize(51);
+        }
+    }
+
     /// Rows lie densely at both ends, so that the first intervals are short.
     private void create(CaseSession session, int number) throws IOException, InterruptedException {
         session.execute(
@@ -104,8 +132,12 @@ class IntervalPropertyTest {
                                     .formatted(key, rows, order, dice.below(ROWS / 2));
                     default -> "SELECT %s AS k, * %s %s, n %s".formatted(key, rows, order, limit);
                 };
-        return from.equals("w")
-                ? "WITH w AS (SELECT * FROM %s) %s".formatted(table, select)
-                : select;
+        var whole =
+                from.equals("w")
+                        ? "WITH w AS (SELECT * FROM %s) %s".formatted(table, select)
+                        : select;
+        return dice.below(4) > 0
+                ? whole
+                : "SELECT *, 1 FROM (%s) AS wrapped LIMIT %d".formatted(whole, dice.below(150));
     }
 }

@@ -30,9 +30,7 @@ import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.execute.SelectedKeys;
-import terrane.query.plan.RowQuery;
 import terrane.query.plan.SelectPlan;
-import terrane.query.plan.TableScan;
 import terrane.query.promql.QueryMemory;
 import terrane.query.result.QueryResult;
 import terrane.query.result.RowSink;
@@ -66,9 +64,6 @@ final class SelectRunner {
     /// No attempt begins with less time left than this, or than a quarter of all the time: it would
     /// be stopped as a slow query, and the client would not learn what is unavailable.
     private static final Duration ATTEMPT_TIME_MIN = Duration.ofSeconds(1);
-
-    /// Followers may answer a query while a leader is silent, and only speed depends on the reply.
-    private static final Duration EXTENT_TIMEOUT = Duration.ofMillis(200);
 
     /// The sources of a query's rows.
     record Sources(
@@ -143,7 +138,7 @@ final class SelectRunner {
     }
 
     /// One attempt of a query.
-    private interface Attempt<T> {
+    interface Attempt<T> {
         T run(Duration atMost) throws InterruptedException;
     }
 
@@ -238,7 +233,7 @@ final class SelectRunner {
     }
 
     /// The catalog will name the regions that have replaced one.
-    private static TerraneException repeatable(TerraneException e) {
+    static TerraneException repeatable(TerraneException e) {
         return e instanceof Rejected && e.code() == ErrorCode.REGION_NOT_FOUND
                 ? new Unavailable(e.code(), e.text(), Duration.ZERO, e)
                 : e;
@@ -259,7 +254,7 @@ final class SelectRunner {
         throw hadNoLeader();
     }
 
-    private static Unavailable hadNoLeader() {
+    static Unavailable hadNoLeader() {
         return new Unavailable(
                 ErrorCode.NOT_READY,
                 "a region has had no leader; repeat the query",
@@ -284,93 +279,27 @@ final class SelectRunner {
                                             atMost),
                                     atMost,
                                     sink);
-            case QueryPlan.Intervals(var select, var limit) ->
-                    IntervalQueries.run(
-                            select,
-                            limit,
-                            new IntervalRunner(session, clock.nanosAfter(atMost)),
-                            sink);
+            case QueryPlan.Intervals(var select, var limit) -> {
+                long deadline = clock.nanosAfter(atMost);
+                var runner = new IntervalRunner(this, planner, rows, sources, session, deadline);
+                IntervalQueries.run(select, limit, runner, sink);
+            }
             case QueryPlan.OnDatanode query -> remote.run(query, atMost, sink);
             case QueryPlan.Distributed query -> remote.run(query, atMost, sink);
             case QueryPlan.OnFrontend(var query) -> onFrontend(query, session, atMost, sink);
         }
     }
 
-    /// Runs the queries of one statement's intervals, which share its time.
-    private final class IntervalRunner implements IntervalQueries.Runner {
-        private final Session session;
-        private final long deadline;
-
-        IntervalRunner(Session session, long deadline) {
-            this.session = session;
-            this.deadline = deadline;
-        }
-
-        @Override
-        public void select(AnalyzedSelect select, RowSink sink) throws InterruptedException {
-            var excluded = new EnumMap<Method, String>(Method.class);
-            Planning planning = windows -> planner.planInterval(select, session, excluded, windows);
-            var _ =
-                    repeat(
-                            deadline,
-                            atMost -> attempt(planning, session, atMost, sink, excluded),
-                            sink::hasSent);
-        }
-
-        @Override
-        public TimeRange extent(TableScan scan) throws InterruptedException {
-            var times = new ArrayList<TimeRange>();
-            try {
-                for (var leader :
-                        planner.someLeaders(scan.table(), scan.spec().predicates())
-                                .orElse(List.of())) {
-                    var request =
-                            new RegionRequest.ListChanges(
-                                    leader.region(), leader.epoch(), WalOffset.ZERO);
-                    times.addAll(
-                            sources.rpcClient()
-                                    .call(leader.address(), request, EXTENT_TIMEOUT)
-                                    .times());
-                }
-            } catch (TerraneException e) {
-                return TimeRange.ALL;
-            }
-            var all = TimeRange.union(times);
-            return all.isEmpty()
-                    ? TimeRange.ALL
-                    : new TimeRange(all.getFirst().from(), all.getLast().to());
-        }
-
-        @Override
-        public void sample(RowQuery query, RowSink sink) throws InterruptedException {
-            try {
-                var _ = repeat(deadline, atMost -> sample(query, atMost, sink), () -> false);
-            } catch (TerraneException e) {
-                // All other times become one interval, whose query reports what is wrong.
-            }
-        }
-
-        private boolean sample(RowQuery query, Duration atMost, RowSink sink)
-                throws InterruptedException {
-            var leaders = planner.someLeaders(query.table(), query.predicates());
-            try {
-                if (leaders.isEmpty()) {
-                    var scan = new TableScan(query.table(), query.request().rows(), "");
-                    regions(atMost).awaitLeaders(List.of(scan));
-                    throw hadNoLeader();
-                }
-                var some = leaders.get();
-                if (!some.isEmpty()) {
-                    rows.run(new QueryPlan.Rows(query, some.size() > 1, some), atMost, sink);
-                }
-                return true;
-            } catch (NotLeader e) {
-                e.hint().ifPresent(sources.cache()::learn);
-                throw e;
-            } catch (Rejected e) {
-                throw repeatable(e);
-            }
-        }
+    /// Runs the statement of one interval of [QueryPlan.Intervals].
+    void runInterval(AnalyzedSelect select, Session session, long deadline, RowSink sink)
+            throws InterruptedException {
+        var excluded = new EnumMap<Method, String>(Method.class);
+        Planning planning = windows -> planner.planInterval(select, session, excluded, windows);
+        var _ =
+                repeat(
+                        deadline,
+                        atMost -> attempt(planning, session, atMost, sink, excluded),
+                        sink::hasSent);
     }
 
     /// Finds the rows of a table that meet a condition.
@@ -565,7 +494,7 @@ final class SelectRunner {
     }
 
     /// A scan that waited for a leader all the time would be stopped as a slow query.
-    private DistributedTableSource regions(Duration atMost) {
+    DistributedTableSource regions(Duration atMost) {
         return new DistributedTableSource(
                 sources.cache(), sources.rpcClient(), clock, atMost, atMost.dividedBy(3));
     }
@@ -576,7 +505,7 @@ final class SelectRunner {
         return repeat(deadline(session), attempt, isFinal);
     }
 
-    private <T> T repeat(long deadline, Attempt<T> attempt, BooleanSupplier isFinal)
+    <T> T repeat(long deadline, Attempt<T> attempt, BooleanSupplier isFinal)
             throws InterruptedException {
         var room = Collections.min(List.of(ATTEMPT_TIME_MIN, clock.until(deadline).dividedBy(4)));
         long lastBegin = deadline - room.toNanos();

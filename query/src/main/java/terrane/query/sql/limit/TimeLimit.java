@@ -54,12 +54,13 @@ public final class TimeLimit {
     }
 
     /// Says quickly of most other SELECTs that they have none.
-    public static boolean isPossible(QueryNode select) {
+    public static boolean isPossible(QueryNode statement) {
+        var select = Wrapping.of(statement).inner();
         return select.kind() == QueryNode.Kind.SELECT_NODE
                 && (select.isOrdered() ? Trees.rowLimit(select).isPresent() : hasExtreme(select));
     }
 
-    private static boolean hasExtreme(QueryNode select) {
+    static boolean hasExtreme(QueryNode select) {
         return select.modifiers().isEmpty()
                 && !select.hasGroups()
                 && select.items().stream()
@@ -72,8 +73,10 @@ public final class TimeLimit {
     /// @param now not later than the statement will run
     public static Optional<TimeLimit> of(
             QueryNode statement, TableScan scan, Binder binder, Instant now) {
-        var select = withoutCommonTables(statement);
-        if (RelationNode.tablesWithin(select.node()).size() > 1
+        var wrapping = Wrapping.of(statement);
+        var select = withoutCommonTables(wrapping.inner());
+        if (!wrapping.keepsRows(binder.functions())
+                || RelationNode.tablesWithin(select.node()).size() > 1
                 || !needsNoOtherRows(select, binder.functions())) {
             return Optional.empty();
         }
@@ -82,7 +85,7 @@ public final class TimeLimit {
                     .filter(relation -> !showsClock(select, relation))
                     .flatMap(relation ->
                             select.isOrdered()
-                                    ? ofOrder(select, relation, now)
+                                    ? ofOrder(select, relation, wrapping.limit(), now)
                                     : ofExtreme(select, relation, binder.functions(), now))
                     .filter(limit -> limit.canSaveTimes(now));
         } catch (OtherQueryException e) {
@@ -133,7 +136,7 @@ public final class TimeLimit {
     }
 
     private static Optional<TimeLimit> ofOrder(
-            QueryNode select, FlatRelation relation, Instant now) {
+            QueryNode select, FlatRelation relation, long limitMax, Instant now) {
         var bounds = bounds(relation, now);
         var order = Trees.modifier(select, "ORDER_MODIFIER").orElseThrow().path("orders").path(0);
         var key =
@@ -151,7 +154,7 @@ public final class TimeLimit {
                 new IntervalSearch.Goal(
                         times(select, relation, bounds),
                         Trees.isDescending(order),
-                        limit,
+                        Math.min(limit, limitMax),
                         rows - limit,
                         select.hasGroups() ? FIRST_ROWS_OF_GROUPS : FIRST_ROWS,
                         (select.hasGroups() ? rows + 1.0 : 2.0) * key.get().width());
@@ -236,12 +239,13 @@ public final class TimeLimit {
         return (ObjectNode) Trees.modifier(select, "LIMIT_MODIFIER").orElseThrow();
     }
 
-    /// Not if the first interval has all times up to now.
+    /// Not if it needs no row, or the first interval has all times up to now.
     private boolean canSaveTimes(Instant now) {
         var times = goal.times();
         long perSecond = scan.table().schema().timeIndex().type().unitsPerSecond();
         double last = Math.min((double) times.to(), (double) now.getEpochSecond() * perSecond);
-        return !times.isEmpty()
+        return goal.limit() > 0
+                && !times.isEmpty()
                 && (goal.lengthMin() == 0 || last - (double) times.from() > goal.lengthMin());
     }
 
@@ -256,7 +260,8 @@ public final class TimeLimit {
     /// Makes a copy of the SELECT return rows of one interval.
     ///
     /// @return the times that its scan must read, and no others
-    public TimeRange read(QueryNode select, TimeRange interval, long limit, long offset) {
+    public TimeRange read(QueryNode statement, TimeRange interval, long limit, long offset) {
+        var select = Wrapping.of(statement).inner();
         var all = goal.times();
         if (select.isOrdered()) {
             limitOf(select).set("limit", Expr.ofInteger(limit).node());
@@ -270,7 +275,8 @@ public final class TimeLimit {
     }
 
     /// As [#read], but it returns the number of all these rows.
-    public TimeRange count(QueryNode select, TimeRange interval) {
+    public TimeRange count(QueryNode statement, TimeRange interval) {
+        var select = Wrapping.of(statement).inner();
         var times = key.narrow(select, interval, goal.times());
         var rows = select.copy();
         rows.node().remove("modifiers");
@@ -278,7 +284,7 @@ public final class TimeLimit {
             var _ = Trees.distinct(rows);
         }
         var count = Expr.of(SqlNodes.call("count_star"));
-        select.become(QueryNode.select(List.of(count), RelationNode.subquery(rows, "__rows")));
+        statement.become(QueryNode.select(List.of(count), RelationNode.subquery(rows, "__rows")));
         return times;
     }
 }

@@ -1,4 +1,4 @@
-package terrane.frontend.read;
+package terrane.frontend.read.system;
 
 import terrane.core.PeerId;
 import terrane.core.table.Table;

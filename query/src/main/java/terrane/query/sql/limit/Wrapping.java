@@ -1,0 +1,52 @@
+package terrane.query.sql.limit;
+
+import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.tree.FunctionKinds;
+/// A SELECT, and those around it that only choose its columns and first rows. Tools for charts wrap
+/// the statements of their users so.
+///
+/// @param wrappers the outermost first
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
+
+import java.util.ArrayList;
+import java.util.List;
+
+record Wrapping(QueryNode inner, List<QueryNode> wrappers) {
+    static Wrapping of(QueryNode statement) {
+        var wrappers = new ArrayList<QueryNode>();
+        var select = statement;
+        while (isWrapper(select)) {
+            wrappers.add(select);
+            select = select.from().query();
+        }
+        return new Wrapping(select, wrappers);
+    }
+
+    private static boolean isWrapper(QueryNode select) {
+        return select.kind() == QueryNode.Kind.SELECT_NODE
+                && select.from().kind() == RelationNode.Kind.SUBQUERY
+                && select.commonTables().isEmpty()
+                && select.conditions().isEmpty()
+                && !select.hasGroups()
+                && !select.node().has("sample")
+                && !select.from().node().has("sample")
+                && !select.isOrdered()
+                && select.modifiers().size() == (Trees.rowLimit(select).isPresent() ? 1 : 0)
+                && !TimeLimit.hasExtreme(select);
+    }
+
+    /// Whether the wrappers make one row of each row, and the same in each interval.
+    boolean keepsRows(FunctionKinds functions) {
+        return wrappers.stream()
+                .flatMap(select -> select.items().stream())
+                .allMatch(item -> item.isPlainStar() || Trees.isFixed(item, functions));
+    }
+
+    /// How many rows the wrappers let pass.
+    long limit() {
+        return wrappers.stream()
+                .flatMap(select -> Trees.rowLimit(select).stream())
+                .reduce(Long.MAX_VALUE, Math::min);
+    }
+}
