@@ -25,7 +25,7 @@ record IntervalRunner(
         long deadlineNanos)
         implements IntervalQueries.Runner {
     /// Followers may answer a query while a leader is silent, and only speed depends on the reply.
-    private static final Duration EXTENT_TIMEOUT = Duration.ofMillis(200);
+    private static final Duration TIMES_TIMEOUT = Duration.ofMillis(200);
 
     @Override
     public void select(AnalyzedSelect select, RowSink sink) throws InterruptedException {
@@ -34,7 +34,7 @@ record IntervalRunner(
 
     /// The changes since the log began are the times of all files and memtables.
     @Override
-    public TimeRange extent(TableScan scan) throws InterruptedException {
+    public List<TimeRange> storedTimes(TableScan scan) throws InterruptedException {
         var leaders = planner.someLeaders(scan.table(), scan.spec().predicates());
         var times = new ArrayList<TimeRange>();
         try {
@@ -43,17 +43,12 @@ record IntervalRunner(
                         new RegionRequest.ListChanges(
                                 leader.region(), leader.epoch(), WalOffset.ZERO);
                 times.addAll(
-                        sources.rpcClient()
-                                .call(leader.address(), request, EXTENT_TIMEOUT)
-                                .times());
+                        sources.rpcClient().call(leader.address(), request, TIMES_TIMEOUT).times());
             }
         } catch (TerraneException e) {
-            return TimeRange.ALL;
+            return List.of(TimeRange.ALL);
         }
-        var all = TimeRange.union(times);
-        return all.isEmpty()
-                ? TimeRange.ALL
-                : new TimeRange(all.getFirst().from(), all.getLast().to());
+        return leaders.isPresent() ? times : List.of(TimeRange.ALL);
     }
 
     @Override

@@ -2,11 +2,13 @@ package terrane.query.plan;
 
 import terrane.core.scan.TimeRange;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 
 /// Chooses the intervals of time for which a SELECT with a LIMIT runs, from the end at which its
 /// result begins. They follow each other without gaps, so the result does not depend on their
-/// lengths. These grow, so that a search reads at most about eight times the rows that it needs.
+/// lengths. These grow, so that they are few.
 ///
 /// Positions are times in the order of the result: for a descending one, their complements.
 
@@ -18,6 +20,9 @@ public final class IntervalSearch {
     public static final int SKIPPED_ROWS_MAX = 4_096;
 
     private static final int GROWTH = 8;
+
+    /// A search that has found nothing yet mostly reads the whole table.
+    private static final int GROWTH_WITHOUT_ROWS = 32;
 
     /// Rows that lie unevenly could take a round for each of them.
     private static final int INTERPOLATIONS_MAX = 12;
@@ -35,8 +40,8 @@ public final class IntervalSearch {
 
     /// Runs the SELECT over some times.
     public interface Source {
-        /// Where the rows of the table lie, as far as is known without reading any.
-        TimeRange extent() throws InterruptedException;
+        /// The times of the table's files and memtables; all times if they are not known.
+        List<TimeRange> storedTimes() throws InterruptedException;
 
         /// The times of the first [#SAMPLE_ROWS] rows in the order of the result, whether or not
         /// they meet the conditions. With fewer, the rest is read at once.
@@ -61,6 +66,9 @@ public final class IntervalSearch {
 
     private long offset;
 
+    /// The positions of [Source#storedTimes], ascending.
+    private List<TimeRange> stored = List.of();
+
     /// From where the lengths of intervals count; empty before the first sample.
     private OptionalLong origin = OptionalLong.empty();
 
@@ -80,17 +88,18 @@ public final class IntervalSearch {
 
     private void run() throws InterruptedException {
         long left = goal.limit();
-        var extent = source.extent();
-        long begin = Math.max(next, position(isDescending ? extent.to() : extent.from()));
-        long farthest = Math.min(end, position(isDescending ? extent.from() : extent.to()));
-        if (begin > farthest || distance(begin, farthest) < 2 * goal.lengthMin()) {
+        stored = storedPositions();
+        if (stored.isEmpty()
+                || distance(stored.getFirst().from(), stored.getLast().to())
+                        < 2 * goal.lengthMin()) {
             var _ = source.read(goal.times(), left, offset);
             return;
         }
+        int growth = GROWTH;
         while (true) {
             long[] sample = source.sample(upTo(end));
-            long last = sample.length < SAMPLE_ROWS ? end : lastOfInterval(sample);
-            if (offset > 0 && sample.length >= SAMPLE_ROWS) {
+            long last = sample.length < SAMPLE_ROWS ? end : lastOfInterval(sample, growth);
+            if (offset > SKIPPED_ROWS_MAX && sample.length >= SAMPLE_ROWS) {
                 long count = source.count(upTo(last));
                 if (count > offset) {
                     last = approachOffset(position(sample[0]), last, count);
@@ -100,26 +109,52 @@ public final class IntervalSearch {
                 } else {
                     next = end; // the result has no rows, but needs its columns
                 }
-            } else if (last >= farthest) {
-                last = end;
+            } else if (last < end) {
+                last = withWholeFiles(last);
             }
-            left -= source.read(upTo(last), left, offset);
-            offset = 0;
+            long found = source.read(upTo(last), left, offset);
+            left -= found;
             if (left == 0 || last == end) {
                 return;
             }
-            next = last + 1;
+            skip(last, found > 0 || offset == 0 ? offset : source.count(upTo(last)));
+            growth = found > 0 ? GROWTH : GROWTH_WITHOUT_ROWS;
         }
     }
 
+    private List<TimeRange> storedPositions() throws InterruptedException {
+        var ranges = new ArrayList<TimeRange>();
+        for (var times : source.storedTimes()) {
+            long first = position(isDescending ? times.to() : times.from());
+            long last = position(isDescending ? times.from() : times.to());
+            ranges.add(new TimeRange(Math.max(next, first), Math.min(end, last)));
+        }
+        ranges.removeIf(TimeRange::isEmpty);
+        return TimeRange.union(ranges);
+    }
+
     /// Judges by the second half of a sample, because a few rows may lie far from all others.
-    private long lastOfInterval(long[] sample) {
+    private long lastOfInterval(long[] sample, int growth) {
         long middle = position(sample[sample.length / 2]);
         long last = position(sample[sample.length - 1]);
         origin = OptionalLong.of(origin.orElse(middle));
         double ofRows = distance(middle, last) * 2 * goal.rowsMin() / SAMPLE_ROWS;
-        double grown = (GROWTH - 1) * distance(origin.getAsLong(), last);
+        double grown = (growth - 1) * distance(origin.getAsLong(), last);
         return advance(last, Math.max(Math.max(ofRows, grown), goal.lengthMin()), end);
+    }
+
+    /// Makes an interval up to twice as long, if it then ends with the table or with a file: two
+    /// intervals would both decode most of that file.
+    private long withWholeFiles(long last) {
+        long most = advance(last, distance(origin.getAsLong(), last), end);
+        if (stored.getLast().to() <= most) {
+            return end;
+        }
+        return stored.stream()
+                .filter(range -> range.contains(last) && range.to() <= most)
+                .map(TimeRange::to)
+                .findFirst()
+                .orElse(last);
     }
 
     /// Skips parts of an interval that has more rows than the offset, until few are left to skip.
@@ -150,7 +185,7 @@ public final class IntervalSearch {
 
     private void skip(long last, long count) {
         next = last + 1;
-        offset -= count;
+        offset -= Math.min(offset, count); // rows may be written between two queries
     }
 
     /// @param from not behind `to`

@@ -22,7 +22,7 @@ class IntervalSearchTest {
         final long[] times;
         final IntPredicate passes;
         final List<Integer> result = new ArrayList<>();
-        TimeRange extent = TimeRange.ALL;
+        List<TimeRange> stored = List.of(TimeRange.ALL);
         int queries;
         int reads;
         long rowsTested;
@@ -41,8 +41,8 @@ class IntervalSearchTest {
         }
 
         @Override
-        public TimeRange extent() {
-            return extent;
+        public List<TimeRange> storedTimes() {
+            return stored;
         }
 
         @Override
@@ -107,7 +107,11 @@ class IntervalSearchTest {
                             ? TimeRange.ALL
                             : new TimeRange(times[0], times[times.length - 1]);
             if (times.length > 1 && random.nextBoolean()) {
-                rows.extent = new TimeRange(times[1], times[times.length / 2]); // a wrong one
+                // Wrong ones.
+                rows.stored =
+                        List.of(
+                                new TimeRange(times[1], times[times.length / 2]),
+                                new TimeRange(0, 6_000_000));
             }
             long limit = random.nextInt(1 << random.nextInt(17));
             long offset = random.nextInt(3) == 0 ? 0 : random.nextInt(2 + times.length / every);
@@ -149,7 +153,7 @@ class IntervalSearchTest {
     @Test
     void aTableThatTheFirstIntervalWouldCoverIsReadAtOnce() throws InterruptedException {
         var rows = new Rows(even(100_000), true, _ -> true);
-        rows.extent = new TimeRange(0, 10_000_000);
+        rows.stored = List.of(new TimeRange(0, 10_000_000));
 
         IntervalSearch.run(rows, new IntervalSearch.Goal(TimeRange.ALL, true, 5, 0, 1 << 16, 9e6));
 

@@ -27,8 +27,8 @@ public final class IntervalQueries implements IntervalSearch.Source {
     public interface Runner {
         void select(AnalyzedSelect select, RowSink sink) throws InterruptedException;
 
-        /// As [IntervalSearch.Source#extent], of the regions that a scan reads.
-        TimeRange extent(TableScan scan) throws InterruptedException;
+        /// As [IntervalSearch.Source#storedTimes], of the regions that a scan reads.
+        List<TimeRange> storedTimes(TableScan scan) throws InterruptedException;
 
         /// May read only some regions, or none, and may fail before the end.
         void sample(RowQuery query, RowSink sink) throws InterruptedException;
@@ -53,8 +53,8 @@ public final class IntervalQueries implements IntervalSearch.Source {
     }
 
     @Override
-    public TimeRange extent() throws InterruptedException {
-        return runner.extent(limit.scan());
+    public List<TimeRange> storedTimes() throws InterruptedException {
+        return runner.storedTimes(limit.scan());
     }
 
     /// A condition on a field could make the sample read all rows.
