@@ -6,7 +6,6 @@ import terrane.core.scan.TimeRange;
 import terrane.frontend.read.pushdown.IntervalQueries;
 import terrane.frontend.session.Session;
 import terrane.query.plan.RowQuery;
-/// Sends the requests of one statement's intervals, which share its time.
 import terrane.query.plan.TableScan;
 import terrane.query.result.RowSink;
 import terrane.query.sql.AnalyzedSelect;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+/// Sends the requests of one statement's intervals, which share its time.
 record IntervalRunner(
         SelectRunner selects,
         QueryPlanner planner,

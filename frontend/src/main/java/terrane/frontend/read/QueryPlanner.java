@@ -128,6 +128,7 @@ public final class QueryPlanner {
             Map<Method, String> excluded,
             boolean mayHaveWindows)
             throws InterruptedException {
+        excludeDatanodesIfOff(session, excluded);
         var select = interval.withTable(this::withCurrentRegions);
         return withLeaders(
                 () -> {
@@ -136,7 +137,7 @@ public final class QueryPlanner {
                                     .filter(plan -> !plan.select().hasUnfilteredRows());
                     return pushdown.isPresent()
                             ? pushdown.get().with(pushdown.get().select().withoutFirstTry())
-                            : inDuckDb(select, session, excluded, mayHaveWindows);
+                            : inDuckDb(select, excluded, mayHaveWindows);
                 },
                 excluded);
     }
@@ -178,6 +179,7 @@ public final class QueryPlanner {
         if (direct.isPresent()) {
             return direct.get();
         }
+        excludeDatanodesIfOff(session, excluded);
         var analyzed = analyze(select, session);
         var pushdown = pushdown(analyzed, excluded, mayHaveWindows);
         if (pushdown.filter(plan -> plan.select().hasOnlyFirstRows(SORTED_OFFSET_MAX))
@@ -191,7 +193,7 @@ public final class QueryPlanner {
         if (limit.isEmpty()) {
             return pushdown.isPresent()
                     ? pushdown.get()
-                    : inDuckDb(analyzed, session, excluded, mayHaveWindows);
+                    : inDuckDb(analyzed, excluded, mayHaveWindows);
         }
         if (pushdown.filter(plan -> plan.select().guess().isPresent()).isPresent()) {
             return pushdown.get().with(pushdown.get().select().withoutSecondTry());
@@ -200,15 +202,15 @@ public final class QueryPlanner {
         return new QueryPlan.Intervals(analyzed, limit.get());
     }
 
-    private QueryPlan inDuckDb(
-            AnalyzedSelect analyzed,
-            Session session,
-            Map<Method, String> excluded,
-            boolean mayHaveWindows)
-            throws InterruptedException {
+    private static void excludeDatanodesIfOff(Session session, Map<Method, String> excluded) {
         if (!session.hasDatanodeQuery()) {
             var _ = notOnDatanodes("datanode_query is off", excluded);
         }
+    }
+
+    private QueryPlan inDuckDb(
+            AnalyzedSelect analyzed, Map<Method, String> excluded, boolean mayHaveWindows)
+            throws InterruptedException {
         if (!analyzed.readsOnlyTables()) {
             var _ = notOnDatanodes(NOT_ONLY_TABLES, excluded);
         }

@@ -11,7 +11,6 @@ import java.util.OptionalLong;
 /// lengths. These grow, so that they are few.
 ///
 /// Positions are times in the order of the result: for a descending one, their complements.
-
 public final class IntervalSearch {
     /// So many rows tell how densely the next ones lie.
     public static final int SAMPLE_ROWS = 4_096;

@@ -9,7 +9,6 @@ import org.apache.arrow.vector.types.pojo.Schema;
 import java.util.List;
 
 /// Makes one result of those of several queries with the same columns.
-
 public final class AppendingSink implements RowSink {
     private final RowSink whole;
     private List<ArrowType> types = List.of();

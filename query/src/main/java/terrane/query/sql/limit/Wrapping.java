@@ -2,16 +2,16 @@ package terrane.query.sql.limit;
 
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.FunctionKinds;
-/// A SELECT, and those around it that only choose its columns and first rows. Tools for charts wrap
-/// the statements of their users so.
-///
-/// @param wrappers the outermost first
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
 import java.util.ArrayList;
 import java.util.List;
 
+/// A SELECT, and those around it that only choose its columns and first rows. Tools for charts wrap
+/// the statements of their users so.
+///
+/// @param wrappers the outermost first
 record Wrapping(QueryNode inner, List<QueryNode> wrappers) {
     static Wrapping of(QueryNode statement) {
         var wrappers = new ArrayList<QueryNode>();
