@@ -124,7 +124,8 @@ class IntervalPropertyTest {
         String select =
                 switch (dice.below(4)) {
                     case 0 ->
-                            "SELECT %s AS k, host, sum(n * 2) %s GROUP BY ALL HAVING count(*) <> 2 %s, host %s"
+                            ("SELECT %s AS k, host, sum(n * 2) %s GROUP BY ALL"
+                                            + " HAVING count(*) <> 2 %s, host %s")
                                     .formatted(key, rows, order, limit);
                     case 1 -> "SELECT DISTINCT %s AS k %s %s %s".formatted(key, rows, order, limit);
                     case 2 ->

@@ -19,7 +19,7 @@ class RowGroupSkippingTest {
             session.execute(
                     "CREATE TABLE t (ts TIMESTAMP TIME INDEX, v DOUBLE, w DOUBLE, s STRING)");
             session.execute(
-                    "INSERT INTO t SELECT i, i * 1.5, -i * 1.5, 's' || (i / 1000) FROM range(%d) AS r(i)"
+                    "INSERT INTO t SELECT i, i * 1.5, -i, 's' || (i / 1000) FROM range(%d) r(i)"
                             .formatted(ROWS));
             session.execute("ADMIN flush_table('t')");
 
