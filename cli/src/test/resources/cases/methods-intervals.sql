@@ -149,10 +149,10 @@ contains: first 1
 -- A statement that writes reads all times at once, or it would find its own rows.
 CREATE TABLE own (ts TIMESTAMP TIME INDEX, msg STRING);
 
-INSERT INTO own SELECT i, 'm' FROM range(80000) AS r(i);
+INSERT INTO own SELECT i + i / 30000 * 86400000, 'm' FROM range(40000) AS r(i);
 
 INSERT INTO own SELECT ts + INTERVAL '1 hour', msg FROM own WHERE msg ILIKE 'M' ORDER BY ts LIMIT 1000000;
-affected: 80000
+affected: 40000
 
 -- Tools for charts wrap a statement. What does more than choose columns needs all of its rows.
 SELECT m + 1 FROM (SELECT * FROM (SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 4 OFFSET 1) AS a(m)) AS b LIMIT 3;
@@ -168,4 +168,29 @@ SELECT * FROM (SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 5
 | 7 |
 
 SELECT * FROM (SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 5) WHERE n < 9;
+| 7 |
+
+-- A key that can be null lies in no interval.
+CREATE TABLE shifts (ts TIMESTAMP TIME INDEX, n BIGINT, began TIMESTAMP);
+
+INSERT INTO shifts SELECT i + i / 5000 * 86400000, i, CASE WHEN i <> 7 THEN TIMESTAMP '1970-01-01' END FROM range(15000) AS r(i);
+
+SELECT n FROM shifts WHERE n::VARCHAR ~ '^(7|14999)$' ORDER BY date_bin('1 second', ts, began) DESC NULLS FIRST LIMIT 3;
+| 7 |
+| 14999 |
+
+SELECT n FROM shifts WHERE n::VARCHAR ~ '^(7|14999)$' ORDER BY date_bin('1 second', ts, TRY_CAST('x' AS TIMESTAMP)) DESC, n LIMIT 3;
+| 7 |
+| 14999 |
+
+SELECT n FROM shifts WHERE n::VARCHAR ~ '^(7|14999)$' ORDER BY date_bin('1 second', ts, TIMESTAMP '1970-01-01') DESC LIMIT 3;
+methods: INTERVALS
+| 14999 |
+| 7 |
+
+SET time_zone = 'Europe/Berlin';
+
+SELECT n FROM shifts WHERE n::VARCHAR ~ '^(7|14999)$' ORDER BY date_trunc('day', ts + INTERVAL 5 MINUTE) DESC LIMIT 3;
+methods: INTERVALS
+| 14999 |
 | 7 |

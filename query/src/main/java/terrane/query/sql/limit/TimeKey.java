@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A sort key that is the time index, or stays near it, as its bucket or its epoch does.
@@ -34,6 +35,13 @@ record TimeKey(Expr written, Expr resolved, TimeBounds bounds, Optional<Form> fo
 
     /// A key with a larger shift would gain nothing.
     private static final long SHIFT_SECONDS_MAX = 400 * 86_400;
+
+    /// The functions of such keys that give null only for null.
+    private static final Pattern TOTAL =
+            Pattern.compile(
+                    "[-+]|trunc|date_?(trunc|part)|(__)?date_bin|time_bucket|epoch(_[mu]s)?"
+                        + "|__epoch_s|__(cut|with)_nanos|__(to|from)_local|__(add|subtract)_time"
+                        + "|to_(second|minute|hour|day|week|month|year)s");
 
     /// A time comes first, because an integer can stand for one too.
     enum Form {
@@ -61,10 +69,21 @@ record TimeKey(Expr written, Expr resolved, TimeBounds bounds, Optional<Form> fo
         if (bounds.isTimeIndex().test(resolved.node())) {
             return Optional.of(new TimeKey(written, resolved, bounds, Optional.empty()));
         }
+        if (!Trees.parts(resolved).allMatch(part -> makesNoNull(part, bounds))) {
+            return Optional.empty();
+        }
         return Stream.of(Form.values())
                 .map(form -> new TimeKey(written, resolved, bounds, Optional.of(form)))
                 .filter(TimeKey::isNearTime)
                 .findFirst();
+    }
+
+    /// A row whose key is null would meet the conditions of no interval.
+    private static boolean makesNoNull(Expr part, TimeBounds bounds) {
+        return bounds.isTimeIndex().test(part.node())
+                || (part.is(Expr.Kind.CONSTANT) && !Trees.isNull(part))
+                || (part.is(Expr.Kind.CAST) && !part.node().has("try_cast"))
+                || (part.is(Expr.Kind.FUNCTION) && TOTAL.matcher(part.function()).matches());
     }
 
     private boolean isNearTime() {
