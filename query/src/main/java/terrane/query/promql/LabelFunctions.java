@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,6 +21,9 @@ public final class LabelFunctions {
 
     /// Nested calls could otherwise double a value again and again.
     private static final int VALUE_CHARS_MAX = 1 << 16;
+
+    /// Many series share the value of a label, and a match takes several microseconds.
+    private static final int KNOWN_VALUES_MAX = 1 << 14;
 
     private LabelFunctions() {}
 
@@ -33,18 +37,25 @@ public final class LabelFunctions {
     static List<StepSeries> replace(List<StepSeries> all, List<String> texts, QueryMemory memory) {
         checkName(texts.getFirst());
         var pattern = LabelMatcher.regex(texts.get(3));
-        return StepSeries.merge(
-                all.stream()
-                        .map(series -> {
-                            var match = pattern.matcher(series.labels().value(texts.get(2)));
-                            return match.matches()
-                                    ? set(
-                                            series,
-                                            texts.getFirst(),
-                                            expand(texts.get(1), match),
-                                            memory)
-                                    : series;
-                        }));
+        var replaced = new ArrayList<StepSeries>(all.size());
+        var known = new HashMap<String, Optional<List<String>>>();
+        for (var series : all) {
+            if (known.size() == KNOWN_VALUES_MAX) {
+                known.clear();
+            }
+            var parts =
+                    known.computeIfAbsent(
+                            series.labels().value(texts.get(2)),
+                            value ->
+                                    Optional.of(pattern.matcher(value))
+                                            .filter(com.google.re2j.Matcher::matches)
+                                            .map(match -> expand(texts.get(1), match)));
+            replaced.add(
+                    parts.isPresent()
+                            ? set(series, texts.getFirst(), parts.get(), memory)
+                            : series);
+        }
+        return StepSeries.merge(replaced.stream());
     }
 
     private static List<String> expand(String template, com.google.re2j.Matcher match) {
