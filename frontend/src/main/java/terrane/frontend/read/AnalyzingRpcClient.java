@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -85,6 +86,7 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
         private final ReadRequest request;
         private final ReplyStream<AnalyzeReply> replies;
         private final long beganNanos;
+        private volatile OptionalLong closedNanos = OptionalLong.empty();
         private long rows;
         private long bytes;
         private Optional<FetchStatistics> fetches = Optional.empty();
@@ -131,13 +133,15 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
                     fetches,
                     rows,
                     bytes,
-                    Duration.ofNanos(clock.nanos() - beganNanos),
+                    Duration.ofNanos(closedNanos.orElseGet(clock::nanos) - beganNanos),
                     routed.map(RoutedStream::note));
         }
 
         /// Stays open, because the report may still come.
         @Override
-        public void close() {}
+        public void close() {
+            closedNanos = OptionalLong.of(closedNanos.orElseGet(clock::nanos));
+        }
 
         synchronized Optional<AnalyzedRequest> result() throws InterruptedException {
             try {
