@@ -8,6 +8,7 @@ import terrane.core.table.Table;
 import terrane.query.sql.analyze.PredicatePushdown;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.narrow.ConstantEvaluator;
+import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.SelectNames;
 import terrane.query.sql.tree.SqlNodes;
@@ -64,6 +65,7 @@ public final class SelectDistributor {
         boolean isAggregated =
                 select.has("having")
                         || select.has("group_expressions")
+                        || select.has("group_sets")
                         || select.path("aggregate_handling").asString("").equals("FORCE_AGGREGATES")
                         || select.properties().stream()
                                 .filter(field -> !field.getKey().equals("where_clause"))
@@ -106,9 +108,14 @@ public final class SelectDistributor {
         unless(!from.has("column_name_alias"), "it renames the columns of the table");
         int groups = select.path("group_expressions").size();
         var sets = select.path("group_sets");
+        unless(sets.size() <= 1 && sets.path(0).size() == groups, "it groups rows in several ways");
         unless(
-                groups == 0 || (sets.size() == 1 && sets.path(0).size() == groups),
-                "it groups rows in several ways");
+                groups == 0
+                        || !isStar(select.path("select_list"))
+                        || select.path("group_expressions")
+                                .valueStream()
+                                .noneMatch(each -> SelectNames.isA(each, "CONSTANT")),
+                "it groups by a position beside a star");
         for (var field : select.properties()) {
             check(
                     field.getValue(),
@@ -155,7 +162,10 @@ public final class SelectDistributor {
             return false;
         }
         var targets = node.path("distinct_on_targets").valueStream().toList();
-        return (targets.isEmpty() || isWithinRegion(targets))
+        // There an alias hides a column.
+        var columns =
+                targets.stream().filter(each -> names.isCertain(each) && !hasNamingStar()).toList();
+        return (targets.isEmpty() || isWithinRegion(columns))
                 && node.valueStream().allMatch(this::hasOnlyLocalWindows);
     }
 
@@ -285,6 +295,23 @@ public final class SelectDistributor {
                     "it sorts by a position that is not there");
             return (int) position - 1;
         }
+        unless(!isStar(expression), "it sorts by several columns at once");
+        if (hasNamingStar()) {
+            var path = Expr.of(expression).path();
+            int[] called =
+                    IntStream.range(0, resultColumns.size())
+                            .filter(i ->
+                                    path.size() == 1
+                                            && path.getFirst()
+                                                    .equalsIgnoreCase(resultColumns.get(i)))
+                            .toArray();
+            unless(
+                    called.length < 2 && !SelectNames.isA(expression, "COLLATE"),
+                    "it sorts by a name that means two things");
+            if (called.length == 1) {
+                return called[0];
+            }
+        }
         var aliased = names.aliased(expression);
         unless(
                 aliased.isPresent() || names.isCertain(expression),
@@ -298,6 +325,14 @@ public final class SelectDistributor {
         }
         last.added.add(wanted);
         return resultColumns.size() + last.added.size() - 1;
+    }
+
+    /// Whether a column's name may stand for something else, as with `* REPLACE`.
+    private boolean hasNamingStar() {
+        return select.path("select_list")
+                .valueStream()
+                .anyMatch(item ->
+                        isStar(item) && (item.has("alias") || !Expr.of(item).isPlainStar()));
     }
 
     private boolean isStar(JsonNode node) {

@@ -39,7 +39,9 @@ public final class SelectNames {
 
     /// Whether it is the `ALL` of `ORDER BY ALL`.
     public static boolean isAll(JsonNode node) {
-        return isA(node, "STAR") && !node.has("expr");
+        return isA(node, "STAR")
+                && node.propertyNames().stream()
+                        .noneMatch(name -> name.equals("expr") || name.endsWith("_list"));
     }
 
     /// The column of the table that a reference means, in lower case, unless an alias hides it.
