@@ -205,6 +205,10 @@ public final class Analyzer {
         if (expression.is(Kind.FUNCTION) && !expression.receiver().isEmpty()) {
             chainedCall(expression, site);
         }
+        if (expression.hasNamedArgument()) {
+            NamedArguments.inOrder(expression, analysis.binder().functions())
+                    .ifPresent(call -> site.replace(expression, call));
+        }
         hasEnum |= expression.is(Kind.CAST) && expression.typeName().equalsIgnoreCase("ENUM");
         if (expression.is(Kind.SUBQUERY)) {
             query(expression.subquery(), site.scope(), site.zone());
@@ -225,8 +229,9 @@ public final class Analyzer {
     private static void chainedCall(Expr call, Site site) {
         var receiver = Expr.column(call.receiver());
         if (site.isColumn(receiver)) {
-            var arguments = Stream.concat(Stream.of(receiver), call.arguments().stream()).toList();
-            site.replace(call, call.withCall(call.function(), arguments));
+            var whole = call.withCall(call.function(), List.of(receiver));
+            call.node().path("arguments").forEach(whole.node().withArray("arguments")::add);
+            site.replace(call, whole);
         }
     }
 

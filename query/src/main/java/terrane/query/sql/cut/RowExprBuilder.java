@@ -121,6 +121,7 @@ final class RowExprBuilder {
         if (constants.isConstant(expression)) {
             return constants.value(expression, type);
         }
+        unless(!expression.hasNamedArgument(), "an argument has a name");
         if (ConditionBuilder.isCondition(expression)) {
             return small(ScanType.BOOLEAN.convert(conditions.build(expression), type));
         }
@@ -159,7 +160,7 @@ final class RowExprBuilder {
             }
             return result;
         }
-        if (expression.isForm("OPERATOR_COALESCE")) {
+        if (expression.isForm("OPERATOR_COALESCE") || expression.function().equals("nvl")) {
             return fold(
                     expression.operands(),
                     type,
@@ -187,6 +188,7 @@ final class RowExprBuilder {
                     fold(arguments, type, (a, b) -> extreme(Operation.LESS.of(a, b), a, b));
             case "greatest:" ->
                     fold(arguments, type, (a, b) -> extreme(Operation.LESS.of(b, a), a, b));
+            case "isnan:1", "isinf:1", "isfinite:1", "sign:1" -> classified(call);
             case "if:3" ->
                     Operation.IF.of(
                             build(arguments.get(0), ScanType.BOOLEAN),
@@ -207,6 +209,26 @@ final class RowExprBuilder {
             case "round:1", "round:2", "floor:1", "ceil:1", "ceiling:1", "trunc:1" ->
                     rounded(call, type);
             default -> times.call(call).orElseGet(() -> arithmetic(call, type));
+        };
+    }
+
+    /// NaN is greater than infinity, and its sign is 0.
+    private RowExpr classified(Expr call) {
+        unless(type(call.argument(0)).isNumber(), call.function() + " is not of a number");
+        var value = build(call.argument(0), ScanType.DOUBLE);
+        var infinity = new RowExpr.RealValue(Double.POSITIVE_INFINITY);
+        var zero = new RowExpr.RealValue(0);
+        var isNan = Operation.LESS.of(infinity, value);
+        return switch (call.function()) {
+            case "isnan" -> isNan;
+            case "isinf" -> Operation.EQUAL.of(Operation.ABS.of(value), infinity);
+            case "isfinite" -> Operation.LESS.of(Operation.ABS.of(value), infinity);
+            default ->
+                    Operation.IF.of(
+                            Operation.LESS.of(value, zero),
+                            new RowExpr.WholeValue(-1),
+                            Operation.AND.of(
+                                    Operation.LESS.of(zero, value), Operation.NOT.of(isNan)));
         };
     }
 
@@ -268,7 +290,7 @@ final class RowExprBuilder {
                     case "*:2", "-:1" -> Operation.MULTIPLY;
                     case "/:2" -> isDouble ? Operation.DIVIDE : null;
                     case "//:2" -> isInteger ? Operation.DIVIDE : null;
-                    case "%:2" -> isDouble || isInteger ? Operation.REMAINDER : null;
+                    case "%:2", "mod:2" -> isDouble || isInteger ? Operation.REMAINDER : null;
                     case "abs:1" -> Operation.ABS;
                     case "sqrt:1" -> isDouble ? Operation.SQRT : null;
                     default -> null;

@@ -51,6 +51,7 @@ final class WindowCalls {
     Expr cut(Expr written, Expr resolved) {
         unless(
                 !resolved.isDistinct()
+                        && !resolved.hasNamedArgument()
                         && Stream.of("arg_orders", "exclude_clause").noneMatch(resolved.node()::has)
                         && !relation.hasForeignName(resolved)
                         && resolved.operands().stream()

@@ -253,6 +253,12 @@ public record Expr(ObjectNode node) {
                 .toList();
     }
 
+    public boolean hasNamedArgument() {
+        return node.path("arguments")
+                .valueStream()
+                .anyMatch(each -> !each.path("name").asString("").isEmpty());
+    }
+
     public Expr argument(int index) {
         return of(node.path("arguments").path(index).path("expression"));
     }

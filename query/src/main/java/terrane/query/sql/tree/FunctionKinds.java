@@ -4,15 +4,22 @@ import terrane.duckdb.DuckSession;
 import terrane.query.sql.analyze.TableReference;
 
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Which functions of DuckDB compute one value from many rows, and which depend on nothing but
 /// their arguments.
 ///
 /// @param aggregates their names in lower case
 /// @param pure scalar functions that have the same result on every datanode
-public record FunctionKinds(Set<String> aggregates, Set<String> pure) {
+/// @param parameters by the name of a function, the names of those of each of its forms
+public record FunctionKinds(
+        Set<String> aggregates, Set<String> pure, Map<String, List<List<String>>> parameters) {
     /// Macros of DuckDB that it expands to pure functions. Others may hide an aggregate. Ours,
     /// which are not internal, are pure.
     private static final Set<String> PURE_MACROS =
@@ -22,18 +29,23 @@ public record FunctionKinds(Set<String> aggregates, Set<String> pure) {
             """
             SELECT function_name, bool_or(function_type = 'aggregate'),
               bool_and(function_type = 'scalar' AND stability = 'CONSISTENT'
-                OR function_type = 'macro' AND NOT internal)
+                OR function_type = 'macro' AND NOT internal),
+                string_agg(DISTINCT lower(array_to_string(parameters, ',')), ';')
+                    FILTER (varargs IS NULL AND function_type NOT LIKE 'table%')
             FROM duckdb_functions() GROUP BY 1
             """;
 
     /// Within a step; takes some milliseconds.
     public static FunctionKinds read(DuckSession session) throws SQLException {
         var aggregates = new HashSet<String>();
+        var parameters = new HashMap<String, List<List<String>>>();
         var pure = new HashSet<>(PURE_MACROS);
         try (var statement = session.statement();
                 var rows = statement.executeQuery(QUERY)) {
             while (rows.next()) {
                 String name = TableReference.lower(rows.getString(1));
+                var forms = Stream.of(Objects.toString(rows.getString(4), "").split(";", -1));
+                parameters.put(name, forms.map(form -> List.of(form.split(",", -1))).toList());
                 if (rows.getBoolean(2)) {
                     aggregates.add(name);
                 } else if (rows.getBoolean(3)) {
@@ -42,6 +54,6 @@ public record FunctionKinds(Set<String> aggregates, Set<String> pure) {
             }
         }
         pure.remove("age"); // with one argument it counts from today
-        return new FunctionKinds(Set.copyOf(aggregates), Set.copyOf(pure));
+        return new FunctionKinds(Set.copyOf(aggregates), Set.copyOf(pure), Map.copyOf(parameters));
     }
 }
