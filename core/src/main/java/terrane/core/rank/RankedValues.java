@@ -6,11 +6,13 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.stream.LongStream;
 
 /// The [ValueBuckets] that make one group of a statement, in order. Buckets that overlap become
 /// one.
 public final class RankedValues {
+    /// Ten bytes in Base64.
+    private static final int BUCKET_CHARS_MIN = 13;
+
     private final Set<Long> groups = new LinkedHashSet<>();
     private final long search;
 
@@ -21,25 +23,28 @@ public final class RankedValues {
 
     /// @param parts each of [ValueBuckets#encode], with commas between them
     public RankedValues(String parts) {
-        var words = LongStream.builder();
+        long[] all = new long[3 * (parts.length() / BUCKET_CHARS_MIN)];
+        int count = 0;
         long named = 0;
         for (String part : parts.split(",", -1)) {
             var in = new ByteReader(Base64.getDecoder().decode(part));
             named = in.varint();
             groups.add(in.i64());
-            while (in.remaining() > 0) {
-                long count = in.varint();
-                long least = in.i64();
-                words.add(least).add(least + in.signed()).add(count);
+            for (; in.remaining() > 0; count++) {
+                all[3 * count + 2] = in.varint();
+                all[3 * count] = in.i64();
+                all[3 * count + 1] = all[3 * count] + in.signed();
             }
         }
         search = named;
-        long[] all = words.build().toArray();
-        leasts = sorted(all, 0);
-        mosts = sorted(all, 1);
-        ends = new long[joinOverlaps()];
-        for (int at = 0; at < all.length; at += 3) {
-            int found = Arrays.binarySearch(leasts, 0, ends.length, all[at]);
+        long[] lows = sorted(all, count, 0);
+        long[] highs = sorted(all, count, 1);
+        int joined = joinOverlaps(lows, highs);
+        leasts = Arrays.copyOf(lows, joined);
+        mosts = Arrays.copyOf(highs, joined);
+        ends = new long[joined];
+        for (int at = 0; at < 3 * count; at += 3) {
+            int found = Arrays.binarySearch(leasts, all[at]);
             ends[found < 0 ? -found - 2 : found] += all[at + 2];
         }
         for (int i = 1; i < ends.length; i++) {
@@ -47,15 +52,17 @@ public final class RankedValues {
         }
     }
 
-    private static long[] sorted(long[] all, int word) {
-        long[] keys = new long[all.length / 3];
-        Arrays.setAll(keys, i -> all[3 * i + word]);
+    private static long[] sorted(long[] all, int count, int word) {
+        long[] keys = new long[count];
+        for (int i = 0; i < count; i++) {
+            keys[i] = all[3 * i + word];
+        }
         Arrays.sort(keys);
         return keys;
     }
 
     /// @return how many buckets are left
-    private int joinOverlaps() {
+    private static int joinOverlaps(long[] leasts, long[] mosts) {
         int count = 0;
         for (int i = 0; i < leasts.length; i++) {
             if (count == 0 || leasts[i] > mosts[count - 1]) {
@@ -64,6 +71,10 @@ public final class RankedValues {
             mosts[count - 1] = mosts[i];
         }
         return count;
+    }
+
+    public long sizeBytes() {
+        return 256 + 24L * ends.length + 64L * groups.size();
     }
 
     /// See [RankRequest#search].

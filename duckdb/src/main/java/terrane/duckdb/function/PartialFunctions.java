@@ -101,6 +101,16 @@ public final class PartialFunctions {
                 : low * (1 - share) + values.applyAsDouble((long) Math.ceil(rank)) * share;
     }
 
+    /// DuckDB interpolates floats otherwise, which shows in the last digit and beside an infinity.
+    static double floatQuantile(long total, LongToDoubleFunction values, double fraction) {
+        double rank = (double) (total - 1) * fraction;
+        double low = values.applyAsDouble((long) Math.floor(rank));
+        double share = rank - Math.floor(rank);
+        return share == 0
+                ? low
+                : low + (values.applyAsDouble((long) Math.ceil(rank)) - low) * share;
+    }
+
     /// Chooses a value as `quantile_disc` does.
     ///
     /// @param decimal the fraction once more if it is a DECIMAL, which is not rounded; else empty

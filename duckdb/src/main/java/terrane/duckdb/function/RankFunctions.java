@@ -3,6 +3,7 @@ package terrane.duckdb.function;
 import static org.duckdb.DuckDBColumnType.DOUBLE;
 import static org.duckdb.DuckDBColumnType.VARCHAR;
 
+import terrane.core.HeapLimit;
 import terrane.core.rank.RankRequest;
 import terrane.core.rank.RankSearch;
 import terrane.core.rank.RankedValues;
@@ -20,8 +21,15 @@ public final class RankFunctions {
     /// Their names end so. No client may call them, because they could reach the search of another.
     public static final String SUFFIX = "quantile_of_ranks";
 
+    private static final long READ_BYTES_MAX = HeapLimit.of(128L << 20, 32);
+
     private final Map<Long, RankSearch> searches = new ConcurrentHashMap<>();
     private final AtomicLong lastNumber = new AtomicLong();
+
+    /// By their text: DuckDB passes a group's buckets once for each of its percentiles.
+    private final Map<String, RankedValues> read = new ConcurrentHashMap<>();
+
+    private final AtomicLong readBytes = new AtomicLong();
 
     /// A search that the functions know until this is closed.
     public final class OpenSearch implements AutoCloseable {
@@ -39,6 +47,7 @@ public final class RankFunctions {
         @Override
         public void close() {
             searches.remove(number);
+            forgetRead();
         }
     }
 
@@ -53,21 +62,46 @@ public final class RankFunctions {
                 .register(
                         connection,
                         row -> {
-                            var values = new RankedValues(row.text(0));
+                            var values = read(row.text(0));
                             return PartialFunctions.quantile(
+                                    values.total(), rank -> valueAt(values, rank), row.real(1));
+                        });
+        new Signature("__float_" + SUFFIX, DOUBLE, VARCHAR, DOUBLE)
+                .register(
+                        connection,
+                        row -> {
+                            var values = read(row.text(0));
+                            return PartialFunctions.floatQuantile(
                                     values.total(), rank -> valueAt(values, rank), row.real(1));
                         });
         new Signature("__discrete_" + SUFFIX, DOUBLE, VARCHAR, DOUBLE, VARCHAR)
                 .register(
                         connection,
                         row -> {
-                            var values = new RankedValues(row.text(0));
+                            var values = read(row.text(0));
                             return PartialFunctions.discreteQuantile(
                                     values.total(),
                                     rank -> valueAt(values, rank),
                                     row.real(1),
                                     row.text(2));
                         });
+    }
+
+    private RankedValues read(String buckets) {
+        var values = read.get(buckets);
+        if (values == null) {
+            values = new RankedValues(buckets);
+            read.put(buckets, values);
+            if (readBytes.addAndGet(buckets.length() + values.sizeBytes()) > READ_BYTES_MAX) {
+                forgetRead();
+            }
+        }
+        return values;
+    }
+
+    private void forgetRead() {
+        readBytes.set(0);
+        read.clear();
     }
 
     private double valueAt(RankedValues values, long rank) {

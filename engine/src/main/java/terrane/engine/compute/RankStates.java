@@ -27,6 +27,12 @@ final class RankStates implements GroupPartial {
     /// Of all groups. More are mostly not in those caches.
     private static final int CACHED_BUCKETS = 1 << 13;
 
+    /// Of all groups in the first round. With more, it is faster to learn less in it.
+    private static final int FIRST_BUCKETS_MAX = 1 << 14;
+
+    /// Of each group from then on. Percents still fit.
+    private static final int FIRST_EACH_MAX = 127;
+
     /// With fewer for each group, the rounds would be too many.
     private static final int BUCKETS_MIN = 31;
 
@@ -116,16 +122,22 @@ final class RankStates implements GroupPartial {
     @Override
     public void addRows(int[] rows, int[] groups, int count) throws IOException {
         double[] all = values.doubles();
-        for (int i = 0; bucketCount > CACHED_BUCKETS && i < count; i++) {
+        boolean areAll = values.validity() == null;
+        for (int i = 0;
+                bucketCount > CACHED_BUCKETS && request.windows().isEmpty() && i < count;
+                i++) {
             var state = states[groups[i]];
             touched += state == null ? 0 : state.touch(all[rows[i]]);
         }
         for (int i = 0; i < count; i++) {
-            if (!values.isNull(rows[i])) {
-                var state = state(groups[i], rows[i]);
+            if (areAll || !values.isNull(rows[i])) {
+                var state = states[groups[i]];
+                state = state == null ? state(groups[i], rows[i]) : state;
                 int before = state.size();
                 state.add(all[rows[i]]);
-                keepLimits(state, before);
+                if (state.size() != before || before == 0) {
+                    keepLimits(state, before);
+                }
             }
         }
     }
@@ -154,6 +166,12 @@ final class RankStates implements GroupPartial {
 
     private void keepLimits(ValueBuckets state, int sizeBefore) {
         bucketCount += state.size() - sizeBefore;
+        if (bucketCount > FIRST_BUCKETS_MAX
+                && eachMax > FIRST_EACH_MAX
+                && request.windows().isEmpty()) {
+            eachMax = FIRST_EACH_MAX;
+            coarsenAll();
+        }
         if (state.size() > eachMax) {
             eachMax = Math.min(eachMax, COARSE_BUCKETS_MAX);
             coarsen(state);
@@ -167,13 +185,19 @@ final class RankStates implements GroupPartial {
             if (eachMax < BUCKETS_MIN) {
                 throw PieceWorker.tooLarge("groups");
             }
-            Arrays.stream(states).filter(Objects::nonNull).forEach(this::coarsen);
+            coarsenAll();
         }
+    }
+
+    private void coarsenAll() {
+        Arrays.stream(states).filter(Objects::nonNull).forEach(this::coarsen);
     }
 
     private void coarsen(ValueBuckets state) {
         bucketCount -= state.size();
-        state.coarsen(eachMax);
+        if (state.size() > eachMax) {
+            state.coarsen(eachMax - eachMax / 4); // or the next value would do it again
+        }
         bucketCount += state.size();
     }
 

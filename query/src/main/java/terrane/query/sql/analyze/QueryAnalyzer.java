@@ -40,6 +40,7 @@ public final class QueryAnalyzer {
                     "pg_sleep",
                     "sleep_ms",
                     "__quantile_of_ranks",
+                    "__float_quantile_of_ranks",
                     "__discrete_quantile_of_ranks",
                     "write_log",
                     "getenv",

@@ -75,9 +75,10 @@ final class AggregateCut {
     Optional<Expr> cut(Expr written) {
         var call = source.resolve(written);
         call.operands().forEach(scope::checkPure);
+        unless(!call.hasNamedArgument(), "an argument has a name");
         unless(!call.node().has("export_state"), "it exports a state");
         boolean isDistinct = call.node().path("distinct").asBoolean(false);
-        if (isDistinct || (IDEMPOTENT.contains(call.function()) && !isExtremeOfRows(call))) {
+        if (isDistinct || (isIdempotent(call) && !isExtremeOfRows(call))) {
             call.operands().forEach(keys::require);
             return Optional.empty();
         }
@@ -85,6 +86,13 @@ final class AggregateCut {
                 !source.isFilled() || Trees.parts(written).noneMatch(source::isMerged),
                 "it aggregates a column of both sides of an outer join");
         return Optional.of(new Division(written, call).combined());
+    }
+
+    /// Not `max(x, 3)`, which lists repeated values. Any value of a field would make that a key.
+    private boolean isIdempotent(Expr call) {
+        return call.arguments().size() == 1
+                && (IDEMPOTENT.contains(call.function())
+                        || (call.function().equals("any_value") && keys.hasOnlyTags(call)));
     }
 
     private boolean isExtremeOfRows(Expr call) {
@@ -187,6 +195,19 @@ final class AggregateCut {
                 case "covar_pop:2" -> covariance(0, 1, 0);
                 case "covar_samp:2" -> covariance(0, 1, 1);
                 case "regr_slope:2" -> covariance(0, 1, 0) + " / " + covariance(1, 1, 0);
+                case "regr_avgy:2" -> mean(0);
+                case "regr_avgx:2" -> mean(1);
+                case "regr_intercept:2" ->
+                        "%s - %s / nullif(%s, 0) * %s"
+                                .formatted(
+                                        mean(0), covariance(0, 1, 0), covariance(1, 1, 0), mean(1));
+                case "regr_r2:2" ->
+                        ("CASE WHEN %1$s = 0 THEN NULL WHEN %2$s = 0 THEN 1"
+                                        + " ELSE pow(%3$s / (sqrt(%1$s) * sqrt(%2$s)), 2) END")
+                                .formatted(
+                                        covariance(1, 1, 0),
+                                        covariance(0, 0, 0),
+                                        covariance(0, 1, 0));
                 case "corr:2" ->
                         "%s / (sqrt(%s) * sqrt(%s))"
                                 .formatted(
@@ -342,9 +363,8 @@ final class AggregateCut {
             return covariance(value, value, List.of(value), less);
         }
 
-        /// @param present the values that a row must have
-        /// @param less than the number of rows, by which the products of deviations are divided
-        private String covariance(Expr x, Expr y, List<Expr> present, int less) {
+        /// A value as a double; null in the rows that lack one of some values.
+        private RowExpr wherePresent(Expr x, List<Expr> present) {
             unless(
                     present.stream().allMatch(each -> builder.type(each).isNumber()),
                     "the scan computes variances only of numbers");
@@ -354,6 +374,13 @@ final class AggregateCut {
                 var isAbsent = Operation.IS_NULL.of(builder.build(other));
                 first = Operation.IF.of(isAbsent, new RowExpr.NullValue(true), first);
             }
+            return first;
+        }
+
+        /// @param present the values that a row must have
+        /// @param less than the number of rows, by which the products of deviations are divided
+        private String covariance(Expr x, Expr y, List<Expr> present, int less) {
+            var first = wherePresent(x, present);
             var columns =
                     List.of(
                             ColumnType.INT64,
@@ -376,6 +403,15 @@ final class AggregateCut {
         /// Of the call's arguments at two places, in the rows that have both arguments.
         private String covariance(int x, int y, int less) {
             return covariance(call.argument(x), call.argument(y), call.arguments(), less);
+        }
+
+        /// Of one of the call's two arguments, in the rows that have both.
+        private String mean(int place) {
+            var value = wherePresent(call.argument(place), call.arguments());
+            return "(sum(%s) / nullif(sum(%s), 0))"
+                    .formatted(
+                            partial(Reduction.SUM, value, ScanType.DOUBLE),
+                            partial(Reduction.COUNT, value, ScanType.DOUBLE));
         }
 
         /// For a value that the scan does not compute: it counts the rows that have each.
@@ -421,6 +457,7 @@ final class AggregateCut {
                                                 List.of(),
                                                 List.of(ColumnType.STRING))));
             }
+            unless(!quantiles.orElseThrow().isFloat(), call.function() + " needs all rows");
             keep(value);
             return quantiles.orElseThrow().sql(VALUE, rowCount());
         }

@@ -15,9 +15,10 @@ import java.util.stream.Collectors;
 /// Computes percentiles from rows that each have a value, and how often it occurs.
 ///
 /// @param discrete the type of the result, if that is one of the values
+/// @param isFloat whether the values are FLOAT, which only [#sql(String)] takes
 /// @param isList whether the result is a list, with an element for each fraction
 public record CountedQuantiles(
-        Optional<SqlType> discrete, List<Fraction> fractions, boolean isList) {
+        Optional<SqlType> discrete, boolean isFloat, List<Fraction> fractions, boolean isList) {
     /// Each takes a pass over the counts.
     private static final int FRACTIONS_MAX = 16;
 
@@ -43,12 +44,14 @@ public record CountedQuantiles(
                     .ifPresent(fractions::add);
         }
         boolean isPossible =
-                (type.isInteger() || type.name().equals("DOUBLE"))
+                (type.isInteger() || type.name().matches("DOUBLE|FLOAT"))
                         && !fractions.isEmpty()
                         && fractions.size() == written.size()
                         && fractions.size() <= FRACTIONS_MAX;
         var discrete = Optional.of(type).filter(_ -> function.matches("quantile(_disc)?"));
-        return Optional.of(new CountedQuantiles(discrete, fractions, isList))
+        return Optional.of(
+                        new CountedQuantiles(
+                                discrete, type.name().equals("FLOAT"), fractions, isList))
                 .filter(_ -> isPossible);
     }
 
@@ -77,7 +80,8 @@ public record CountedQuantiles(
     private String one(String counts, String function, Fraction fraction) {
         String arguments = "%s, '%s'::DOUBLE".formatted(counts, fraction.value());
         return discrete.isEmpty()
-                ? "__%s(%s)".formatted(function, arguments)
+                ? (isFloat ? "CAST(__float_%s(%s) AS FLOAT)" : "__%s(%s)")
+                        .formatted(function, arguments)
                 : "CAST(__discrete_%s(%s, %s) AS %s)"
                         .formatted(
                                 function,
