@@ -243,8 +243,10 @@ public final class PredicatePushdown {
         return Optional.of(0L);
     }
 
-    /// `COLUMNS(…)` is a star with an expression, and does not count.
+    /// `COLUMNS(…)` and `* REPLACE (…)` are stars with expressions, and do not count.
     private static boolean plainItem(JsonNode item) {
-        return PLAIN_ITEMS.contains(item.path("class").asString("")) && !item.has("expr");
+        return PLAIN_ITEMS.contains(item.path("class").asString(""))
+                && !item.has("expr")
+                && !item.has("replace_list");
     }
 }

@@ -22,7 +22,9 @@ public final class GroupConditions {
                             && Trees.isFixed(condition, scope.functions())
                             && !condition.has(Expr.Kind.LAMBDA)
                             && names.stream().allMatch(name -> isKey(name, select));
-            if (isOfKeys && !Trees.conjuncts(select).contains(condition)) {
+            if (isOfKeys
+                    && !scope.hasCollation(select)
+                    && !Trees.conjuncts(select).contains(condition)) {
                 Trees.addCondition(select, Trees.copy(condition));
             }
         }

@@ -150,7 +150,9 @@ public final class InnerConditions {
                                         .toList())
                         .map(keys ->
                                 keys.stream().filter(key -> !Trees.hasAlias(key, query)).toList());
+        // A collation joins different texts.
         return hasOneGrouping
+                && !scope.hasCollation(query)
                 && !query.node().has("sample")
                 && query.node()
                         .path("modifiers")

@@ -194,6 +194,9 @@ public final class UnionGroups {
                         && !part.is(Expr.Kind.LAMBDA)
                         && !part.is(Expr.Kind.POSITIONAL_REFERENCE),
                 "it has names of its own");
+        unless(
+                !part.is(Expr.Kind.FUNCTION) || Trees.isPure(part, scope.functions()),
+                "a macro may hide an aggregate");
         int place = columns.qualify(part).map(keys::indexOf).orElse(-1);
         if (place >= 0) {
             part.become(Expr.column(List.of(KEY + place)));
