@@ -96,7 +96,7 @@ class PushdownPropertyTest {
         return new Answer(columns, answer.types(), rows, answer.affected(), answer.error());
     }
 
-    private static Optional<String> difference(Answer answer, Answer expected, String query) {
+    static Optional<String> difference(Answer answer, Answer expected, String query) {
         if (!answer.hasRows(expected.rows(), query.matches(".* LIMIT \\d+( OFFSET \\d+)?"))) {
             return Optional.of(answer.difference(expected.rows()));
         }

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Writes an expression over `COLUMNS(…)` once for each column, if these have several types. Then
-/// the rules see one type at a time.
+/// Writes an expression over `COLUMNS(…)` once for each column. Then the rules see one type at a
+/// time, and scans can compute it.
 final class ColumnsExpansion {
     private final Analysis analysis;
     private final Sources sources;
     private final boolean isForced;
 
-    /// @param isForced whether to do so also for one type, and for `COLUMNS(…)` alone
+    /// @param isForced whether to do so also for `COLUMNS(…)` alone
     ColumnsExpansion(Analysis analysis, Sources sources, boolean isForced) {
         this.isForced = isForced;
         this.analysis = analysis;
@@ -74,9 +74,6 @@ final class ColumnsExpansion {
         }
         var star = stars.getFirst();
         var fields = described(Expr.of(star.unnamed()), star);
-        if (!isForced && fields.stream().map(Field::type).distinct().count() < 2) {
-            return List.of();
-        }
         var copies = new ArrayList<Expr>();
         for (var field : fields) {
             var column = reference(star, field);

@@ -147,14 +147,39 @@ final class GroupingCut {
 
     /// A macro or a subquery could hide an aggregate of these rows, so they must be pure too.
     private void cutAggregates(Expr part) {
-        if (Trees.isAggregate(part, scope.functions())) {
-            aggregates.cut(part).ifPresent(combined -> changes.add(() -> part.become(combined)));
+        var call = Trees.isAggregate(part, scope.functions()) ? Optional.of(part) : asFirst(part);
+        if (call.isPresent()) {
+            aggregates
+                    .cut(call.get())
+                    .ifPresent(combined -> changes.add(() -> part.become(combined)));
             return;
         }
-        if (!part.is(Kind.WINDOW)) {
+        if (!part.is(Kind.WINDOW) && !isLookup(part)) {
             scope.checkPart(part);
         }
         part.operands().forEach(this::cutAggregates);
+    }
+
+    /// `(array_agg(x ORDER BY t))[1]` is PostgreSQL's way to write `first(x ORDER BY t)`.
+    private static Optional<Expr> asFirst(Expr part) {
+        var operands = part.operands();
+        return Optional.of(part)
+                .filter(_ ->
+                        part.isForm("ARRAY_EXTRACT")
+                                && operands.getLast().digits().equals(Optional.of("1")))
+                .map(_ -> operands.getFirst())
+                .filter(all ->
+                        all.is(Kind.FUNCTION)
+                                && all.function().matches("array_agg|list")
+                                && all.isOrdered()
+                                && !all.isDistinct())
+                .map(all -> all.withCall("first", all.arguments()));
+    }
+
+    /// Whether it is a subquery that can read only keys of the groups.
+    private boolean isLookup(Expr part) {
+        return part.is(Kind.SUBQUERY)
+                && !source.mayAggregateRows(part.subquery().node(), scope.functions());
     }
 
     private void cutDistinct() {

@@ -10,8 +10,12 @@ import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
+import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
+import terrane.query.sql.tree.SelectNames;
+
+import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +91,21 @@ record SelectSource(
                                                 .getLast()
                                                 .equalsIgnoreCase(name.path().getLast()))
                         .isPresent();
+    }
+
+    /// Whether a part of a subquery may aggregate the rows of this SELECT, as an aggregate does
+    /// that names only their columns. A macro may hide one.
+    boolean mayAggregateRows(JsonNode part, FunctionKinds functions) {
+        if (SelectNames.isA(part, "FUNCTION") && !Trees.isPure(Expr.of(part), functions)) {
+            return part.findParents("column_names").stream().map(Expr::of).anyMatch(this::mayBeOwn);
+        }
+        return part.valueStream().anyMatch(child -> mayAggregateRows(child, functions));
+    }
+
+    private boolean mayBeOwn(Expr name) {
+        return isJoined()
+                || Trees.hasAlias(name, select)
+                || relation.resolveColumns(name).filter(Trees.copy(name)::equals).isEmpty();
     }
 
     /// Those that a row must meet to have an effect: of WHERE and the inner joins above it, or of
