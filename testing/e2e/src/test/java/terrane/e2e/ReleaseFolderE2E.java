@@ -2,6 +2,7 @@ package terrane.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -12,7 +13,6 @@ import terrane.e2e.release.Transcript;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Opens the data folder of each release with today's `terrane up`, and expects the replies that
 /// the release itself gave when it opened that folder.
@@ -21,12 +21,34 @@ class ReleaseFolderE2E {
     private static final String[] FLAGS = {"--set", "drop.keep=876000h"};
 
     /// The folder of the first release needs a conversion, and has a test of its own.
-    static Stream<Release> releases() {
-        return Release.ALL.stream().skip(1);
+    static List<Release> oldestAndNewest() {
+        return List.of(Release.ALL.get(1), Release.ALL.getLast());
+    }
+
+    static List<Release> releasesBetween() {
+        return Release.ALL.subList(2, Release.ALL.size() - 1);
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("releasesBetween")
+    void folderOpensWhole(Release release) throws Exception {
+        try (var up =
+                UpProcess.start(release.unpack("release-folder-" + release.format()), FLAGS)) {
+            Transcript.read(release.file("opened.jsonl")).replay(up);
+            logInByDrivers(up);
+            up.kill();
+        }
+    }
+
+    @Tag("soak")
+    @ParameterizedTest
+    @MethodSource("releasesBetween")
+    void theOtherFoldersTakeMoreWritesToo(Release release) throws Exception {
+        folderOpensWholeAndTakesMoreWrites(release);
+    }
+
+    @ParameterizedTest
+    @MethodSource("oldestAndNewest")
     void folderOpensWholeAndTakesMoreWrites(Release release) throws Exception {
         var data = release.unpack("release-folder-" + release.format());
 
