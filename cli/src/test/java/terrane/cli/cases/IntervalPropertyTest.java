@@ -62,9 +62,13 @@ class IntervalPropertyTest {
     }
 
     @Test
-    void intervalsFollowSplitsAndMerges(CaseCluster cluster) throws Exception {
+    void intervalsKeysetsAndStagesFollowSplitsAndMerges(CaseCluster cluster) throws Exception {
         String query =
-                "SELECT n FROM t0 WHERE n::VARCHAR ~ '777$' ORDER BY ts, n LIMIT 99 OFFSET 9";
+                """
+                (SELECT n FROM t0 WHERE n::VARCHAR ~ '777$' ORDER BY ts, n LIMIT 99 OFFSET 9)
+                UNION ALL (SELECT n FROM t0 ORDER BY host, n LIMIT 2 OFFSET 25000)
+                UNION ALL SELECT count(*) FROM t0 ORDER BY n
+                """;
         String halves = "(host < 'h1', host >= 'h1' AND host < 'h2')";
         try (var session = cluster.open("interval_splits");
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -84,7 +88,7 @@ class IntervalPropertyTest {
                         .isEqualTo(expected);
             } while (!changes.isDone());
             assertThat(changes.get()).isTrue();
-            assertThat(expected.rows()).hasSize(51);
+            assertThat(expected.rows()).hasSize(54);
         }
     }
 

@@ -19,6 +19,7 @@ import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.PieceText;
 import terrane.query.plan.SelectPlan;
+import terrane.query.plan.TableScan;
 import terrane.query.result.QueryResult;
 import terrane.query.result.QueryResult.ResultColumn;
 import terrane.query.result.RowSink;
@@ -107,6 +108,8 @@ public final class ExplainExecutor {
                             limit.goal().times(),
                             limit.scan().spec().predicates(),
                             rows);
+            case QueryPlan.ByKeyset(var query, _) -> addScans(query.scans(), rows);
+            case QueryPlan.Stages(var query, _) -> addScans(query.scans(), rows);
             case QueryPlan.OnDatanode(var query, _, _) -> addDuckDb(query, session, rows);
             case QueryPlan.Distributed distributed -> {
                 var query = distributed.query();
@@ -133,6 +136,10 @@ public final class ExplainExecutor {
             case INTERVALS ->
                     "the statement runs for one interval of time after the other, until its LIMIT"
                             + " has all rows";
+            case KEYSET ->
+                    "counts find the sort keys at its OFFSET and LIMIT, and only the rows"
+                            + " between them are sorted";
+            case STAGES -> "a subquery with a LIMIT runs first, and then the rest with its rows";
             case DATANODE -> "the datanode that leads all regions runs the statement in DuckDB";
             case DISTRIBUTED ->
                     "each datanode runs a statement over its regions in DuckDB, and the frontend"
@@ -166,11 +173,16 @@ public final class ExplainExecutor {
         rows.add(List.of("on the frontend", select.sql()));
     }
 
-    private void addDuckDb(SelectPlan select, Session session, List<List<@Nullable Object>> rows)
+    private void addScans(List<TableScan> scans, List<List<@Nullable Object>> rows)
             throws InterruptedException {
-        for (var scan : select.scans()) {
+        for (var scan : scans) {
             addScan(scan.table(), scan.spec().times(), scan.spec().predicates(), rows);
         }
+    }
+
+    private void addDuckDb(SelectPlan select, Session session, List<List<@Nullable Object>> rows)
+            throws InterruptedException {
+        addScans(select.scans(), rows);
         rows.add(List.of("duckdb plan", executor.explain(select, session.timeout())));
     }
 

@@ -29,7 +29,7 @@ record IntervalRunner(
 
     @Override
     public void select(AnalyzedSelect select, RowSink sink) throws InterruptedException {
-        selects.runInterval(select, session, deadlineNanos, sink);
+        selects.runPart(planner::planInterval, select, session, deadlineNanos, sink);
     }
 
     /// The changes since the log began are the times of all files and memtables.

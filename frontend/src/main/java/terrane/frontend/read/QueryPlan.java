@@ -7,7 +7,9 @@ import terrane.query.plan.CutSelect;
 import terrane.query.plan.RowQuery;
 import terrane.query.plan.SelectPlan;
 import terrane.query.sql.AnalyzedSelect;
+import terrane.query.sql.LimitPlanner;
 import terrane.query.sql.distribute.DistributedSelect;
+import terrane.query.sql.limit.Keyset;
 import terrane.query.sql.limit.TimeLimit;
 import terrane.wire.message.RegionRequest.Relation;
 
@@ -23,6 +25,8 @@ sealed interface QueryPlan {
         ROWS,
         PUSHDOWN,
         INTERVALS,
+        KEYSET,
+        STAGES,
         DATANODE,
         DISTRIBUTED,
         FRONTEND
@@ -70,6 +74,23 @@ sealed interface QueryPlan {
         @Override
         public Method method() {
             return Method.INTERVALS;
+        }
+    }
+
+    /// Counts find the sort keys at which the result begins and ends, and another method sorts only
+    /// the rows between them.
+    record ByKeyset(AnalyzedSelect select, Keyset keyset) implements QueryPlan {
+        @Override
+        public Method method() {
+            return Method.KEYSET;
+        }
+    }
+
+    /// A subquery runs first, and then the statement with its rows, each by another method.
+    record Stages(AnalyzedSelect select, LimitPlanner.Staged first) implements QueryPlan {
+        @Override
+        public Method method() {
+            return Method.STAGES;
         }
     }
 

@@ -19,12 +19,14 @@ import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.plan.AggregateQuery;
 import terrane.query.plan.CutSelect;
+import terrane.query.plan.KeysetSearch;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.RowQuery;
 import terrane.query.plan.SelectPlan;
 import terrane.query.sql.AnalyzedSelect;
 import terrane.query.sql.PlanCache;
 import terrane.query.sql.SelectPlanner;
+import terrane.query.sql.limit.Keyset;
 import terrane.query.sql.limit.TimeLimit;
 import terrane.query.sql.parse.Statement.Select;
 import terrane.query.sql.simple.QueryScope;
@@ -48,21 +50,27 @@ import java.util.Optional;
 /// | `ROWS` | rows of one table as they are, as [SimpleSelectParser] knows them |
 /// | `PUSHDOWN` | [SelectPlanner#cut] finds pieces that are smaller than their tables |
 /// | `INTERVALS` | it has a [TimeLimit], but no piece has only the rows that it needs |
+/// | `KEYSET` | it has a [Keyset] |
+/// | `STAGES` | a subquery alone would run by one of the last two |
 /// | `DATANODE` | one datanode leads all regions that the statement reads |
 /// | `DISTRIBUTED` | one table; [SelectPlanner#distribute] can divide the statement |
 /// | `FRONTEND` | everything else |
 ///
 /// DuckDB's parser, which takes longer than a small query, reads the statement only for the last
-/// five.
+/// seven.
 public final class QueryPlanner {
     /// All of them send rows at the same time, and each may send some megabytes ahead.
     private static final int ROW_REGIONS_MAX = 16;
 
     /// From here on it is faster to count the rows that an OFFSET skips than to sort them.
-    private static final int SORTED_OFFSET_MAX = 1 << 15;
+    private static final int SORTED_OFFSET_MAX = KeysetSearch.SORTED_ROWS_MAX;
+
+    /// A first try with more rows takes longer than the first interval.
+    private static final int TRIED_ROWS_MAX = 1 << 12;
 
     private static final String NO_LEADER = "a region has no leader at the moment";
 
+    private static final String NEEDLESS_ROWS = "a piece would have more rows than it needs";
     private static final String NOT_ONLY_TABLES = "it reads something else than stored tables";
 
     private final PlanCache plans;
@@ -121,7 +129,7 @@ public final class QueryPlanner {
         return withLeaders(() -> fastest(select, session, excluded, mayHaveWindows), excluded);
     }
 
-    /// As [#plan], for the statement of one interval of [QueryPlan.Intervals].
+    /// As [#plan], for one statement of [QueryPlan.Intervals] or [QueryPlan.ByKeyset].
     QueryPlan planInterval(
             AnalyzedSelect interval,
             Session session,
@@ -129,7 +137,7 @@ public final class QueryPlanner {
             boolean mayHaveWindows)
             throws InterruptedException {
         excludeDatanodesIfOff(session, excluded);
-        var select = interval.withTable(this::withCurrentRegions);
+        var select = interval.withTables(this::withCurrentRegions);
         return withLeaders(
                 () -> {
                     var pushdown =
@@ -139,6 +147,20 @@ public final class QueryPlanner {
                             ? pushdown.get().with(pushdown.get().select().withoutFirstTry())
                             : inDuckDb(select, excluded, mayHaveWindows);
                 },
+                excluded);
+    }
+
+    /// As [#plan], for one statement of [QueryPlan.Stages].
+    QueryPlan planStage(
+            AnalyzedSelect stage,
+            Session session,
+            Map<Method, String> excluded,
+            boolean mayHaveWindows)
+            throws InterruptedException {
+        excludeDatanodesIfOff(session, excluded);
+        var select = stage.withTables(this::withCurrentRegions);
+        return withLeaders(
+                () -> fastest(select, /* mayHaveParts= */ true, excluded, mayHaveWindows),
                 excluded);
     }
 
@@ -181,25 +203,62 @@ public final class QueryPlanner {
         }
         excludeDatanodesIfOff(session, excluded);
         var analyzed = analyze(select, session);
-        var pushdown = pushdown(analyzed, excluded, mayHaveWindows);
-        if (pushdown.filter(plan -> plan.select().hasOnlyFirstRows(SORTED_OFFSET_MAX))
+        return fastest(
+                isDirect ? planner.limits().normalized(analyzed) : analyzed,
+                isDirect && hasIntervals,
+                excluded,
+                mayHaveWindows);
+    }
+
+    /// @param mayHaveParts whether it may run as several statements
+    private QueryPlan fastest(
+            AnalyzedSelect select,
+            boolean mayHaveParts,
+            Map<Method, String> excluded,
+            boolean mayHaveWindows)
+            throws InterruptedException {
+        excluded.remove(Method.PUSHDOWN, NEEDLESS_ROWS); // the parts have failed
+        var pushdown = pushdown(select, excluded, mayHaveWindows);
+        if (pushdown.filter(plan -> plan.select().hasOnlyFirstRows(Keyset.OFFSET_MIN))
                 .isPresent()) {
             return pushdown.get();
         }
-        var limit =
-                isDirect && hasIntervals && !lacksLeader(excluded)
-                        ? planner.timeLimit(analyzed)
-                        : Optional.<TimeLimit>empty();
-        if (limit.isEmpty()) {
+        var inParts =
+                mayHaveParts && !lacksLeader(excluded)
+                        ? inParts(select, excluded)
+                        : Optional.<QueryPlan>empty();
+        if (inParts.isEmpty()) {
             return pushdown.isPresent()
                     ? pushdown.get()
-                    : inDuckDb(analyzed, excluded, mayHaveWindows);
+                    : inDuckDb(select, excluded, mayHaveWindows);
         }
-        if (pushdown.filter(plan -> plan.select().guess().isPresent()).isPresent()) {
-            return pushdown.get().with(pushdown.get().select().withoutSecondTry());
+        if (inParts.get().method() == Method.INTERVALS && pushdown.isPresent()) {
+            var cut = pushdown.get().select();
+            if (cut.hasOnlyFirstRows(SORTED_OFFSET_MAX)) {
+                return pushdown.get();
+            }
+            if (cut.guess().filter(guess -> guess.shape().count() <= TRIED_ROWS_MAX).isPresent()) {
+                return pushdown.get().with(cut.withoutSecondTry());
+            }
         }
-        excluded.putIfAbsent(Method.PUSHDOWN, "a piece would read more times than it needs");
-        return new QueryPlan.Intervals(analyzed, limit.get());
+        excluded.putIfAbsent(Method.PUSHDOWN, NEEDLESS_ROWS);
+        return inParts.get();
+    }
+
+    private Optional<QueryPlan> inParts(AnalyzedSelect select, Map<Method, String> excluded)
+            throws InterruptedException {
+        var limits = planner.limits();
+        var byTime = limits.timeLimit(select);
+        if (byTime.isPresent()) {
+            return Optional.of(new QueryPlan.Intervals(select, byTime.get()));
+        }
+        if (excluded.containsKey(Method.KEYSET)) {
+            return Optional.empty();
+        }
+        var keyset = limits.keyset(select);
+        return keyset.isPresent() || excluded.containsKey(Method.STAGES)
+                ? keyset.map(found -> new QueryPlan.ByKeyset(select, found))
+                : limits.stage(select).map(first -> new QueryPlan.Stages(select, first));
     }
 
     private static void excludeDatanodesIfOff(Session session, Map<Method, String> excluded) {
@@ -285,7 +344,7 @@ public final class QueryPlanner {
             // Pieces ask fewer regions at a time.
             case AGGREGATES, ROWS -> isBeyondScan(e) || e.code() == ErrorCode.OVERLOADED;
             // The next method words a mistake as the statement is written.
-            case PUSHDOWN ->
+            case PUSHDOWN, KEYSET, STAGES ->
                     isBeyondScan(e)
                             || switch (e.code()) {
                                 case INVALID_QUERY, INVALID_SQL, COLUMN_NOT_FOUND, QUERY_FAILED ->

@@ -23,15 +23,19 @@ import terrane.frontend.catalog.ClusterLevel;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.read.QueryPlan.Method;
 import terrane.frontend.read.follower.FollowerRouter;
+import terrane.frontend.read.pushdown.CollectedTexts;
 import terrane.frontend.read.pushdown.IntervalQueries;
+import terrane.frontend.read.pushdown.KeysetQueries;
 import terrane.frontend.read.pushdown.RegionPieces;
 import terrane.frontend.session.ReadPreference;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.execute.SelectedKeys;
+import terrane.query.plan.KeysetSearch;
 import terrane.query.plan.SelectPlan;
 import terrane.query.promql.QueryMemory;
+import terrane.query.result.AppendingSink;
 import terrane.query.result.QueryResult;
 import terrane.query.result.RowSink;
 import terrane.query.sql.AnalyzedSelect;
@@ -284,17 +288,53 @@ final class SelectRunner {
                 var runner = new IntervalRunner(this, planner, rows, sources, session, deadline);
                 IntervalQueries.run(select, limit, runner, sink);
             }
+            case QueryPlan.ByKeyset(var select, var keyset) -> {
+                long deadline = clock.nanosAfter(atMost);
+                KeysetQueries.Runner runner =
+                        (part, result) ->
+                                runPart(planner::planInterval, part, session, deadline, result);
+                var limits = planner.selectPlanner().limits();
+                KeysetSearch.run(
+                        new KeysetQueries(select, keyset, limits, runner, new AppendingSink(sink)),
+                        keyset.goal());
+            }
+            case QueryPlan.Stages stages ->
+                    runStages(stages, session, clock.nanosAfter(atMost), sink);
             case QueryPlan.OnDatanode query -> remote.run(query, atMost, sink);
             case QueryPlan.Distributed query -> remote.run(query, atMost, sink);
             case QueryPlan.OnFrontend(var query) -> onFrontend(query, session, atMost, sink);
         }
     }
 
-    /// Runs the statement of one interval of [QueryPlan.Intervals].
-    void runInterval(AnalyzedSelect select, Session session, long deadline, RowSink sink)
+    private void runStages(QueryPlan.Stages plan, Session session, long deadline, RowSink sink)
+            throws InterruptedException {
+        var found = new CollectedTexts();
+        runPart(planner::planStage, plan.first().texts(), session, deadline, found);
+        var texts = found.rows();
+        var stage = plan.first().stage();
+        var rest =
+                planner.selectPlanner()
+                        .limits()
+                        .changed(plan.select(), (root, binder) -> stage.fill(root, texts, binder));
+        runPart(planner::planStage, rest, session, deadline, sink);
+    }
+
+    /// As [QueryPlanner#plan].
+    interface PartPlanning {
+        QueryPlan plan(
+                AnalyzedSelect part,
+                Session session,
+                Map<Method, String> excluded,
+                boolean mayHaveWindows)
+                throws InterruptedException;
+    }
+
+    /// Runs one of the statements of a plan that has several.
+    void runPart(
+            PartPlanning parts, AnalyzedSelect select, Session session, long deadline, RowSink sink)
             throws InterruptedException {
         var excluded = new EnumMap<Method, String>(Method.class);
-        Planning planning = windows -> planner.planInterval(select, session, excluded, windows);
+        Planning planning = windows -> parts.plan(select, session, excluded, windows);
         var _ =
                 repeat(
                         deadline,

@@ -9,11 +9,15 @@ import terrane.query.plan.CutSelect;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TableScan;
+import terrane.query.sql.limit.Keyset;
 import terrane.query.sql.limit.TimeLimit;
 import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
+import terrane.query.sql.tree.SqlNodes;
 
 import tools.jackson.databind.JsonNode;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -37,6 +41,9 @@ public final class AnalyzedSelect {
     volatile @Nullable ParsedQuery<CutSelect> cut;
     volatile @Nullable ParsedQuery<CutSelect> cutWithoutWindows;
     volatile @Nullable ParsedQuery<TimeLimit> timeLimit;
+    volatile @Nullable ParsedQuery<Keyset> keyset;
+    volatile @Nullable ParsedQuery<LimitPlanner.Staged> staged;
+    volatile @Nullable AnalyzedSelect normalized;
 
     /// @param readsSession whether the tree has the value of a variable, or the time of planning
     AnalyzedSelect(SelectPlan unprinted, Optional<JsonNode> tree, boolean readsSession) {
@@ -55,22 +62,44 @@ public final class AnalyzedSelect {
         var spec = scan.spec();
         var rows =
                 new ScanRequest(spec.columnIds(), times, spec.predicates(), ScanRequest.NO_LIMIT);
-        return with(new TableScan(scan.table(), rows, scan.relation()), copy);
+        return with(List.of(new TableScan(scan.table(), rows, scan.relation())), copy);
     }
 
-    /// The same SELECT of one table, with a later state of that table and the same columns.
-    public AnalyzedSelect withTable(UnaryOperator<Table> change) {
-        var scan = unprinted.scans().getFirst();
-        var table = change.apply(scan.table());
-        return table.equals(scan.table())
-                ? this
-                : with(new TableScan(table, scan.spec(), scan.relation()), tree.orElseThrow());
+    /// The same SELECT, with later states of its tables and the same columns.
+    public AnalyzedSelect withTables(UnaryOperator<Table> change) {
+        var scans =
+                unprinted.scans().stream()
+                        .map(scan ->
+                                new TableScan(
+                                        change.apply(scan.table()), scan.spec(), scan.relation()))
+                        .toList();
+        return scans.equals(unprinted.scans()) ? this : with(scans, tree.orElseThrow());
     }
 
-    private AnalyzedSelect with(TableScan scan, JsonNode other) {
-        var plan =
-                new SelectPlan(unprinted.sql(), List.of(scan), List.of(), unprinted.isReadOnce());
+    /// Another query, which mentions no relation more often than this one.
+    ///
+    /// @param scans at least those that it reads
+    AnalyzedSelect with(QueryNode query, Collection<TableScan> scans) {
+        var read =
+                RelationNode.tablesWithin(query.node()).stream()
+                        .map(table -> table.path().getLast())
+                        .toList();
+        return with(
+                scans.stream().filter(scan -> read.contains(scan.relation())).toList(),
+                SqlNodes.statement(query.node()));
+    }
+
+    private AnalyzedSelect with(List<TableScan> scans, JsonNode other) {
+        var plan = new SelectPlan(unprinted.sql(), scans, List.of(), unprinted.isReadOnce());
         return new AnalyzedSelect(plan, Optional.of(other), readsSession);
+    }
+
+    public List<TableScan> scans() {
+        return unprinted.scans();
+    }
+
+    QueryNode root() {
+        return QueryNode.root(tree.orElseThrow());
     }
 
     /// Whether it reads stored tables, and nothing else.

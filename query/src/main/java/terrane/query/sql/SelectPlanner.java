@@ -9,6 +9,7 @@ import terrane.core.table.Column;
 import terrane.core.table.Table;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
+import terrane.query.execute.QueryDescriber;
 import terrane.query.execute.SelectDescription;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.CutSelect;
@@ -33,7 +34,6 @@ import terrane.query.sql.expand.ViewExpansion;
 import terrane.query.sql.flow.FlowPlanner;
 import terrane.query.sql.flow.FlowQuery;
 import terrane.query.sql.json.JsonFields;
-import terrane.query.sql.limit.TimeLimit;
 import terrane.query.sql.parse.TqlQuery;
 import terrane.query.sql.rewrite.Rules;
 import terrane.query.sql.system.CatalogExpansion;
@@ -53,11 +53,14 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /// Plans a SELECT: finds out which columns and rows of which tables it needs.
 public final class SelectPlanner {
@@ -248,27 +251,22 @@ public final class SelectPlanner {
         }
     }
 
-    /// @return empty unless the SELECT can run for one interval of time after the other
-    public Optional<TimeLimit> timeLimit(AnalyzedSelect select) throws InterruptedException {
-        if (!select.readsOnlyTables() || select.unprinted.scans().size() > 1) {
-            return Optional.empty();
-        }
-        var root = QueryNode.root(select.tree.orElseThrow());
-        if (!TimeLimit.isPossible(root)) {
-            return Optional.empty();
-        }
-        var known = select.timeLimit;
-        if (known == null) {
-            var scan = select.unprinted.scans().getFirst();
-            var found =
-                    inSession(session -> {
-                        var binder = new Binder(session, functions(session), answers);
-                        return TimeLimit.of(root, scan, binder, database.clock().now());
-                    });
-            known = new ParsedQuery<>(found, "");
-            select.timeLimit = known;
-        }
-        return known.query();
+    public LimitPlanner limits() {
+        return new LimitPlanner(this, database.clock());
+    }
+
+    /// Lets a step of planning ask DuckDB's binder.
+    <T> T bind(Function<Binder, T> step) throws InterruptedException {
+        return inSession(session -> step.apply(new Binder(session, functions(session), answers)));
+    }
+
+    /// The same for a step that describes queries over some scans.
+    <T> T bind(Collection<TableScan> scans, BiFunction<Binder, QueryDescriber, T> step)
+            throws InterruptedException {
+        return inSession(session ->
+                step.apply(
+                        new Binder(session, functions(session), answers),
+                        new QueryDescriber(session, trees, scans)));
     }
 
     /// The columns that a table needs for the result of a query, as fields.
@@ -428,7 +426,7 @@ public final class SelectPlanner {
         }
 
         private String next() {
-            return "__terrane_" + count();
+            return TableScan.relationName(count());
         }
 
         /// @param isPlain whether the query has no common table expression, which it could read

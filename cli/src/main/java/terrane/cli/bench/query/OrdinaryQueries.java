@@ -68,6 +68,13 @@ public final class OrdinaryQueries {
               DESC, hostname LIMIT 100
             far-page: SELECT * FROM %1$s ORDER BY greptime_timestamp, hostname LIMIT 100 OFFSET \
               1000000
+            sorted-page: SELECT * FROM %1$s ORDER BY usage_user DESC, greptime_timestamp, hostname \
+              LIMIT 100 OFFSET 100000
+            numbered-page: SELECT * FROM (SELECT *, row_number() OVER (ORDER BY hostname, \
+              greptime_timestamp) AS r, count(*) OVER () FROM %1$s) WHERE r BETWEEN 101 AND 200
+            resorted-search: SELECT * FROM (SELECT * FROM %1$s WHERE CAST(usage_user AS VARCHAR) \
+              ~ '^99' ORDER BY greptime_timestamp DESC LIMIT 100) ORDER BY greptime_timestamp
+            except: SELECT hostname FROM %1$s EXCEPT SELECT hostname FROM %1$s WHERE usage_user > 99
             newest-buckets: SELECT date_trunc('minute', greptime_timestamp) AS minute, \
               avg(usage_user + usage_system) FROM %1$s GROUP BY minute ORDER BY minute DESC LIMIT 5
             """;

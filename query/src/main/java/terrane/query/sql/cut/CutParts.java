@@ -101,7 +101,7 @@ final class CutParts {
                         .filter(each ->
                                 each.cut()
                                         .guess()
-                                        .filter(guess -> guess.select().isAt(root))
+                                        .filter(guess -> isOutermost(guess.select(), root))
                                         .isPresent())
                         .max(
                                 Comparator.comparingInt(each ->
@@ -116,6 +116,14 @@ final class CutParts {
                                     printer.apply(check).sql(),
                                     hasSecondTry));
         });
+    }
+
+    /// Also if those around it read nothing else, so that it cannot use their columns.
+    private static boolean isOutermost(QueryNode select, QueryNode root) {
+        return select.isAt(root)
+                || (root.kind() == QueryNode.Kind.SELECT_NODE
+                        && root.from().kind() == RelationNode.Kind.SUBQUERY
+                        && isOutermost(select, root.from().query()));
     }
 
     private static boolean isSelective(PieceRequest request) {

@@ -1,5 +1,7 @@
 package terrane.query.sql.cut;
 
+import terrane.query.sql.cut.relation.Comparison;
+import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
@@ -17,7 +19,7 @@ import java.util.stream.Stream;
 /// Finds out that a statement keeps only the rows with a small `row_number()` or rank. Then rows
 /// behind the first ones of each partition may be missing: that changes no number of those before
 /// them.
-final class RowNumbers {
+public final class RowNumbers {
     /// On the call: the greatest number that the SELECT around its own keeps.
     private static final String BOUND = "terrane_bound";
 
@@ -43,28 +45,47 @@ final class RowNumbers {
         return onlyWindow(select)
                 .filter(window ->
                         window.node().has(BOUND)
-                                || bound(Trees.qualifiers(select), _ -> true).isPresent())
+                                || greatest(tests(Trees.qualifiers(select), _ -> true)).isPresent())
                 .isPresent();
     }
 
     /// Tells the subquery of a SELECT what its WHERE keeps.
     static void noteBound(QueryNode outer) {
+        if (outer.from().kind() == RelationNode.Kind.SUBQUERY) {
+            onlyWindow(outer.from().query())
+                    .ifPresent(window ->
+                            greatest(testsAround(window, outer))
+                                    .ifPresent(bound -> window.node().put(BOUND, bound)));
+        }
+    }
+
+    /// What the WHERE of a SELECT says of a window in the subquery that it reads.
+    public static List<Comparison> testsAround(Expr window, QueryNode outer) {
         var from = outer.from();
-        if (from.kind() != RelationNode.Kind.SUBQUERY
-                || !from.columnNames().isEmpty()
-                || from.node().has("sample")) {
-            return;
-        }
         var inner = from.query();
-        if (inner.node().has("modifiers")) {
-            return;
-        }
-        onlyWindow(inner)
-                .ifPresent(window ->
-                        bound(
-                                        Trees.conjuncts(outer),
-                                        name -> isNameOf(name, window, inner, from.name()))
-                                .ifPresent(bound -> window.node().put(BOUND, bound)));
+        boolean dropsRows =
+                from.node().has("sample")
+                        || outer.node().has("sample")
+                        || inner.node().path("modifiers").size() > (inner.isOrdered() ? 1 : 0);
+        return dropsRows || !from.columnNames().isEmpty()
+                ? List.of()
+                : tests(Trees.conjuncts(outer), name -> isNameOf(name, window, inner, from.name()));
+    }
+
+    /// What the QUALIFY of a SELECT says of its window.
+    public static List<Comparison> testsWithin(Expr window, QueryNode select) {
+        return tests(
+                Trees.qualifiers(select),
+                each ->
+                        each.isAt(window)
+                                || Trees.itemCalled(select, each).filter(window::isAt).isPresent());
+    }
+
+    /// Whether its alias would mean a column of the relation instead.
+    public static boolean isHidden(Expr window, FlatRelation relation) {
+        return window.alias()
+                .filter(alias -> relation.column(Expr.column(List.of(alias))).isPresent())
+                .isPresent();
     }
 
     private static boolean isNameOf(Expr name, Expr window, QueryNode select, String relation) {
@@ -85,36 +106,35 @@ final class RowNumbers {
 
     /// The greatest number that the statement keeps of a SELECT's one window.
     static Optional<Long> bound(Expr window, SelectSource source) {
-        // A column of that name would be meant instead.
-        if (window.alias()
-                .filter(alias -> source.relation().column(Expr.column(List.of(alias))).isPresent())
-                .isPresent()) {
+        if (isHidden(window, source.relation())) {
             return Optional.empty();
         }
-        var select = source.select();
-        return bound(
-                        Trees.qualifiers(select),
-                        each ->
-                                each.isAt(window)
-                                        || Trees.itemCalled(select, each)
-                                                .filter(window::isAt)
-                                                .isPresent())
+        return greatest(testsWithin(window, source.select()))
                 .or(() ->
                         Optional.of(window.node().path(BOUND))
                                 .filter(JsonNode::isNumber)
                                 .map(JsonNode::asLong));
     }
 
-    private static Optional<Long> bound(
+    private static List<Comparison> tests(
             List<Expr> conditions, java.util.function.Predicate<Expr> isNumber) {
         return conditions.stream()
-                .filter(each ->
-                        Stream.of("COMPARE_EQUAL", "COMPARE_LESSTHAN", "COMPARE_LESSTHANOREQUALTO")
-                                .anyMatch(each::isForm))
-                .filter(each ->
-                        each.is(Kind.COMPARISON)
-                                && isNumber.test(Expr.of(each.node().path("left"))))
-                .flatMap(each -> ConstantEvaluator.count(each.node().path("right")).stream())
-                .min(Comparator.naturalOrder());
+                .flatMap(each -> Comparison.within(each).stream())
+                .filter(each -> isNumber.test(each.subject()))
+                .toList();
+    }
+
+    /// No greater number passes the tests.
+    public static Optional<Long> greatest(List<Comparison> tests) {
+        return numbers(tests.stream().filter(Comparison::isUpper)).min(Comparator.naturalOrder());
+    }
+
+    /// No less number passes the tests.
+    public static long least(List<Comparison> tests) {
+        return numbers(tests.stream().filter(Comparison::isLower)).reduce(1L, Math::max);
+    }
+
+    private static Stream<Long> numbers(Stream<Comparison> tests) {
+        return tests.flatMap(each -> ConstantEvaluator.count(each.value().node()).stream());
     }
 }

@@ -120,6 +120,15 @@ final class RowsCut {
                 .flatMap(Trees::parts)
                 .filter(part -> !part.is(Kind.SUBQUERY) && window.filter(part::isAt).isEmpty())
                 .forEach(scope::checkPart);
+        // With such an aggregate it could not be sorted by a column.
+        unless(
+                select.isOrdered()
+                        || select.items().stream()
+                                .flatMap(Trees::parts)
+                                .filter(part -> part.is(Kind.SUBQUERY) && !scope.isPure(part))
+                                .noneMatch(part ->
+                                        source.mayAggregateRows(part.node(), scope.functions())),
+                "a subquery may aggregate its rows");
         if (window.isPresent()) {
             return numbered(window.get());
         }
@@ -304,17 +313,14 @@ final class RowsCut {
                 && relation.column(item).isEmpty();
     }
 
-    /// As in PostgreSQL, a null is greater than every value.
     private SortKey key(JsonNode order, Expr value) {
         unless(!source.relation().storedIn(value).isEmpty(), "it sorts by no column");
         var text = source.relation().stored(value).filter(column -> column.type().isText());
-        boolean isDescending = Trees.isDescending(order);
-        String nulls = order.path("null_order").asString("");
         return new SortKey(
                 text.<RowExpr>map(column -> new RowExpr.Stored(column.id()))
                         .orElseGet(() -> builder.build(value)),
-                isDescending,
-                nulls.endsWith("FIRST") || (isDescending && !nulls.endsWith("LAST")));
+                Trees.isDescending(order),
+                Trees.hasNullsFirst(order));
     }
 
     private boolean hasTwoMeanings(Expr name) {

@@ -2,13 +2,11 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
-import terrane.core.TerraneException;
 import terrane.core.table.Column;
 import terrane.duckdb.DuckSession;
-import terrane.query.execute.SelectExecutor;
+import terrane.query.execute.QueryDescriber;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.OtherQueryException;
-import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.SqlType;
@@ -35,7 +33,6 @@ import tools.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,9 +43,8 @@ import java.util.stream.Stream;
 
 /// Cuts one planned SELECT at each mention of a table, from the outside in.
 public final class SelectCutter {
-    private final DuckSession session;
     private final Binder binder;
-    private final KnownTrees trees;
+    private final QueryDescriber describer;
     private final Instant now;
     private final boolean mayHaveWindows;
     private final Map<String, TableScan> scans;
@@ -56,12 +52,6 @@ public final class SelectCutter {
 
     /// See [CommonTables#readOnce].
     private Set<String> readOnce = Set.of();
-
-    /// What DuckDB has said of subqueries that stand alone.
-    private final Map<JsonNode, Optional<SqlType>> subqueries = new HashMap<>();
-
-    /// The relations of the scans that DuckDB has as empty tables.
-    private final Set<String> described = new HashSet<>();
 
     /// @param scans all that the SELECT reads
     /// @param mayHaveWindows whether the scans may compute window functions
@@ -74,9 +64,7 @@ public final class SelectCutter {
             boolean mayHaveWindows) {
         this.mayHaveWindows = mayHaveWindows;
         this.now = now;
-        this.session = session;
         this.binder = binder;
-        this.trees = trees;
         this.scans =
                 scans.stream()
                         .collect(
@@ -85,6 +73,7 @@ public final class SelectCutter {
                                         scan -> scan,
                                         (scan, _) -> scan,
                                         HashMap::new));
+        this.describer = new QueryDescriber(session, trees, this.scans.values());
     }
 
     /// @param tree has the relations of the scans in the places of tables; it is changed
@@ -108,7 +97,7 @@ public final class SelectCutter {
                         now,
                         mayHaveWindows,
                         new HashMap<>()));
-        return parts.assemble(root, binder, this::print);
+        return parts.assemble(root, binder, describer::print);
     }
 
     /// Whether it has neither a subquery nor a join.
@@ -188,12 +177,7 @@ public final class SelectCutter {
         entries.forEach(entry -> scopes.add(scopes.getLast().with(entry)));
         if (query.kind() == QueryNode.Kind.SELECT_NODE) {
             // The heading of a subquery has the names of its relations.
-            query.items().stream()
-                    .filter(item ->
-                            item.alias().isEmpty()
-                                    && item.has(Expr.Kind.SUBQUERY)
-                                    && !item.has(Expr.Kind.STAR))
-                    .forEach(item -> item.nameAs(binder.heading(item)));
+            Trees.keepHeadings(query, Expr.Kind.SUBQUERY, binder);
             openSubqueries(query, scopes.getLast());
             RowNumbers.noteBound(query);
             WindowRewrite.apply(query, scans, scopes.getLast());
@@ -206,6 +190,8 @@ public final class SelectCutter {
             parts.addFilters(filters.ofJoins());
             cutSelect(query, scopes.getLast());
             parts.addFilters(filters.ofSubqueries());
+        } else if (!query.node().path("setop_all").asBoolean(true)) {
+            query.branches().forEach(this::listOnce);
         }
         var readers = new ArrayList<>(withoutCommonTables(query.node()));
         readers.forEach(child -> cutWithin(child, scopes.getLast()));
@@ -279,7 +265,8 @@ public final class SelectCutter {
         }
     }
 
-    /// `IN` needs each value once, and the scan finds those of tags without reading their rows.
+    /// `IN` and set operations without ALL need each value once, and the scan finds those of tags
+    /// without reading their rows.
     private void listOnce(QueryNode subquery) {
         Optional.of(subquery)
                 .filter(_ -> FlatRelation.isPlain(subquery, binder.functions()))
@@ -335,43 +322,9 @@ public final class SelectCutter {
         parts.add(cut, constants, scope.commonTables());
     }
 
-    private String print(QueryNode query) {
-        try {
-            return trees.print(session, SqlNodes.statement(query.node()));
-        } catch (InterruptedException e) {
-            throw new Binder.Interrupted(e);
-        }
-    }
-
     private Optional<SqlType> typeAlone(QueryNode query) {
-        var known = subqueries.get(query.node());
-        if (known == null) {
-            known = describe(print(query));
-            subqueries.put(query.node(), known);
-        }
-        return known;
-    }
-
-    private Optional<SqlType> describe(String sql) {
-        var lacking =
-                scans.values().stream().filter(scan -> described.add(scan.relation())).toList();
-        try {
-            return session.run(() -> {
-                var _ =
-                        !lacking.isEmpty()
-                                && SelectExecutor.makeEmpty(
-                                        session, new SelectPlan(sql, lacking, List.of(), false));
-                try (var statement = session.statement();
-                        var rows = statement.executeQuery("DESCRIBE " + sql)) {
-                    return rows.next()
-                            ? Optional.of(new SqlType(rows.getString(2)))
-                            : Optional.<SqlType>empty();
-                }
-            });
-        } catch (TerraneException.Rejected e) {
-            return Optional.empty();
-        } catch (InterruptedException e) {
-            throw new Binder.Interrupted(e);
-        }
+        return describer.columns(query).stream()
+                .findFirst()
+                .map(first -> new SqlType(first.type()));
     }
 }

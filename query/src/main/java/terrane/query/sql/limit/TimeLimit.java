@@ -1,15 +1,12 @@
 package terrane.query.sql.limit;
 
 import terrane.core.scan.TimeRange;
-import terrane.core.table.Column;
 import terrane.query.plan.IntervalSearch;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
-import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.Trees;
-import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.narrow.TimeBounds;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.FunctionKinds;
@@ -17,13 +14,8 @@ import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 import terrane.query.sql.tree.SqlNodes;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
-
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -74,15 +66,10 @@ public final class TimeLimit {
     public static Optional<TimeLimit> of(
             QueryNode statement, TableScan scan, Binder binder, Instant now) {
         var wrapping = Wrapping.of(statement);
-        var select = withoutCommonTables(wrapping.inner());
-        if (!wrapping.keepsRows(binder.functions())
-                || RelationNode.tablesWithin(select.node()).size() > 1
-                || !needsNoOtherRows(select, binder.functions())) {
-            return Optional.empty();
-        }
+        var select = LimitedSelects.withoutCommonTables(wrapping.inner());
         try {
-            return FlatRelation.within(select, select.from(), Map.of(scan.relation(), scan), binder)
-                    .filter(relation -> !showsClock(select, relation))
+            return LimitedSelects.relation(select, scan, binder)
+                    .filter(_ -> wrapping.keepsRows(binder.functions()))
                     .flatMap(relation ->
                             select.isOrdered()
                                     ? ofOrder(select, relation, wrapping.limit(), now)
@@ -93,54 +80,12 @@ public final class TimeLimit {
         }
     }
 
-    /// A copy that has its common table expressions where they are read.
-    private static QueryNode withoutCommonTables(QueryNode statement) {
-        var select = statement.copy();
-        var readOnce = CommonTables.readOnce(select);
-        var entries = CommonTables.of(select);
-        select.node().putObject("cte_map");
-        for (var entry : entries.reversed()) {
-            if (readOnce.contains(CommonTables.name(entry))
-                    && !entry.path("value").has("aliases")) {
-                var own = CommonTables.NONE.with(entry);
-                RelationNode.tablesWithin(select.node()).stream()
-                        .filter(table -> own.find(table).isPresent())
-                        .forEach(table -> table.become(CommonTables.query(entry)));
-            }
-        }
-        return select;
-    }
-
-    /// Whether a row of the result depends only on its own row or group.
-    private static boolean needsNoOtherRows(QueryNode select, FunctionKinds functions) {
-        var distinct = Trees.modifier(select, "DISTINCT_MODIFIER");
-        return !select.node().has("sample")
-                && !select.isRange()
-                && select.node().path("group_sets").size() <= 1
-                && distinct.filter(each -> each.has("distinct_on_targets")).isEmpty()
-                && Stream.of(Trees.results(select), select.conditions(), select.groups())
-                        .flatMap(List::stream)
-                        .filter(each -> !each.isPlainStar())
-                        .flatMap(Trees::parts)
-                        .allMatch(part ->
-                                Trees.isPure(part, functions)
-                                        || Trees.isAggregate(part, functions));
-    }
-
-    /// Each interval would have another `now()`.
-    private static boolean showsClock(QueryNode select, FlatRelation relation) {
-        return Stream.of(Trees.results(select), select.groups(), relation.columns().values())
-                .flatMap(Collection::stream)
-                .flatMap(Trees::parts)
-                .anyMatch(Trees::isClock);
-    }
-
     private static Optional<TimeLimit> ofOrder(
             QueryNode select, FlatRelation relation, long limitMax, Instant now) {
         var bounds = bounds(relation, now);
-        var order = Trees.modifier(select, "ORDER_MODIFIER").orElseThrow().path("orders").path(0);
+        var order = LimitedSelects.orders(select).getFirst();
         var key =
-                sortKey(select, Expr.of(order.path("expression")))
+                LimitedSelects.sortKey(select, Expr.of(order.path("expression")))
                         .flatMap(written ->
                                 relation.resolveColumns(written)
                                         .flatMap(
@@ -149,7 +94,7 @@ public final class TimeLimit {
         if (key.isEmpty() || (select.hasGroups() && rows > GROUPS_MAX)) {
             return Optional.empty();
         }
-        long limit = ConstantEvaluator.count(limitOf(select).path("limit")).orElseThrow();
+        long limit = LimitedSelects.limit(select);
         var goal =
                 new IntervalSearch.Goal(
                         times(select, relation, bounds),
@@ -169,12 +114,8 @@ public final class TimeLimit {
                         .flatMap(Trees::parts)
                         .filter(part -> Trees.isAggregate(part, functions))
                         .toList();
-        boolean testsField =
-                conditions(select, relation)
-                        .flatMap(each -> relation.storedIn(each).stream())
-                        .anyMatch(column -> column.semantic() == Column.Semantic.FIELD);
-        if (!testsField
-                || calls.stream().map(TimeLimit::bare).distinct().count() != 1
+        if (!LimitedSelects.testsField(select, relation)
+                || calls.stream().map(LimitedSelects::bare).distinct().count() != 1
                 || calls.getFirst().operands().size() != 1) {
             return Optional.empty();
         }
@@ -202,41 +143,10 @@ public final class TimeLimit {
                 now);
     }
 
-    /// Resolved.
-    private static Stream<Expr> conditions(QueryNode select, FlatRelation relation) {
-        return Stream.concat(
-                relation.conditions().stream().map(FlatRelation.Condition::resolved),
-                Trees.conjuncts(select).stream().map(each -> relation.resolve(each, select)));
-    }
-
     private static TimeRange times(QueryNode select, FlatRelation relation, TimeBounds bounds) {
-        var ranges = conditions(select, relation).map(each -> bounds.of(each.node()));
+        var ranges =
+                LimitedSelects.conditions(select, relation).map(each -> bounds.of(each.node()));
         return TimeBounds.common(Stream.concat(ranges, Stream.of(relation.scan().spec().times())));
-    }
-
-    /// A key of ORDER BY as it would stand in WHERE, where no alias hides a column. In a valid
-    /// SELECT it has one value in each group, but DISTINCT ignores what is not selected.
-    private static Optional<Expr> sortKey(QueryNode select, Expr written) {
-        boolean isSelected =
-                Trees.modifier(select, "DISTINCT_MODIFIER").isEmpty()
-                        || select.items().stream()
-                                .map(TimeLimit::bare)
-                                .anyMatch(bare(written)::equals);
-        return Trees.itemAt(select, written)
-                .or(() -> Trees.itemCalled(select, written))
-                .or(() ->
-                        Optional.of(written)
-                                .filter(_ -> isSelected && !Trees.hasAlias(written, select)));
-    }
-
-    private static JsonNode bare(Expr expression) {
-        var copy = Trees.copy(expression).node();
-        SqlNodes.removePositions(copy);
-        return copy;
-    }
-
-    private static ObjectNode limitOf(QueryNode select) {
-        return (ObjectNode) Trees.modifier(select, "LIMIT_MODIFIER").orElseThrow();
     }
 
     /// Not if it needs no row, or the first interval has all times up to now.
@@ -264,8 +174,7 @@ public final class TimeLimit {
         var select = Wrapping.of(statement).inner();
         var all = goal.times();
         if (select.isOrdered()) {
-            limitOf(select).set("limit", Expr.ofInteger(limit).node());
-            limitOf(select).set("offset", Expr.ofInteger(offset).node());
+            LimitedSelects.setLimit(select, limit, offset);
         } else if (goal.isDescending() ? interval.from() > all.from() : interval.to() < all.to()) {
             // Only the last interval may say that there is no such time.
             var hasRows = SqlNodes.isLess(SqlNodes.integer(0), SqlNodes.call("count_star"));

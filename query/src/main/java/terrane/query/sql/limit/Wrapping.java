@@ -23,14 +23,19 @@ record Wrapping(QueryNode inner, List<QueryNode> wrappers) {
         return new Wrapping(select, wrappers);
     }
 
-    private static boolean isWrapper(QueryNode select) {
+    /// Whether it takes each row of one subquery.
+    static boolean readsAllRows(QueryNode select) {
         return select.kind() == QueryNode.Kind.SELECT_NODE
                 && select.from().kind() == RelationNode.Kind.SUBQUERY
                 && select.commonTables().isEmpty()
                 && select.conditions().isEmpty()
                 && !select.hasGroups()
                 && !select.node().has("sample")
-                && !select.from().node().has("sample")
+                && !select.from().node().has("sample");
+    }
+
+    private static boolean isWrapper(QueryNode select) {
+        return readsAllRows(select)
                 && !select.isOrdered()
                 && select.modifiers().size() == (Trees.rowLimit(select).isPresent() ? 1 : 0)
                 && !TimeLimit.hasExtreme(select);
@@ -38,8 +43,11 @@ record Wrapping(QueryNode inner, List<QueryNode> wrappers) {
 
     /// Whether the wrappers make one row of each row, and the same in each interval.
     boolean keepsRows(FunctionKinds functions) {
-        return wrappers.stream()
-                .flatMap(select -> select.items().stream())
+        return wrappers.stream().allMatch(select -> keepsRows(select, functions));
+    }
+
+    static boolean keepsRows(QueryNode select, FunctionKinds functions) {
+        return select.items().stream()
                 .allMatch(item -> item.isPlainStar() || Trees.isFixed(item, functions));
     }
 

@@ -1,4 +1,4 @@
-/// Recognizes a SELECT that is sorted by time and has a LIMIT, and makes its statements for single
-/// intervals of time. Each row or group of its result belongs to exactly one interval.
+/// Recognizes a SELECT whose LIMIT needs only a part of its table, and makes the statements that
+/// find and read this part: intervals of time, ranges of sort keys, and subqueries that run first.
 @org.jspecify.annotations.NullMarked
 package terrane.query.sql.limit;

@@ -89,6 +89,14 @@ public final class Trees {
                         item.is(Kind.COLUMN_REF) ? item.path().getLast() : binder.heading(item));
     }
 
+    /// Gives the items with a part of some kind the names that they have now, before it is
+    /// replaced.
+    public static void keepHeadings(QueryNode select, Kind kind, Binder binder) {
+        select.items().stream()
+                .filter(item -> item.alias().isEmpty() && item.has(kind) && !item.has(Kind.STAR))
+                .forEach(item -> item.nameAs(binder.heading(item)));
+    }
+
     public static void addCondition(QueryNode select, Expr condition) {
         var all = Stream.concat(clause(select, "where_clause"), Stream.of(condition));
         select.node().set("where_clause", SqlNodes.and(all.map(Expr::node).toList()));
@@ -272,6 +280,12 @@ public final class Trees {
                         .toList();
         unless(found.size() < 2, "two columns are called " + name.path().getFirst());
         return found.stream().findFirst();
+    }
+
+    /// As in PostgreSQL, a null is greater than every value.
+    public static boolean hasNullsFirst(JsonNode order) {
+        String nulls = order.path("null_order").asString("");
+        return nulls.endsWith("FIRST") || (isDescending(order) && !nulls.endsWith("LAST"));
     }
 
     public static boolean isDescending(JsonNode order) {

@@ -118,7 +118,7 @@ public final class InnerOrder {
         return true;
     }
 
-    static boolean isUnionOfAll(QueryNode query) {
+    public static boolean isUnionOfAll(QueryNode query) {
         return query.kind() == QueryNode.Kind.SET_OPERATION_NODE
                 && query.node().path("setop_type").asString("").equals("UNION")
                 && query.node().path("setop_all").asBoolean(true)
