@@ -31,8 +31,8 @@ public record FunctionKinds(
               bool_and(function_type = 'scalar' AND stability = 'CONSISTENT'
                 OR function_type = 'macro' AND NOT internal),
                 string_agg(DISTINCT lower(array_to_string(parameters, ',')), ';')
-                    FILTER (varargs IS NULL AND function_type NOT LIKE 'table%')
-            FROM duckdb_functions() GROUP BY 1
+                    FILTER (varargs IS NULL)
+            FROM duckdb_functions() WHERE function_type NOT LIKE 'table%' GROUP BY 1
             """;
 
     /// Within a step; takes some milliseconds.
