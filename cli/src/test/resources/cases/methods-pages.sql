@@ -22,6 +22,15 @@ SELECT * FROM t ORDER BY v LIMIT 2 OFFSET 40000;
 methods: KEYSET
 columns: host | ts | n | v | msg
 
+-- A large LIMIT over filtered rows mostly is a guard, and costs no count.
+EXPLAIN SELECT * FROM t ORDER BY v LIMIT 1000000;
+contains: KEYSET
+
+SELECT n FROM t WHERE host = 'h1' AND ts < 6000 ORDER BY v LIMIT 1000000;
+methods: PUSHDOWN
+| 5 |
+| 1 |
+
 -- Any order of equal keys is right.
 SELECT msg, ts IS NULL FROM t ORDER BY msg LIMIT 1 OFFSET 35000;
 methods: KEYSET
@@ -137,6 +146,9 @@ SELECT (SELECT n FROM t WHERE t.host = hosts.host AND msg ILIKE '%full%' ORDER B
 
 SELECT sum(length(x)) FROM (SELECT repeat(msg, 100000) AS x FROM t WHERE msg ILIKE '%full%' ORDER BY ts LIMIT 4);
 | 3600000 |
+
+EXPLAIN ANALYZE SELECT sum(length(x)) FROM (SELECT repeat(msg, 100000) AS x FROM t WHERE msg ILIKE '%full%' ORDER BY ts LIMIT 4);
+contains: STAGES is not possible: the rows of a subquery have more
 
 -- Its own alias, not the column of the query around it.
 SELECT (SELECT msg AS team FROM t WHERE team ILIKE '%full%' ORDER BY ts DESC LIMIT 1) FROM hosts;

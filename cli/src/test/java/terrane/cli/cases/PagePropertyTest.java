@@ -58,7 +58,7 @@ class PagePropertyTest {
             18446744073709551615 - i % 13, (i % 9000 - 4000) / 3000.0,
             ['it''s', '', NULL, 'ä"\\' || i, repeat('x', 60) || i, '😀' || chr(10)][i % 6 + 1],
             nullif(i % 3, 2) = 1, make_timestamp(nullif(i % 8, 0) * 400000)
-            FROM range(50000) AS r(i) WHERE\s\
+            FROM range(50000) AS r(i) WHERE
             """;
 
     private final Dice dice = new Dice();

@@ -232,17 +232,33 @@ public final class QueryPlanner {
                     ? pushdown.get()
                     : inDuckDb(select, excluded, mayHaveWindows);
         }
-        if (inParts.get().method() == Method.INTERVALS && pushdown.isPresent()) {
-            var cut = pushdown.get().select();
-            if (cut.hasOnlyFirstRows(SORTED_OFFSET_MAX)) {
-                return pushdown.get();
-            }
-            if (cut.guess().filter(guess -> guess.shape().count() <= TRIED_ROWS_MAX).isPresent()) {
-                return pushdown.get().with(cut.withoutSecondTry());
-            }
+        var first = pushdown.flatMap(plan -> triedBefore(inParts.get(), plan));
+        if (first.isPresent()) {
+            return first.get();
         }
         excluded.putIfAbsent(Method.PUSHDOWN, NEEDLESS_ROWS);
         return inParts.get();
+    }
+
+    /// Pieces that are mostly faster than a plan of several statements, and otherwise fail soon.
+    private static Optional<QueryPlan> triedBefore(QueryPlan inParts, QueryPlan.Pushdown plan) {
+        var cut = plan.select();
+        if (inParts instanceof QueryPlan.ByKeyset(_, var keyset)) {
+            // Tools guard each query by a large LIMIT, which filtered rows seldom reach.
+            boolean isGuard =
+                    keyset.goal().offset() == 0
+                            && cut.pieces().stream()
+                                    .anyMatch(piece -> !piece.request().filters().isEmpty());
+            return isGuard ? Optional.of(plan) : Optional.empty();
+        }
+        if (inParts.method() != Method.INTERVALS) {
+            return Optional.empty();
+        }
+        return cut.hasOnlyFirstRows(SORTED_OFFSET_MAX)
+                ? Optional.of(plan)
+                : cut.guess()
+                        .filter(guess -> guess.shape().count() <= TRIED_ROWS_MAX)
+                        .map(_ -> plan.with(cut.withoutSecondTry()));
     }
 
     private Optional<QueryPlan> inParts(AnalyzedSelect select, Map<Method, String> excluded)
