@@ -96,6 +96,22 @@ class PagePropertyTest {
         }
     }
 
+    @Test
+    void numberedPagesFitTogetherAlthoughKeysAreEqual(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("page_ties")) {
+            session.execute(TABLE);
+            session.execute(INSERT + "i < 600");
+            var rows = new ArrayList<String>();
+            for (int page = 0; page < 6; page++) {
+                String query =
+                        "SELECT n FROM (SELECT *, row_number() OVER (ORDER BY small) AS r FROM t)"
+                                + " WHERE r > %1$d * 100 AND r <= %1$d * 100 + 100".formatted(page);
+                rows.addAll(session.runOnce(query).rows());
+            }
+            assertThat(rows).hasSize(600).doesNotHaveDuplicates();
+        }
+    }
+
     private String order() {
         var keys = new ArrayList<String>();
         for (int i = dice.below(3); i >= 0; i--) {

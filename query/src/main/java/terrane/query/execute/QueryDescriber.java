@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 
 /// Asks DuckDB about the parts of one statement. Its methods throw [Binder.Interrupted] if their
+/// thread is interrupted.
 public final class QueryDescriber {
     private final DuckSession session;
     private final KnownTrees trees;

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// Finds the ways in which a LIMIT can spare a SELECT most of its table, and makes their What it
-/// finds stays with the [AnalyzedSelect], for a repetition.
+/// Finds the ways in which a LIMIT can spare a SELECT most of its table, and makes their
+/// statements. What it finds stays with the [AnalyzedSelect], for a repetition.
 public final class LimitPlanner {
     private final SelectPlanner planner;
     private final Clock clock;

@@ -18,7 +18,6 @@ import terrane.query.sql.tree.SqlNodes;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -135,8 +134,7 @@ public final class Keyset {
 
     /// The time and the tags, as far as the statement reads them. Millions of rows may have equal
     /// keys, and any order of these is right.
-    private static List<KeysetKey> tieBreakers(
-            QueryNode select, FlatRelation relation, List<Expr> keys) {
+    static List<KeysetKey> tieBreakers(QueryNode select, FlatRelation relation, List<Expr> keys) {
         var unsorted = new HashSet<>(relation.scan().spec().columnIds());
         keys.forEach(
                 key -> relation.storedAt(key).ifPresent(column -> unsorted.remove(column.id())));
@@ -204,17 +202,7 @@ public final class Keyset {
         var own = Wrapping.of(statement).inner();
         LimitedSelects.setLimit(own, limit, offset);
         var orders = (ArrayNode) Trees.modifier(own, "ORDER_MODIFIER").orElseThrow().path("orders");
-        for (var key : keys.subList(orders.size(), keys.size())) {
-            var order =
-                    (ObjectNode)
-                            LimitedSelects.orders(
-                                            binder.parse(
-                                                            "(SELECT 1 ORDER BY 1 %s)"
-                                                                    .formatted(key.direction()))
-                                                    .subquery())
-                                    .getFirst();
-            orders.add(order.set("expression", Trees.copy(key.written()).node()));
-        }
+        keys.subList(orders.size(), keys.size()).forEach(key -> orders.add(key.order(binder)));
         if (!span.from().isEmpty()) {
             Trees.addCondition(own, from(keys, span.from(), span.isBehind(), binder));
         }

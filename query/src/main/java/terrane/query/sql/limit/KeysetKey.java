@@ -10,6 +10,9 @@ import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.SqlNodes;
 
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -92,6 +95,13 @@ record KeysetKey(
 
     String direction() {
         return (isDescending ? "DESC" : "ASC") + (hasNullsFirst ? " NULLS FIRST" : " NULLS LAST");
+    }
+
+    /// As a part of ORDER BY.
+    JsonNode order(Binder binder) {
+        var sorted = binder.parse("(SELECT 1 ORDER BY 1 %s)".formatted(direction())).subquery();
+        var order = (ObjectNode) LimitedSelects.orders(sorted).getFirst();
+        return order.set("expression", Trees.copy(written).node());
     }
 
     KeysetKey reversed() {

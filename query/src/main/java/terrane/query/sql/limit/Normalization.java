@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Brings the many ways to write a statement into those that the planner knows. Above all, a page
-/// rows becomes one SELECT with ORDER BY, and with plain numbers for LIMIT and OFFSET.
+/// of rows becomes one SELECT with ORDER BY, and with plain numbers for LIMIT and OFFSET.
 public final class Normalization {
     private Normalization() {}
 

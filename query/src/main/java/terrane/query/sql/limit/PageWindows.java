@@ -111,10 +111,21 @@ final class PageWindows {
     }
 
     private void readOnly(Page page, List<Expr> numbers) {
-        numbers.forEach(number ->
+        // Each page is a statement of its own, and they must agree on the order of equal keys.
+        var orders = new ArrayList<>(page.orders());
+        var keys = orders.stream().map(order -> Expr.of(order.path("expression"))).toList();
+        Keyset.tieBreakers(select, relation, keys).forEach(key -> orders.add(key.order(binder)));
+        for (var number : numbers) {
+            if (number.function().equals("row_number")) {
+                number.node().putArray("orders").addAll(orders);
                 number.become(
-                        Expr.operator(Trees.copy(number), "+", Expr.ofInteger(page.offset()))));
-        select.node().set("from_table", RelationNode.subquery(rows(page), relation.name()).node());
+                        Expr.operator(Trees.copy(number), "+", Expr.ofInteger(page.offset())));
+            }
+        }
+        select.node()
+                .set(
+                        "from_table",
+                        RelationNode.subquery(rows(page, orders), relation.name()).node());
         select.node().remove("where_clause");
         if (page.isOwnLimit()) {
             LimitedSelects.setLimit(select, page.limit(), 0);
@@ -244,7 +255,7 @@ final class PageWindows {
         return subquery;
     }
 
-    private QueryNode rows(Page page) {
+    private QueryNode rows(Page page, List<JsonNode> orders) {
         var rows = QueryNode.allOf(select.from());
         if (relation.layers().isEmpty()) {
             // The scan has only the columns that the statement names.
@@ -261,7 +272,7 @@ final class PageWindows {
                 .addObject()
                 .put("type", "ORDER_MODIFIER")
                 .putArray("orders")
-                .addAll(page.orders());
+                .addAll(orders);
         Trees.limit(rows, page.limit());
         LimitedSelects.setLimit(rows, page.limit(), page.offset());
         return rows.copy();

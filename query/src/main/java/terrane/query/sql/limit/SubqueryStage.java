@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /// A subquery with a small LIMIT that runs as a statement of its own. Its rows then stand in the
+/// statement around it as a constant, so that any method can run that.
 ///
 /// @param place among [QueryNode#within] the statement
 public record SubqueryStage(int place, List<ResultColumn> columns) {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// Turns the names in `(…) AS t(a, b)` and `WITH t(a, b) AS (…)` into aliases, through which a cut
+/// can see.
 public final class ColumnLists {
     private ColumnLists() {}
 
