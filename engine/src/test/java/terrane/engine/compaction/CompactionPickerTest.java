@@ -323,7 +323,8 @@ class CompactionPickerTest {
     @Test
     void noOrderOfFlushesMixesVersions() {
         var acrossWindows = periodPicker(Optional.empty());
-        for (int seed = 0; seed < 130; seed++) {
+        int step = Boolean.getBoolean("terrane.soak") ? 1 : 5;
+        for (int seed = 0; seed < 130; seed += step) {
             periods = seed < 100 ? Optional.empty() : Optional.of(acrossWindows);
             var random = new SplittableRandom(seed);
             files.clear();

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Runs cells of the fault table with real processes: in each state of a migration a process is
-/// killed, or stopped for longer than a lease, while clients write and read. Eleven cells run in
+/// killed, or stopped for longer than a lease, while clients write and read. Five cells run in
 /// every build, the others in the soak. `-Dterrane.fault-table=write` saves the results for the
 /// document.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -3,6 +3,7 @@ package terrane.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import terrane.e2e.cluster.StorageChoice;
@@ -32,6 +33,7 @@ class MetasrvLeaderE2E {
     /// Longer than a lease, so that the leases of the dead leader have expired by the end.
     private static final Duration WATCHED = Duration.ofSeconds(5);
 
+    @Tag("soak")
     @Test
     void writersDoNotNoticeThatTheLeaderDies() throws Exception {
         try (var cluster = TestCluster.start("metasrv", new StorageChoice.LocalFolder());

@@ -38,21 +38,21 @@ final class RealProcessCases {
     /// broker.
     static final List<FaultCase> ALWAYS =
             List.of(
-                    new FaultCase(OPENING, TARGET, RESTART),
-                    new FaultCase(OPENING, METASRV_LEADER, RESTART),
-                    new FaultCase(CATCHING_UP, SOURCE, RESTART),
-                    new FaultCase(CATCHING_UP, TARGET, PAUSE_LONG),
                     new FaultCase(FENCE_SENT, SOURCE, RESTART),
                     new FaultCase(FENCE_SENT, SOURCE, PAUSE_LONG),
                     new FaultCase(FENCE_SENT, TARGET, RESTART),
                     new FaultCase(FENCE_SENT, METASRV_LEADER, RESTART),
-                    new FaultCase(FENCE_SENT, BROKER, RESTART),
-                    new FaultCase(RECLAIMING, TARGET, RESTART),
-                    new FaultCase(RECLAIMING, METASRV_LEADER, RESTART));
+                    new FaultCase(FENCE_SENT, BROKER, RESTART));
 
     /// These run only in the soak.
     static final List<FaultCase> SOAK =
             List.of(
+                    new FaultCase(OPENING, TARGET, RESTART),
+                    new FaultCase(OPENING, METASRV_LEADER, RESTART),
+                    new FaultCase(CATCHING_UP, SOURCE, RESTART),
+                    new FaultCase(CATCHING_UP, TARGET, PAUSE_LONG),
+                    new FaultCase(RECLAIMING, TARGET, RESTART),
+                    new FaultCase(RECLAIMING, METASRV_LEADER, RESTART),
                     new FaultCase(OPENING, SOURCE, RESTART),
                     new FaultCase(OPENING, METASRV_LEADER, PAUSE_LONG),
                     new FaultCase(CATCHING_UP, METASRV_LEADER, RESTART),

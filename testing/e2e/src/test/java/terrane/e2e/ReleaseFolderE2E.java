@@ -29,21 +29,10 @@ class ReleaseFolderE2E {
         return Release.ALL.subList(2, Release.ALL.size() - 1);
     }
 
-    @ParameterizedTest
-    @MethodSource("releasesBetween")
-    void folderOpensWhole(Release release) throws Exception {
-        try (var up =
-                UpProcess.start(release.unpack("release-folder-" + release.format()), FLAGS)) {
-            Transcript.read(release.file("opened.jsonl")).replay(up);
-            logInByDrivers(up);
-            up.kill();
-        }
-    }
-
     @Tag("soak")
     @ParameterizedTest
     @MethodSource("releasesBetween")
-    void theOtherFoldersTakeMoreWritesToo(Release release) throws Exception {
+    void theOtherFoldersOpenWholeToo(Release release) throws Exception {
         folderOpensWholeAndTakesMoreWrites(release);
     }
 

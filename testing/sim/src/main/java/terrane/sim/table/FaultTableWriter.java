@@ -153,7 +153,7 @@ public final class FaultTableWriter {
                 These cells also ran with three metasrvs, three datanodes, a frontend and Kafka,
                 each in its own process. `FaultTableE2E` kills a process with `kill -9`, or stops
                 it for longer than a lease. `FaultTableCutsE2E` gives each process a network of its
-                own and cuts one off from all others for as long. Eleven cells run with every
+                own and cuts one off from all others for as long. Five cells run with every
                 build, and all of them with `bin/verify --soak`; a cell that does not hold fails
                 the build. The dates say when a result was last saved here, not when the cell last
                 ran.
