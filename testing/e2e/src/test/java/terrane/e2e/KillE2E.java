@@ -1,6 +1,5 @@
 package terrane.e2e;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import terrane.e2e.cluster.Child;
@@ -23,20 +22,6 @@ class KillE2E {
     /// After a role is ready again, clients may still get errors for a while.
     private static final Duration AFTER = Duration.ofSeconds(20);
 
-    @Test
-    void everythingMayDieAtOnce() throws Exception {
-        try (var cluster = TestCluster.start("kill-all", new StorageChoice.LocalFolder());
-                var load = Load.start(cluster, "kill")) {
-            load.addTruncates();
-            pauseDuringMigration(cluster, new Mover(cluster), 1);
-            load.finishAndCheck();
-
-            cluster.killAllAndRestart();
-            load.finishAndCheck();
-        }
-    }
-
-    @Tag("soak")
     @Test
     void everyRoleMayDieDuringAMigrationAndEverythingMayRestart() throws Exception {
         try (var cluster = TestCluster.start("kill", new StorageChoice.LocalFolder());
