@@ -6,10 +6,12 @@ import terrane.core.Node;
 import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
+import terrane.core.catalog.Catalog;
 import terrane.core.catalog.Leadership;
 import terrane.core.catalog.RegionRecord;
 import terrane.core.table.TableName;
 import terrane.core.time.Clock;
+import terrane.core.time.ParallelTasks;
 import terrane.metasrv.heartbeat.Mailbox;
 import terrane.metasrv.raft.CatalogStore;
 import terrane.wire.Reply;
@@ -18,8 +20,10 @@ import terrane.wire.message.Instruction;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /// Has the leaders of regions flush or compact them for a client, and waits until they have.
 final class RegionMaintenance {
@@ -28,6 +32,9 @@ final class RegionMaintenance {
 
     /// Each attempt has at least this long, and the last one ends before the frontend gives up.
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
+
+    /// Of one datanode at a time. A small region mostly waits for shared storage.
+    private static final int REGIONS_MAX = 8;
 
     private final CatalogStore store;
     private final LostLogCheck lostLogs;
@@ -119,23 +126,16 @@ final class RegionMaintenance {
             throws InterruptedException {
         // The reply has to arrive before the frontend gives up.
         long deadline = clock.nanosAfter(timeout.minus(ATTEMPT_TIMEOUT.multipliedBy(2)));
-        var lost = new ArrayList<RegionId>();
-        for (var region : regions) {
-            var failure = attempt(region, task, deadline);
-            while (failure.isPresent() && !lostLogs.hasLostLogAndLeader(region)) {
-                if (clock.passed(deadline)) {
-                    throw TerraneException.unavailable(
-                            failure.get().code(),
-                            "%s: region=%s cause=%s",
-                            tooLate,
-                            region,
-                            failure.get().text());
-                }
-                clock.sleep(RETRY_DELAY);
-                failure = attempt(region, task, deadline);
-            }
-            failure.ifPresent(_ -> lost.add(region));
-        }
+        var lost = new ConcurrentSkipListSet<RegionId>();
+        ParallelTasks.Task<RegionId> one =
+                region -> {
+                    if (!repeat(region, task, deadline, tooLate)) {
+                        lost.add(region);
+                    }
+                };
+        var groups = store.read(catalog -> byLeader(regions, catalog));
+        ParallelTasks.forEach(
+                groups, groups.size(), own -> ParallelTasks.forEach(own, REGIONS_MAX, one));
         // Only now, because a flush saves the rows of the other regions.
         lostLogs.check(lost::contains, "regions without a leader were left out");
         if (!lost.isEmpty()) {
@@ -143,6 +143,34 @@ final class RegionMaintenance {
                     ErrorCode.NOT_READY, "regions are being recovered; try again: %s", lost);
         }
         return new Reply.Ack();
+    }
+
+    private static List<List<RegionId>> byLeader(List<RegionId> regions, Catalog catalog) {
+        var groups = new LinkedHashMap<Optional<Node>, List<RegionId>>();
+        for (var id : regions) {
+            var leader = catalog.region(id).map(region -> region.leadership().leaseHolder());
+            groups.computeIfAbsent(leader, _ -> new ArrayList<>()).add(id);
+        }
+        return List.copyOf(groups.values());
+    }
+
+    /// @return false if the region has lost its log and its leader
+    private boolean repeat(RegionId region, Task task, long deadline, String tooLate)
+            throws InterruptedException {
+        var failure = attempt(region, task, deadline);
+        while (failure.isPresent() && !lostLogs.hasLostLogAndLeader(region)) {
+            if (clock.passed(deadline)) {
+                throw TerraneException.unavailable(
+                        failure.get().code(),
+                        "%s: region=%s cause=%s",
+                        tooLate,
+                        region,
+                        failure.get().text());
+            }
+            clock.sleep(RETRY_DELAY);
+            failure = attempt(region, task, deadline);
+        }
+        return failure.isEmpty();
     }
 
     /// @return why it failed, if another attempt may succeed, perhaps with another leader
