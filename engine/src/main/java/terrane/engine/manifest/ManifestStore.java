@@ -244,14 +244,14 @@ public final class ManifestStore {
         }
         long below = Math.min(claimedVersion.getAsLong(), latest.version() - VERSIONS_KEPT + 1);
         var held = latest.holds().stream().map(Manifest.Hold::version).toList();
-        int deleted = 0;
-        for (long version : versions()) {
-            if (version > 1 && version < below && !held.contains(version)) {
-                store.delete(paths.manifest(version));
-                deleted++;
-            }
-        }
-        return deleted;
+        var old =
+                versions().stream()
+                        .filter(version ->
+                                version > 1 && version < below && !held.contains(version))
+                        .map(paths::manifest)
+                        .toList();
+        store.deleteAll(old);
+        return old.size();
     }
 
     private ManifestWriteResult create(Manifest next, long deadlineNanos)

@@ -2,18 +2,20 @@ package terrane.engine.manifest;
 
 import terrane.core.Epoch;
 import terrane.core.time.Clock;
+import terrane.core.time.ParallelTasks;
 import terrane.engine.storage.ObjectStore;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Deletes the data files of one region that neither its manifest lists nor a version that a
 /// snapshot keeps: files that a compaction has replaced, and files left by failed flushes and
@@ -53,7 +55,7 @@ public final class OrphanFileCleaner {
     /// Lists the data files once, and deletes those whose grace period is over.
     ///
     /// @param epoch under which the caller leads
-    /// @param hasLease whether it still does; checked before every delete
+    /// @param hasLease whether it still does; checked before every delete, on any thread
     /// @param unpublished names of files that the caller has uploaded, or is about to upload, and
     ///   that no manifest lists yet. A file stays among them until the outcome of its manifest
     ///   write is known
@@ -83,9 +85,14 @@ public final class OrphanFileCleaner {
 
     /// Whether the next sweep would delete a file. Sends no request.
     public boolean hasDueFiles() {
+        return dueFiles().findAny().isPresent();
+    }
+
+    private Stream<String> dueFiles() {
         long now = clock.nanos();
-        return unreferencedSince.values().stream()
-                .anyMatch(since -> now - since >= gracePeriod.toNanos());
+        return unreferencedSince.entrySet().stream()
+                .filter(file -> now - file.getValue() >= gracePeriod.toNanos())
+                .map(Map.Entry::getKey);
     }
 
     private List<String> unreferenced(
@@ -110,17 +117,20 @@ public final class OrphanFileCleaner {
     }
 
     private List<String> delete(BooleanSupplier hasLease) throws InterruptedException {
-        var deleted = new ArrayList<String>();
-        for (String name : List.copyOf(unreferencedSince.keySet())) {
-            boolean isDue =
-                    clock.nanos() - unreferencedSince.getOrDefault(name, clock.nanos())
-                            >= gracePeriod.toNanos();
-            if (isDue && hasLease.getAsBoolean()) {
-                store.delete(paths.object(name));
-                unreferencedSince.remove(name);
-                deleted.add(name);
-            }
+        var deleted = new ConcurrentSkipListSet<String>();
+        try {
+            ParallelTasks.forEach(
+                    dueFiles().toList(),
+                    ObjectStore.DELETES_MAX,
+                    name -> {
+                        if (hasLease.getAsBoolean()) {
+                            store.delete(paths.object(name));
+                            deleted.add(name);
+                        }
+                    });
+        } finally {
+            deleted.forEach(unreferencedSince::remove);
         }
-        return deleted;
+        return List.copyOf(deleted);
     }
 }

@@ -151,11 +151,16 @@ public record RegionPaths(RegionId region) {
     /// they still describe the remaining files. Safe to repeat. Region ids are never reused, so no
     /// node will create these versions again.
     public void deleteAll(ObjectStore store) throws InterruptedException {
-        for (var object : store.list(dataFolder())) {
-            store.delete(object.name());
-        }
-        for (var object : store.list(folder())) {
-            store.delete(object.name());
-        }
+        store.deleteAll(
+                store.list(dataFolder()).stream().map(ObjectStore.ObjectInfo::name).toList());
+        var rest = store.list(folder()).stream().map(ObjectStore.ObjectInfo::name).toList();
+        // An older version must not become the latest.
+        var latest =
+                rest.reversed().stream()
+                        .filter(name -> versionOf(name).isPresent())
+                        .limit(1)
+                        .toList();
+        store.deleteAll(rest.stream().filter(name -> !latest.contains(name)).toList());
+        store.deleteAll(latest);
     }
 }

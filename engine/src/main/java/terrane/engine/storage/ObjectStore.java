@@ -1,6 +1,7 @@
 package terrane.engine.storage;
 
 import terrane.core.Randomness;
+import terrane.core.time.ParallelTasks;
 
 import java.nio.file.Path;
 import java.time.Instant;
@@ -13,6 +14,9 @@ import java.util.Optional;
 /// Every method throws [terrane.core.TerraneException.Unavailable] (code STORAGE_UNAVAILABLE) if
 /// the store does not reply within its timeout.
 public interface ObjectStore extends AutoCloseable {
+    /// How many objects one caller deletes at a time.
+    int DELETES_MAX = 16;
+
     /// Opens the store that a configuration names.
     ///
     /// @throws terrane.core.TerraneException.Unavailable if a folder cannot be used; any other
@@ -89,6 +93,11 @@ public interface ObjectStore extends AutoCloseable {
 
     /// Deletes an object; no error if there is none.
     void delete(String name) throws InterruptedException;
+
+    /// As [#delete], several at a time. After a failure any of them may be left.
+    default void deleteAll(List<String> names) throws InterruptedException {
+        ParallelTasks.forEach(names, DELETES_MAX, this::delete);
+    }
 
     /// Frees the room that uploads take which a node began and did not end, because it ended
     /// itself. Leaves those of the last days. Any node may call this at any time.
