@@ -7,6 +7,7 @@ import terrane.core.Node;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
+import terrane.core.time.ParallelTasks;
 import terrane.core.time.Threads;
 import terrane.core.wal.IdempotencyWindow;
 import terrane.core.wal.InheritedKeys;
@@ -22,7 +23,6 @@ import terrane.engine.region.SourceFile;
 import terrane.engine.storage.FileCache;
 import terrane.engine.storage.ObjectStore;
 
-import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +31,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 
 /// Flushes memtables to files: when a region has many unflushed rows, when the datanode has many,
 /// before a migration, and when a client or the [DeadlineFlusher] asks for it.
@@ -48,6 +50,12 @@ public final class FlushScheduler implements AutoCloseable {
 
     /// Longer than a compaction takes to create a manifest version.
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(1);
+
+    /// One thread writes all files. The other regions meanwhile wait for shared storage.
+    private static final int REGIONS_MAX = 4;
+
+    /// Of one flush.
+    private static final int UPLOADS_MAX = 4;
 
     private final WriteBufferManager writeBuffers;
     private final RegionEngine engine;
@@ -90,7 +98,7 @@ public final class FlushScheduler implements AutoCloseable {
         }
 
         void discard() {
-            files.forEach(file -> FlushScheduler.discard(file.path()));
+            files.forEach(file -> CompactionFiles.discard(file.path()));
         }
     }
 
@@ -139,12 +147,17 @@ public final class FlushScheduler implements AutoCloseable {
         try {
             discardForeign();
             writeBuffers.retained().enforceLimit();
-            boolean isDone = true;
-            for (var replica : writeBuffers.findDue()) {
-                isDone &= flushQuietly(replica);
-                writeBuffers.retained().enforceLimit();
-            }
-            return isDone;
+            var isDone = new AtomicBoolean(true);
+            ParallelTasks.forEach(
+                    writeBuffers.findDue(),
+                    REGIONS_MAX,
+                    replica -> {
+                        if (!flushQuietly(replica)) {
+                            isDone.set(false);
+                        }
+                        writeBuffers.retained().enforceLimit();
+                    });
+            return isDone.get();
         } catch (RuntimeException e) {
             LOG.log(Level.ERROR, "cannot find the regions to flush; this is tried again", e);
             return false;
@@ -254,13 +267,18 @@ public final class FlushScheduler implements AutoCloseable {
         }
         var written = written(replica, epoch, flushing);
         var paths = new RegionPaths(replica.region());
-        var files = new ArrayList<Manifest.DataFile>();
+        var files = written.files().stream().map(file -> file.named(newName(epoch))).toList();
+        var sources =
+                IntStream.range(0, files.size())
+                        .mapToObj(i -> new SourceFile(written.files().get(i).path(), files.get(i)))
+                        .toList();
         try {
-            for (var file : written.files()) {
-                files.add(file.named(newName(epoch)));
-                store.upload(paths.object(files.getLast()), file.path());
-                // Dashboards read the newest rows most.
-                engine.preload(new SourceFile(file.path(), files.getLast()), flushing.schema());
+            ParallelTasks.forEach(
+                    sources,
+                    UPLOADS_MAX,
+                    each -> store.upload(paths.object(each.file()), each.path()));
+            for (var source : sources) {
+                engine.preload(source, flushing.schema()); // dashboards read the newest rows most
             }
         } catch (TerraneException.Unavailable e) {
             notUploaded.put(replica, written);
@@ -317,14 +335,6 @@ public final class FlushScheduler implements AutoCloseable {
                 written.discard();
             }
         });
-    }
-
-    private static void discard(Path local) {
-        try {
-            Files.deleteIfExists(local);
-        } catch (IOException e) {
-            LOG.log(Level.WARNING, "could not delete an unused file: path=" + local, e);
-        }
     }
 
     private void commit(

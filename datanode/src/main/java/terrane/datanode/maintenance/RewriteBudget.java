@@ -9,7 +9,7 @@ import java.util.Map;
 
 /// Paces the rewriting of inherited files on one datanode, so that a split of a large region does
 /// not take the disk and the network from queries. Thread-safe.
-public final class RewriteBudget {
+final class RewriteBudget {
     /// 58 GB an hour, which takes about a quarter of a processor.
     private static final long BYTES_PER_SECOND = 16 << 20;
 
@@ -29,7 +29,7 @@ public final class RewriteBudget {
     }
 
     /// A merge or a snapshot waits for the region's files.
-    public synchronized void hurry(RegionId region) {
+    synchronized void hurry(RegionId region) {
         hurried.put(region, clock.nanosAfter(HURRY_TIMEOUT));
     }
 

@@ -26,7 +26,7 @@ record ShareSifter(RegionEngine engine, Manifest manifest) {
     }
 
     /// A writer that gives another one only the region's rows.
-    CompactionScheduler.FileWriter before(CompactionScheduler.FileWriter writer) {
+    CompactionFiles.FileWriter before(CompactionFiles.FileWriter writer) {
         return (sources, schema, target) -> {
             var copies =
                     IntStream.range(0, sources.size())
@@ -41,7 +41,7 @@ record ShareSifter(RegionEngine engine, Manifest manifest) {
                         ? Optional.of(new RegionEngine.Merged(Optional.empty(), 0))
                         : writer.write(own, schema, target);
             } finally {
-                copies.forEach(CompactionScheduler::discard);
+                copies.forEach(CompactionFiles::discard);
             }
         };
     }

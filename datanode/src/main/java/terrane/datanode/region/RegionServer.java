@@ -342,7 +342,7 @@ public final class RegionServer
                         regionMap,
                         regionOpener,
                         flushScheduler,
-                        compactionScheduler.rewrites(),
+                        compactionScheduler,
                         new CutProposer(engine.engine(), engine.cache(), level::hasNow),
                         config.cleanup().gracePeriod()));
     }

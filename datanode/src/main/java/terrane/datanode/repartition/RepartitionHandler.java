@@ -6,8 +6,8 @@ import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.repartition.RuleEdit;
 import terrane.core.wal.IdempotencyWindow;
+import terrane.datanode.maintenance.CompactionScheduler;
 import terrane.datanode.maintenance.FlushScheduler;
-import terrane.datanode.maintenance.RewriteBudget;
 import terrane.datanode.replica.RegionMap;
 import terrane.datanode.replica.RegionOpener;
 import terrane.datanode.replica.RegionReplica;
@@ -38,7 +38,7 @@ public final class RepartitionHandler {
     private final RegionMap regionMap;
     private final RegionOpener regionOpener;
     private final FlushScheduler flushScheduler;
-    private final RewriteBudget rewrites;
+    private final CompactionScheduler compactions;
     private final CutProposer cutProposer;
     private final Duration gracePeriod;
 
@@ -47,13 +47,13 @@ public final class RepartitionHandler {
             RegionMap regionMap,
             RegionOpener regionOpener,
             FlushScheduler flushScheduler,
-            RewriteBudget rewrites,
+            CompactionScheduler compactions,
             CutProposer cutProposer,
             Duration gracePeriod) {
         this.regionMap = regionMap;
         this.regionOpener = regionOpener;
         this.flushScheduler = flushScheduler;
-        this.rewrites = rewrites;
+        this.compactions = compactions;
         this.cutProposer = cutProposer;
         this.gracePeriod = gracePeriod;
     }
@@ -90,7 +90,7 @@ public final class RepartitionHandler {
         replica.data().checkNotPending();
         var manifest = replica.data().manifest();
         if (isUrgent) {
-            rewrites.hurry(replica.region());
+            compactions.hurry(replica.region());
         }
         return new Instruction.InheritedReport(
                 manifest.inheritedFolders(),
@@ -116,7 +116,7 @@ public final class RepartitionHandler {
         }
         flushScheduler.flushNow(
                 replica, epoch); // a TRUNCATE takes files off the manifest only then
-        rewrites.hurry(replica.region());
+        compactions.hurry(replica.region());
         int left = replica.data().manifest().inheritedFiles().size();
         if (left > 0) {
             throw TerraneException.unavailable(

@@ -7,11 +7,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import terrane.core.ErrorCode;
 import terrane.core.ProcedureId;
+import terrane.core.TerraneException;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Shows when a merged file replaces others, and that it never disturbs a flush or a handover.
 class CompactionSchedulerTest {
@@ -62,6 +67,54 @@ class CompactionSchedulerTest {
         assertThat(files)
                 .anyMatch(file -> file.maxTime() - file.minTime() > Duration.ofDays(1).toMillis());
         assertThat(node.leader.replica.data().rowCount()).isEqualTo(FILES + 60);
+    }
+
+    /// Leaves four files in each of five past windows, and the newest window's one file.
+    private void flushFiveWindowsToMerge() throws InterruptedException {
+        node.leader.write(1, Duration.ofHours(12).toMillis());
+        node.flush();
+        node.compactor.compactDue();
+        for (int i = 0; i < 4; i++) {
+            for (int window = 1; window <= 5; window++) {
+                node.leader.write(1, Duration.ofHours(2).toMillis() * window + i);
+            }
+            node.flush();
+        }
+    }
+
+    @Test
+    void mergesOfSeveralWindowsRunSideBySideAndShareAManifestVersion() throws Exception {
+        flushFiveWindowsToMerge();
+        var before = node.leader.replica.data().manifest();
+        var begun = new CountDownLatch(5);
+        node.duringMerge =
+                () -> {
+                    begun.countDown();
+                    assertThat(begun.await(1, TimeUnit.MINUTES)).isTrue();
+                    assertThat(node.compactor.unpublished()).hasSize(5);
+                };
+        node.compactor.compactDue();
+        assertThat(node.leader.replica.data().manifest().version()).isEqualTo(before.version() + 1);
+        assertThat(node.named()).hasSize(before.files().size() - 5 * 3);
+        assertThat(node.leader.replica.data().rowCount()).isEqualTo(FILES + 21);
+    }
+
+    @Test
+    void aFailedMergeDoesNotWasteTheOthersOfItsBatch() throws Exception {
+        flushFiveWindowsToMerge();
+        int before = node.named().size();
+        var begun = new AtomicInteger();
+        node.duringMerge =
+                () -> {
+                    if (begun.incrementAndGet() == 5) {
+                        throw TerraneException.corrupt(ErrorCode.CORRUPT_FILE, "a page is damaged");
+                    }
+                };
+        node.compactor.compactDue();
+        assertThat(node.named()).hasSize(before - 4 * 3);
+        assertThat(node.leader.replica.data().rowCount()).isEqualTo(FILES + 21);
+        assertThat(node.compactor.unpublished()).isEmpty();
+        assertThat(node.spill).isEmptyDirectory();
     }
 
     @Test

@@ -170,12 +170,7 @@ class InstructionHandlerTest {
     private RepartitionHandler repartitions(
             FlushScheduler flushes, CompactionScheduler compactions, CutProposer cuts) {
         return new RepartitionHandler(
-                regionMap,
-                regionOpener,
-                flushes,
-                compactions.rewrites(),
-                cuts,
-                Duration.ofHours(1));
+                regionMap, regionOpener, flushes, compactions, cuts, Duration.ofHours(1));
     }
 
     private FollowerManager followerManager(long bytesMax, Duration claimDelay) {

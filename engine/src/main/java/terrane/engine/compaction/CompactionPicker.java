@@ -4,7 +4,6 @@ import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
-import terrane.core.scan.TimeRange;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Retention;
 import terrane.engine.manifest.Manifest.DataFile;
@@ -51,9 +50,8 @@ public final class CompactionPicker {
 
     /// @param files all files of the region
     /// @param quietBelow the region's flushed offset of an hour ago
-    /// @return the files to merge next, from the oldest to the newest; empty if there is nothing to
-    ///   do
-    public Optional<List<DataFile>> pick(Collection<DataFile> files, WalOffset quietBelow) {
+    /// @return a [MergeBatch], the files of each merge from the oldest to the newest
+    public List<List<DataFile>> pick(Collection<DataFile> files, WalOffset quietBelow) {
         long newest = files.stream().mapToLong(DataFile::maxTime).max().orElse(0);
         return choose(
                 files,
@@ -68,7 +66,7 @@ public final class CompactionPicker {
     }
 
     /// As [#pick] for a client that wants as few files as possible now.
-    public Optional<List<DataFile>> pickAny(Collection<DataFile> files) {
+    public List<List<DataFile>> pickAny(Collection<DataFile> files) {
         return choose(files, (_, run) -> run.size() > 1 ? Optional.of(run) : Optional.empty());
     }
 
@@ -117,9 +115,9 @@ public final class CompactionPicker {
         Optional<List<DataFile>> choose(TimeWindow window, List<DataFile> run);
     }
 
-    /// The choice with the most files, and of these the one with the fewest rows: it helps queries
-    /// most for its cost.
-    private Optional<List<DataFile>> choose(Collection<DataFile> files, Rule rule) {
+    /// The choices with the most files come first, and of these the ones with the fewest rows: they
+    /// help queries most for their cost.
+    private List<List<DataFile>> choose(Collection<DataFile> files, Rule rule) {
         var byWindow = new LinkedHashMap<TimeWindow, List<DataFile>>();
         files.stream()
                 .sorted(
@@ -140,11 +138,11 @@ public final class CompactionPicker {
                 }
             }
         });
-        return choices.stream()
-                .min(
-                        Comparator.<List<DataFile>>comparingInt(List::size)
-                                .reversed()
-                                .thenComparingLong(CompactionPicker::rows));
+        choices.sort(
+                Comparator.<List<DataFile>>comparingInt(List::size)
+                        .reversed()
+                        .thenComparingLong(CompactionPicker::rows));
+        return MergeBatch.apart(choices.stream());
     }
 
     /// Files that were restored or inherited have one version if their times are apart. Such a file
@@ -166,10 +164,7 @@ public final class CompactionPicker {
     }
 
     private static boolean cutsTie(List<DataFile> chosen, List<DataFile> own) {
-        var times =
-                new TimeRange(
-                        chosen.stream().mapToLong(DataFile::minTime).min().orElseThrow(),
-                        chosen.stream().mapToLong(DataFile::maxTime).max().orElseThrow());
+        var times = FileGroup.times(chosen);
         return own.stream()
                 .anyMatch(file ->
                         isBetween(file, chosen.getFirst(), chosen.getLast())

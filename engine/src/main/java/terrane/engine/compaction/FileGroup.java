@@ -38,6 +38,13 @@ record FileGroup(List<DataFile> files, TimeRange times) {
                 new TimeRange(from, to));
     }
 
+    /// From the least to the greatest time of some files.
+    static TimeRange times(List<DataFile> files) {
+        return new TimeRange(
+                files.stream().mapToLong(DataFile::minTime).min().orElseThrow(),
+                files.stream().mapToLong(DataFile::maxTime).max().orElseThrow());
+    }
+
     /// This group with the one that follows it in time.
     FileGroup and(FileGroup next) {
         return of(

@@ -19,7 +19,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -53,34 +52,41 @@ public final class ObsoleteRows {
         return file.minTime() < endTime;
     }
 
-    /// Chooses a file of whose time at least half has expired. So a row is rewritten about once for
+    /// Chooses files of whose time at least half has expired. So a row is rewritten about once for
     /// this.
     ///
     /// @param files all files of the region
-    public Optional<DataFile> pickExpired(Collection<DataFile> files) {
+    public List<DataFile> pickExpired(Collection<DataFile> files) {
         double least = (double) EXPIRED_TIME_MIN.toSeconds() * timeType.unitsPerSecond();
-        return expired(files)
-                .filter(file ->
-                        file.maxTime() >= oldestTime
-                                && (double) oldestTime - file.minTime()
-                                        >= Math.max(least, (double) file.maxTime() - oldestTime))
-                .findFirst();
+        return batch(
+                expired(files)
+                        .filter(file ->
+                                file.maxTime() >= oldestTime
+                                        && (double) oldestTime - file.minTime()
+                                                >= Math.max(
+                                                        least,
+                                                        (double) file.maxTime() - oldestTime)));
     }
 
-    /// As [#pickExpired], however few rows of the file have expired.
-    public Optional<DataFile> pickAnyExpired(Collection<DataFile> files) {
-        return expired(files).findFirst();
+    /// As [#pickExpired], however few rows of a file have expired.
+    public List<DataFile> pickAnyExpired(Collection<DataFile> files) {
+        return batch(expired(files));
     }
 
-    /// Chooses the oldest file that may have rows of dropped tables. Call it when none has expired
-    /// rows; then its sieve need not regard older files.
+    /// Chooses the oldest files that may have rows of dropped tables. Call it when none has expired
+    /// rows; then their sieve need not regard older files.
     ///
     /// @param files all files of the region below some offset
     /// @param sifted the names of those that have no rows of dropped tables
-    public Optional<DataFile> pickUnsifted(Collection<DataFile> files, Set<String> sifted) {
-        return files.stream()
-                .filter(file -> mayBeIn(file) && !sifted.contains(file.name()))
-                .min(Comparator.comparing(DataFile::lastOffset));
+    public List<DataFile> pickUnsifted(Collection<DataFile> files, Set<String> sifted) {
+        return batch(
+                files.stream()
+                        .filter(file -> mayBeIn(file) && !sifted.contains(file.name()))
+                        .sorted(Comparator.comparing(DataFile::lastOffset)));
+    }
+
+    private static List<DataFile> batch(Stream<DataFile> files) {
+        return MergeBatch.apart(files.map(List::of)).stream().map(List::getFirst).toList();
     }
 
     /// The files with expired rows of which no older file can have versions.

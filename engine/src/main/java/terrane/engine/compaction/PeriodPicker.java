@@ -1,7 +1,6 @@
 package terrane.engine.compaction;
 
 import terrane.core.WalOffset;
-import terrane.core.scan.TimeRange;
 import terrane.core.table.ColumnType;
 import terrane.engine.manifest.Manifest.DataFile;
 
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Chooses files of a past day or week to merge into one, so that a year has hundreds of files, not
 /// one for each two hours (decision 0077). Small files are merged sooner, and over up to 12 weeks.
@@ -92,11 +92,10 @@ public final class PeriodPicker {
     }
 
     /// @param files all files of the region, or all that overlap no others
-    /// @return the files to merge next, from the oldest to the newest; empty if there is nothing to
-    ///   do
-    public Optional<List<DataFile>> pick(Collection<DataFile> files) {
+    /// @return a [MergeBatch], the files of each merge from the oldest to the newest
+    public List<List<DataFile>> pick(Collection<DataFile> files) {
         if (files.size() < REGION_FILES_MIN) {
-            return Optional.empty();
+            return List.of();
         }
         // Until their windows are quiet, the files of a few days may be many.
         boolean hasManyWindows =
@@ -106,30 +105,38 @@ public final class PeriodPicker {
                                 .distinct()
                                 .count()
                         >= REGION_FILES_MIN;
-        return LEVELS.stream()
-                .filter(level -> isAllowed(level) && (level.isSmall() || hasManyWindows))
-                .map(level -> pick(level, files))
-                .flatMap(Optional::stream)
-                .findFirst();
+        var merges =
+                LEVELS.stream()
+                        .filter(level -> isAllowed(level) && (level.isSmall() || hasManyWindows))
+                        .map(level -> MergeBatch.apart(pick(level, files)))
+                        .filter(batch -> !batch.isEmpty())
+                        .findFirst()
+                        .orElse(List.of());
+        int needed = 0;
+        for (int left = files.size(); left >= REGION_FILES_MIN && needed < merges.size(); ) {
+            left -= merges.get(needed++).size() - 1;
+        }
+        return merges.subList(0, needed);
     }
 
     /// For a client that wants as few files as possible now: chooses files of one period whose
     /// times overlap, however few rows have come late or were deleted.
-    public Optional<List<DataFile>> pickOverlapping(Collection<DataFile> files) {
+    public List<List<DataFile>> pickOverlapping(Collection<DataFile> files) {
         // A full file must have room for its deletes.
         var max = new Size(2 * OF_DAY.rows, 2 * OF_DAY.bytes);
-        return LEVELS.stream()
-                .map(Level::width)
-                .distinct()
-                .flatMap(width -> byPeriod(width, files).values().stream())
-                .flatMap(own -> FileGroup.of(own).stream())
-                .map(FileGroup::files)
-                .filter(group ->
-                        group.size() > 1
-                                && fits(group, max)
-                                && addsNoWidth(group)
-                                && isApart(group, othersOfTheirTime(group, files)))
-                .findFirst();
+        var merges =
+                LEVELS.stream()
+                        .map(Level::width)
+                        .distinct()
+                        .flatMap(width -> byPeriod(width, files).values().stream())
+                        .flatMap(own -> FileGroup.of(own).stream())
+                        .map(FileGroup::files)
+                        .filter(group ->
+                                group.size() > 1
+                                        && fits(group, max)
+                                        && addsNoWidth(group)
+                                        && isApart(group, othersOfTheirTime(group, files)));
+        return MergeBatch.apart(merges);
     }
 
     /// Otherwise a wide file of a few late rows would join what the bounds keep apart.
@@ -145,26 +152,16 @@ public final class PeriodPicker {
                         .orElse(true);
     }
 
-    private Optional<List<DataFile>> pick(Level level, Collection<DataFile> files) {
+    private Stream<List<DataFile>> pick(Level level, Collection<DataFile> files) {
         long newest = seconds(files.stream().mapToLong(DataFile::maxTime).max().orElseThrow());
         long age = level.age.toSeconds();
-        for (var period : byPeriod(level.width, files).entrySet()) {
-            long number = period.getKey();
-            // One row with a time in the future does not make the present old.
-            boolean isRecent =
-                    number >= number(nowSeconds - age, level.width)
-                            && number <= number(nowSeconds, level.width);
-            if (isRecent || number >= number(newest - age, level.width)) {
-                continue;
-            }
-            for (var batch : batches(period.getValue(), level.max)) {
-                var picked = choose(batch, level, files);
-                if (picked.isPresent()) {
-                    return picked;
-                }
-            }
-        }
-        return Optional.empty();
+        var past = byPeriod(level.width, files);
+        // One row with a time in the future does not make the present old.
+        past.subMap(number(nowSeconds - age, level.width), number(nowSeconds, level.width) + 1)
+                .clear();
+        return past.headMap(number(newest - age, level.width)).values().stream()
+                .flatMap(own -> batches(own, level.max).stream())
+                .flatMap(batch -> choose(batch, level, files).stream());
     }
 
     /// The files that lie within one period, by its number.
@@ -242,7 +239,7 @@ public final class PeriodPicker {
     }
 
     private static List<DataFile> othersOfTheirTime(List<DataFile> own, Collection<DataFile> all) {
-        var times = times(own);
+        var times = FileGroup.times(own);
         var names = own.stream().map(DataFile::name).collect(Collectors.toSet());
         return all.stream()
                 .filter(file -> file.times().overlaps(times) && !names.contains(file.name()))
@@ -259,17 +256,11 @@ public final class PeriodPicker {
         return most <= ROWS_MIN || others * REWRITE_ONE_IN >= most;
     }
 
-    private static TimeRange times(List<DataFile> files) {
-        return new TimeRange(
-                files.stream().mapToLong(DataFile::minTime).min().orElseThrow(),
-                files.stream().mapToLong(DataFile::maxTime).max().orElseThrow());
-    }
-
     /// Whether no other file with rows of that time would be older and newer than the result.
     ///
     /// @param own from the oldest to the newest
     private static boolean isApart(List<DataFile> own, List<DataFile> others) {
-        var times = times(own);
+        var times = FileGroup.times(own);
         var first = own.stream().map(DataFile::firstOffset).reduce(WalOffset::min).orElseThrow();
         var last = own.getLast().lastOffset();
         return others.stream()

@@ -73,9 +73,9 @@ class CompactionPickerTest {
         files.add(file(1_000_000, 0, 100, 0, 0));
         files.add(file(10, 101, 110, 0, 0));
         files.add(file(1, 50, 50, 1, 1));
-        assertThat(PICKER.pick(files, ALL)).contains(files);
+        assertThat(PICKER.pick(files, ALL)).containsExactly(files);
         files.set(2, file(1, 105, 105, 1, 1));
-        assertThat(PICKER.pick(files, ALL)).contains(files.subList(1, 3));
+        assertThat(PICKER.pick(files, ALL)).containsExactly(files.subList(1, 3));
     }
 
     /// The versions are those that a restore or a split gives.
@@ -97,8 +97,7 @@ class CompactionPickerTest {
                 files.add(
                         file(1L << random.nextInt(16), times.from(), times.to(), version, version));
             }
-            var picked = PICKER.pick(files, round % 2 == 0 ? ALL : NEVER).orElse(List.of());
-            if (!picked.isEmpty()) {
+            for (var picked : PICKER.pick(files, round % 2 == 0 ? ALL : NEVER)) {
                 merges++;
                 files.removeAll(picked);
                 var merged =
@@ -119,13 +118,14 @@ class CompactionPickerTest {
 
     private void compact(WalOffset quietBelow) {
         while (true) {
-            var picked =
-                    PICKER.pick(files, quietBelow)
-                            .or(() -> periods.flatMap(each -> each.pick(files)));
+            var picked = PICKER.pick(files, quietBelow);
+            if (picked.isEmpty() && periods.isPresent()) {
+                picked = periods.get().pick(files);
+            }
             if (picked.isEmpty()) {
                 return;
             }
-            merge(picked.get());
+            picked.forEach(this::merge);
         }
     }
 
@@ -159,13 +159,35 @@ class CompactionPickerTest {
     }
 
     @Test
+    void smallMergesOfOtherTimesShareABatchAndLargeOnesDoNot() {
+        for (long rows : List.of(10L, 5_000_000L)) {
+            files.clear();
+            for (int window = 0; window < 100; window++) {
+                flush(0, rows, window * 2 * HOUR, window * 2 * HOUR + 1);
+                flush(1, rows, window * 2 * HOUR, window * 2 * HOUR + 1);
+            }
+            assertThat(PICKER.pickAny(files)).hasSize(rows == 10 ? 64 : 1);
+        }
+    }
+
+    @Test
+    void aMergeWaitsForAnEarlierOneOfItsTimesEvenIfThatWaitsToo() {
+        flush(0, 1, 0, 10);
+        flush(1, 1, 10, 20);
+        flush(2, 1, 20, 30);
+        flush(3, 1, 31, 40);
+        assertThat(MergeBatch.apart(files.stream().map(List::of)))
+                .containsExactly(files.subList(0, 1), files.subList(3, 4));
+    }
+
+    @Test
     void eightFilesOfTheNewestWindowBecomeOne() {
         for (int i = 0; i < 7; i++) {
             flush(i, 1_000, 0, HOUR);
         }
         assertThat(PICKER.pick(files, NEVER)).isEmpty();
         flush(7, 1_000, 0, HOUR);
-        assertThat(PICKER.pick(files, NEVER)).contains(files);
+        assertThat(PICKER.pick(files, NEVER)).containsExactly(files);
     }
 
     @Test
@@ -176,7 +198,7 @@ class CompactionPickerTest {
         var past = List.copyOf(files);
         assertThat(PICKER.pick(files, NEVER)).isEmpty();
         flush(4, 1_000, 2 * HOUR, 3 * HOUR);
-        assertThat(PICKER.pick(files, NEVER)).contains(past);
+        assertThat(PICKER.pick(files, NEVER)).containsExactly(past);
     }
 
     @Test
@@ -186,9 +208,9 @@ class CompactionPickerTest {
         flush(2, 100, 0, HOUR);
         assertThat(PICKER.pick(files, NEVER)).isEmpty();
         assertThat(PICKER.pick(files, new WalOffset(29))).isEmpty();
-        assertThat(PICKER.pick(files, new WalOffset(30))).contains(files.subList(1, 3));
+        assertThat(PICKER.pick(files, new WalOffset(30))).containsExactly(files.subList(1, 3));
         flush(3, 10_000, 0, HOUR);
-        assertThat(PICKER.pick(files, ALL)).contains(files);
+        assertThat(PICKER.pick(files, ALL)).containsExactly(files);
     }
 
     @Test
@@ -198,7 +220,7 @@ class CompactionPickerTest {
         flush(2, 1_000, 0, HOUR);
         assertThat(PICKER.pickAny(files)).isEmpty();
         flush(3, 1_000, 0, HOUR);
-        assertThat(PICKER.pickAny(files)).contains(files.subList(2, 4));
+        assertThat(PICKER.pickAny(files)).containsExactly(files.subList(2, 4));
     }
 
     /// A flush every 10 minutes for a week, 5 % of the rows up to an hour late.
@@ -293,7 +315,7 @@ class CompactionPickerTest {
         assertThat(files).hasSizeLessThan(before + 8);
         assertThat(rewritten).isLessThan(20 * 300 * 1_000);
 
-        merge(periods.orElseThrow().pickOverlapping(files).orElseThrow());
+        periods.orElseThrow().pickOverlapping(files).forEach(this::merge);
         assertThat(files).hasSize(before);
     }
 
@@ -313,7 +335,7 @@ class CompactionPickerTest {
                 }
                 compact(new WalOffset(random.nextInt(i + 1) * 10L));
                 if (random.nextInt(10) == 0) {
-                    picker.pickOverlapping(files).ifPresent(this::merge);
+                    picker.pickOverlapping(files).forEach(this::merge);
                 }
             }
             assertThat(files).hasSizeLessThan(250);
@@ -337,8 +359,8 @@ class CompactionPickerTest {
                 }
                 compact(new WalOffset(random.nextInt(i + 1) * 10L));
             }
-            while (PICKER.pickAny(files).isPresent()) {
-                merge(PICKER.pickAny(files).orElseThrow());
+            while (!PICKER.pickAny(files).isEmpty()) {
+                PICKER.pickAny(files).forEach(this::merge);
             }
         }
     }

@@ -48,9 +48,9 @@ class ObsoleteRowsTest {
     void newerFileKeepsItsExpiredRowsWhileAnOlderOneHasTheirTimes() {
         var older = file(1, 8, 15);
         var newer = file(2, 5, 11);
-        assertThat(obsolete.pickExpired(List.of(newer))).contains(newer);
+        assertThat(obsolete.pickExpired(List.of(newer))).containsExactly(newer);
         assertThat(obsolete.pickExpired(List.of(newer, older))).isEmpty();
-        assertThat(obsolete.pickAnyExpired(List.of(newer, older))).contains(older);
+        assertThat(obsolete.pickAnyExpired(List.of(newer, older))).containsExactly(older);
         assertThat(obsolete.pickAnyExpired(List.of(newer, file(1, 10, 15)))).contains(newer);
 
         var sieve = obsolete.sieve(List.of(older.times()));

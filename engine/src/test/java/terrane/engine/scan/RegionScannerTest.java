@@ -439,7 +439,9 @@ class RegionScannerTest {
         /// Merges some files, if there are any that may be merged.
         private void compact() throws InterruptedException {
             var picker = new CompactionPicker(schema.timeIndex().type());
-            var picked = picker.pickAny(files.stream().map(SourceFile::file).toList());
+            var picked =
+                    picker.pickAny(files.stream().map(SourceFile::file).toList()).stream()
+                            .findFirst();
             if (picked.isPresent()) {
                 var oldest = picked.get().getFirst().firstOffset();
                 var merged =

@@ -167,7 +167,7 @@ record Mutation(String name, List<MethodPatch> cuts) {
                     of(
                             "merged-files-are-still-there",
                             cut(
-                                    DATANODE + "maintenance.CompactionScheduler",
+                                    DATANODE + "maintenance.FileReplacer",
                                     "replaceNow",
                                     "List.containsAll",
                                     new True())),

@@ -1,0 +1,262 @@
+package terrane.datanode.maintenance;
+
+import terrane.core.WalOffset;
+import terrane.core.table.AppendSwitch;
+import terrane.core.table.TableSchema;
+import terrane.core.table.ThinningOptions;
+import terrane.core.time.Clock;
+import terrane.datanode.replica.RegionReplica;
+import terrane.engine.compaction.CompactionPicker;
+import terrane.engine.compaction.MergeBatch;
+import terrane.engine.compaction.ObsoleteRows;
+import terrane.engine.compaction.PeriodPicker;
+import terrane.engine.manifest.Manifest.DataFile;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Chooses the next step of one region's compaction: inherited files first, then merges, expired
+/// rows and [RegionThinning]. For one thread at a time.
+final class RegionCompactor {
+    /// After a failed merge. A damaged file fails every time.
+    private static final Duration FAILED_DELAY = Duration.ofMinutes(1);
+
+    /// See [CompactionPicker#pick].
+    private static final Duration QUIET_TIME = Duration.ofHours(1);
+
+    /// Of [#flushes], and of the looks at files, which grow old without a change of the manifest.
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    private final RegionReplica replica;
+    private final RewriteBudget rewrites;
+    private final Clock clock;
+    private final long fileBytesMax;
+
+    /// When the region reached which flushed offset, within the last [#QUIET_TIME].
+    private final ArrayDeque<Flush> flushes = new ArrayDeque<>();
+
+    /// With which nothing was left to do, and when to look again if the table is thinned or has a
+    /// ttl.
+    private Optional<State> done = Optional.empty();
+
+    private long doneUntilNanos;
+
+    /// The files without rows of the logical tables that were dropped by that schema version.
+    private final Set<String> sifted = new HashSet<>();
+
+    private int siftedSchema;
+    private long pausedUntilNanos;
+
+    private record Flush(long nanos, WalOffset flushed) {}
+
+    private record State(long manifestVersion, int schemaVersion, WalOffset quietBelow) {}
+
+    /// A client's wish to merge all files that the region had. Without these limits, a region that
+    /// is flushed often would never be done.
+    ///
+    /// @param upTo files that reach beyond this offset came later
+    /// @param askedAt rows that expire later may stay
+    record Goal(WalOffset upTo, Instant askedAt) {}
+
+    enum Progress {
+        ADVANCED,
+
+        /// The step has to wait, or its results were not needed any more.
+        NONE,
+
+        /// Nothing is left to do.
+        DONE;
+
+        private static Progress of(boolean isReplaced) {
+            return isReplaced ? ADVANCED : NONE;
+        }
+    }
+
+    /// @param fileBytesMax of the files of days and weeks
+    RegionCompactor(RegionReplica replica, RewriteBudget rewrites, Clock clock, long fileBytesMax) {
+        this.replica = replica;
+        this.rewrites = rewrites;
+        this.clock = clock;
+        this.fileBytesMax = fileBytesMax;
+        this.pausedUntilNanos = clock.nanos();
+    }
+
+    RegionReplica replica() {
+        return replica;
+    }
+
+    /// Whether a step without a goal may find something to do. Looks at no file.
+    boolean isDue() {
+        var schema = replica.data().schema();
+        boolean mayHaveAged =
+                (ThinningOptions.areIn(schema.options()) || schema.ttl().isPresent())
+                        && clock.passed(doneUntilNanos);
+        return (!done.equals(Optional.of(state(schema))) || mayHaveAged)
+                && !replica.data().manifest().files().isEmpty()
+                && clock.passed(pausedUntilNanos);
+    }
+
+    void pauseAfterFailure() {
+        pausedUntilNanos = clock.nanosAfter(FAILED_DELAY);
+    }
+
+    private State state(TableSchema schema) {
+        var manifest = replica.data().manifest();
+        return new State(manifest.version(), schema.version(), quietBelow(manifest.flushed()));
+    }
+
+    /// @return the flushed offset of an hour ago; 0 if the region was not led here then
+    private WalOffset quietBelow(WalOffset flushed) {
+        long now = clock.nanos();
+        if (flushes.isEmpty()
+                || (now - flushes.getLast().nanos >= INTERVAL.toNanos()
+                        && flushes.getLast().flushed.isBelow(flushed))) {
+            flushes.add(new Flush(now, flushed));
+        }
+        var quiet = WalOffset.ZERO;
+        while (!flushes.isEmpty() && now - flushes.getFirst().nanos >= QUIET_TIME.toNanos()) {
+            quiet = flushes.removeFirst().flushed;
+        }
+        if (!quiet.equals(WalOffset.ZERO)) {
+            flushes.addFirst(new Flush(now - QUIET_TIME.toNanos(), quiet));
+        }
+        return quiet;
+    }
+
+    Progress step(FileReplacer replacer, Optional<Goal> goal) throws InterruptedException {
+        var state = state(replacer.schema());
+        var inherited = newestInherited();
+        var allowed =
+                inherited.stream()
+                        .takeWhile(file ->
+                                goal.isPresent()
+                                        || rewrites.trySpend(replica.region(), file.sizeBytes()))
+                        .toList();
+        if (!allowed.isEmpty()) {
+            return Progress.of(replacer.rewriteInherited(allowed));
+        }
+        if (goal.isPresent()) {
+            return stepTowards(goal.get(), replacer);
+        }
+        var progress = stepInBackground(replacer, state.quietBelow());
+        if (progress == Progress.DONE && inherited.isEmpty()) {
+            done = Optional.of(state);
+            doneUntilNanos = clock.nanosAfter(INTERVAL);
+        }
+        return progress;
+    }
+
+    /// Queries read the newest most.
+    private List<DataFile> newestInherited() {
+        var all =
+                replica.data().files().stream()
+                        .filter(file -> file.inheritance().isPresent())
+                        .sorted(Comparator.comparingLong(DataFile::maxTime).reversed());
+        return MergeBatch.first(all.map(List::of)).stream().map(List::getFirst).toList();
+    }
+
+    private Progress stepInBackground(FileReplacer replacer, WalOffset quietBelow)
+            throws InterruptedException {
+        var schema = replacer.schema();
+        var thinning = new RegionThinning(schema, clock.now());
+        var young = thinning.young(replica.data().files());
+        var merges =
+                firstBatch(
+                        List.of(
+                                () ->
+                                        new CompactionPicker(schema.timeIndex().type())
+                                                .pick(young, quietBelow),
+                                () -> periodPicker(schema, thinning).pick(young)));
+        if (!merges.isEmpty()) {
+            return Progress.of(replacer.merge(merges));
+        }
+        var obsolete = new ObsoleteRows(replica.region().table(), schema, clock.now());
+        var expired = obsolete.pickExpired(replica.data().files());
+        if (!expired.isEmpty()) {
+            return Progress.of(replacer.purge(expired, obsolete.sieveOfExpired(), new HashSet<>()));
+        }
+        var task = thinning.pick(replica.data(), quietBelow);
+        return task.isEmpty() ? Progress.DONE : Progress.of(replacer.thin(thinning, task.get()));
+    }
+
+    private static List<List<DataFile>> firstBatch(List<Supplier<List<List<DataFile>>>> pickers) {
+        return pickers.stream()
+                .map(Supplier::get)
+                .filter(batch -> !batch.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    private PeriodPicker periodPicker(TableSchema schema, RegionThinning thinning) {
+        var bounds = new PeriodPicker.Bounds(schema.ttl(), thinning.widthMax(), fileBytesMax);
+        return new PeriodPicker(schema.timeIndex().type(), bounds, clock.now());
+    }
+
+    private Progress stepTowards(Goal goal, FileReplacer replacer) throws InterruptedException {
+        var schema = replacer.schema();
+        var files =
+                replica.data().files().stream()
+                        .filter(file -> file.lastOffset().isBelow(goal.upTo()))
+                        .toList();
+        var expired = CompactionPicker.expired(files, replica.retention(schema));
+        if (!expired.isEmpty()) {
+            return Progress.of(replacer.replace(expired, List.of()));
+        }
+        var thinning = new RegionThinning(schema, clock.now());
+        var task = thinning.pickOnRequest(replica.data(), goal.upTo());
+        if (task.isPresent()) {
+            return Progress.of(replacer.thin(thinning, task.get()));
+        }
+        var young = new ArrayList<>(thinning.young(replica.data().files()));
+        young.retainAll(Set.copyOf(files));
+        var periods = periodPicker(schema, thinning);
+        var merges =
+                firstBatch(
+                        List.of(
+                                () ->
+                                        new CompactionPicker(schema.timeIndex().type())
+                                                .pickAny(young),
+                                () -> periods.pickOverlapping(young),
+                                () -> periods.pick(young),
+                                () -> unmerged(schema, files)));
+        return merges.isEmpty()
+                ? purge(goal, files, replacer)
+                : Progress.of(replacer.merge(merges));
+    }
+
+    /// What must be merged before the table can change to append mode, if it is about to.
+    private static List<List<DataFile>> unmerged(TableSchema schema, List<DataFile> files) {
+        return AppendSwitch.isPreparing(schema)
+                ? CompactionPicker.pickUnmerged(files).stream().toList()
+                : List.of();
+    }
+
+    /// The last part of a goal: passes the files through the sieve.
+    private Progress purge(Goal goal, List<DataFile> files, FileReplacer replacer)
+            throws InterruptedException {
+        var schema = replacer.schema();
+        sifted.retainAll(
+                siftedSchema == schema.version()
+                        ? files.stream().map(DataFile::name).collect(Collectors.toSet())
+                        : Set.of());
+        siftedSchema = schema.version();
+        var obsolete = new ObsoleteRows(replica.region().table(), schema, goal.askedAt());
+        var expired = obsolete.pickAnyExpired(files);
+        if (!expired.isEmpty()) {
+            return Progress.of(replacer.purge(expired, obsolete.sieveOfExpired(), new HashSet<>()));
+        }
+        var unsifted = obsolete.pickUnsifted(files, sifted);
+        return unsifted.isEmpty()
+                ? Progress.DONE
+                : Progress.of(replacer.purge(unsifted, obsolete.sieve(List.of()), sifted));
+    }
+}
