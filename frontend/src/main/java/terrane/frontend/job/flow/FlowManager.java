@@ -165,7 +165,7 @@ public final class FlowManager implements FlowStatements {
                     new WindowFinder(trial, window, sink.table().schema().timeIndex().type())
                             .find(new TimeRange(now, now), Long.MIN_VALUE);
         }
-        trial.check(sink.completed(sink.rows(part.sql().orElse(sql), part.windows())));
+        trial.check(sink.completed(sink.rows(part.sql().orElse(sql), List.of(part.windows()))));
     }
 
     /// Whether the sink has no rows but those of flows.
@@ -175,6 +175,6 @@ public final class FlowManager implements FlowStatements {
                 || (cache.object(key).orElse(null) instanceof Flow replaced
                         && replaced.query().isSinkOwner()
                         && replaced.options().sink().equals(sink.table().name()))
-                || trial.numbers(sink.count(TimeRange.ALL)).getFirst() == 0;
+                || trial.numbers(sink.count(List.of(TimeRange.ALL))).getFirst() == 0;
     }
 }

@@ -44,6 +44,11 @@ public final class FlowRun {
     /// Begins [#warning].
     static final String SHORT_KEY = "the key of the sink is too short";
 
+    /// The time of one data file, which a change in it costs anyway once it is flushed.
+    private static final Duration GAP_MAX = Duration.ofHours(2);
+
+    private static final List<TimeRange> ALL_TIMES = List.of(TimeRange.ALL);
+
     public record Dependencies(
             CatalogCache cache,
             DdlClient ddl,
@@ -170,29 +175,33 @@ public final class FlowRun {
             var type = sink.table().schema().timeIndex().type();
             return computeWindows(new WindowFinder(session, sink.window().get(), type), lease);
         }
-        Optional<TimeRange> cleared =
-                isOwner() && !sink.isHistory() ? Optional.of(unexpired()) : Optional.empty();
-        return replace(sink.rows(flow.query().sql(), TimeRange.ALL), cleared, lease);
+        List<TimeRange> cleared = isOwner() && !sink.isHistory() ? List.of(unexpired()) : List.of();
+        return replace(sink.rows(flow.query().sql(), ALL_TIMES), cleared, lease);
     }
 
     private long computeWindows(WindowFinder finder, LeaseCheck lease) throws InterruptedException {
         long rows = 0;
         long next = oldest(finder);
         boolean clearsGaps = isTotal && isOwner();
-        for (var slices = new TimeSlices(changes.times()); slices.hasNext(); ) {
+        for (var slices = new TimeSlices(changes.times(), gapMax()); slices.hasNext(); ) {
+            long began = uses.clock().nanos();
             var times = slices.next();
-            var part = finder.find(times, next);
-            var windows = new TimeRange(Math.max(next, part.windows().from()), part.windows().to());
-            if (windows.isEmpty()) {
+            var part = finder.find(TimeSlices.hull(times), next);
+            var all = new TimeRange(Math.max(next, part.windows().from()), part.windows().to());
+            var changed = clearsGaps ? List.of(all) : finder.windowsOf(times, all);
+            if (all.isEmpty() || changed.isEmpty()) {
+                slices.done(times, Duration.ZERO);
                 continue;
             }
-            var cleared = clearsGaps ? new TimeRange(next, windows.to()) : windows;
+            var windows = TimeSlices.hull(changed);
+            var cleared = clearsGaps ? List.of(new TimeRange(next, windows.to())) : changed;
             try {
                 rows +=
                         replace(
-                                sink.rows(part.sql().orElse(flow.query().sql()), windows),
-                                Optional.of(cleared).filter(_ -> isOnlyWriter()),
+                                sink.rows(part.sql().orElse(flow.query().sql()), changed),
+                                isOnlyWriter() ? cleared : List.of(),
                                 lease);
+                slices.done(times, Duration.ofNanos(uses.clock().nanos() - began));
             } catch (TerraneException e) {
                 if (!isTooMuch(e) || windows.from() == windows.to() || !slices.divide(times)) {
                     throw e;
@@ -206,9 +215,15 @@ public final class FlowRun {
         }
         if (clearsGaps) {
             lease.renew();
-            session.delete(sink, sink.within(new TimeRange(next, Long.MAX_VALUE)));
+            session.delete(sink, sink.within(List.of(new TimeRange(next, Long.MAX_VALUE))));
         }
         return rows;
+    }
+
+    /// Between the times of all rows there is nothing to read.
+    private long gapMax() {
+        var type = sink.window().orElseThrow().source().schema().timeIndex().type();
+        return isTotal ? Long.MAX_VALUE : GAP_MAX.toSeconds() * type.unitsPerSecond();
     }
 
     /// Whether a statement over fewer rows may succeed.
@@ -219,7 +234,7 @@ public final class FlowRun {
 
     /// @param cleared the times at which the sink is to have no other rows
     /// @return the number of rows written
-    private long replace(String rows, Optional<TimeRange> cleared, LeaseCheck lease)
+    private long replace(String rows, List<TimeRange> cleared, LeaseCheck lease)
             throws InterruptedException {
         lease.renew();
         long written = session.insert(sink, rows);
@@ -231,11 +246,11 @@ public final class FlowRun {
             hasLostRows |= counts.getLast() > 0;
         }
         // Without windows, rows may have been written at other times than those that are cleared.
-        boolean isCounted = sink.window().isPresent() || cleared.equals(Optional.of(TimeRange.ALL));
-        if (cleared.isPresent()
-                && (!isCounted || session.numbers(sink.count(cleared.get())).getFirst() > keys)) {
+        boolean isCounted = sink.window().isPresent() || cleared.equals(ALL_TIMES);
+        if (!cleared.isEmpty()
+                && (!isCounted || session.numbers(sink.count(cleared)).getFirst() > keys)) {
             lease.renew();
-            session.delete(sink, sink.others(cleared.get(), rows));
+            session.delete(sink, sink.others(cleared, rows));
         }
         return written;
     }

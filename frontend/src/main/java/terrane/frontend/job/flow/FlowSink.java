@@ -161,7 +161,7 @@ final class FlowSink {
     }
 
     /// The result of a query with the sink's names, and its keys as the sink will have them.
-    String rows(String sql, TimeRange times) {
+    String rows(String sql, List<TimeRange> times) {
         var items = columns.stream().map(column -> isKey(column) ? cast(column) : field(column));
         var rows =
                 "SELECT %s FROM (%s\n) AS computed(%s)"
@@ -228,7 +228,18 @@ final class FlowSink {
     }
 
     /// The condition for the rows of the sink, or of [#rows], at some times.
-    String within(TimeRange times) {
+    ///
+    /// @param times ascending; at least one
+    String within(List<TimeRange> times) {
+        String all = within(TimeSlices.hull(times));
+        return times.size() == 1
+                ? all
+                : times.stream()
+                        .map(this::within)
+                        .collect(Collectors.joining(" OR ", all + " AND (", ")"));
+    }
+
+    private String within(TimeRange times) {
         var time = table.schema().timeIndex();
         var conditions = new ArrayList<>(List.of("true"));
         if (times.from() != Long.MIN_VALUE) {
@@ -256,7 +267,7 @@ final class FlowSink {
         return "SELECT *%s FROM (%s) AS numbered".formatted(more, rows);
     }
 
-    String count(TimeRange times) {
+    String count(List<TimeRange> times) {
         return SelectedKeys.countQuery(table) + " WHERE " + within(times);
     }
 
@@ -273,7 +284,7 @@ final class FlowSink {
     }
 
     /// The condition for the rows of the sink at some times that are not among [#rows].
-    String others(TimeRange times, String rows) {
+    String others(List<TimeRange> times, String rows) {
         var keys =
                 new ArrayList<>(
                         columns.stream().filter(FlowSink::isKey).map(Column::name).toList());

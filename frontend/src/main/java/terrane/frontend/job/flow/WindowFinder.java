@@ -66,6 +66,32 @@ final class WindowFinder {
         return windows(List.of(clamped(floor(time, sourceType)))).getFirst();
     }
 
+    /// The windows of each of some ranges of the source's times, without those between them.
+    ///
+    /// @param all what [#find] gives for them together, or a part of that
+    /// @return ascending; in the unit of the sink
+    List<TimeRange> windowsOf(List<TimeRange> changed, TimeRange all) throws InterruptedException {
+        if (changed.size() == 1) {
+            return List.of(all);
+        }
+        var ends =
+                changed.stream()
+                        .flatMap(each -> Stream.of(each.from(), each.to()))
+                        .map(this::clamped)
+                        .toList();
+        var values = windows(ends);
+        var found = new ArrayList<TimeRange>();
+        for (int i = 0; i < ends.size(); i += 2) {
+            long slack = slack(ends.get(i), values.get(i), ends.get(i + 1));
+            var times = changed.get(i / 2);
+            long from = times.from() < ends.get(i) ? Long.MIN_VALUE : values.get(i) - slack;
+            long to = times.to() > ends.get(i + 1) ? Long.MAX_VALUE : values.get(i + 1) + slack;
+            found.add(new TimeRange(Math.max(from, all.from()), Math.min(to, all.to())));
+        }
+        found.removeIf(TimeRange::isEmpty);
+        return TimeRange.union(found);
+    }
+
     /// @param changed in the unit of the source
     /// @param oldest the part need not have the rows of earlier windows
     Part find(TimeRange changed, long oldest) throws InterruptedException {
