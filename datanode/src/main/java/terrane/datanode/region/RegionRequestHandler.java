@@ -55,6 +55,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 
 /// Handles the requests of frontends: writes, scans, and questions about a region's state.
@@ -72,6 +73,11 @@ public final class RegionRequestHandler implements RequestHandler {
     /// As many scans of regions that are larger than the cache can run at the same time.
     private static final int STEPS_IN_CACHE = 4;
 
+    /// Reads that run or wait: half of the requests that one frontend may have open, so that its
+    /// writes always find room.
+    private static final int READS_MAX = 512;
+
+    private final Semaphore reads = new Semaphore(READS_MAX);
     private final Node node;
     private final RegionMap regionMap;
     private final WriteBufferManager writeBuffers;
@@ -240,9 +246,15 @@ public final class RegionRequestHandler implements RequestHandler {
         }
     }
 
-    /// Has the memtables counted that the read keeps.
+    /// Counts the read, and the memtables that it keeps.
     private void readCounted(Request<?> request, Views views, ReplySink parts)
             throws InterruptedException {
+        if (!reads.tryAcquire()) {
+            throw TerraneException.unavailable(
+                    ErrorCode.OVERLOADED,
+                    "too many queries at once on this datanode, try again in a moment: max=%d",
+                    READS_MAX);
+        }
         try (var retained = writeBuffers.retained().begin(parts)) {
             Views counted =
                     (region, epoch, leader) -> {
@@ -251,6 +263,8 @@ public final class RegionRequestHandler implements RequestHandler {
                         return source;
                     };
             read(request, counted, parts);
+        } finally {
+            reads.release();
         }
     }
 

@@ -44,7 +44,8 @@ import java.util.function.Supplier;
 public final class AggregateScanner implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(AggregateScanner.class.getName());
 
-    /// Queries that run or wait for a thread: as many as there may be scans.
+    /// Queries that run or wait for a thread: as many as there may be scans. Further ones wait in
+    /// their order, which is safe because none keeps its place while it waits for a reader.
     private static final int QUERIES_MAX = DuckDatabase.SESSIONS_MAX;
 
     /// If the newest spans of time have too few groups, so many times more are read next.
@@ -55,7 +56,7 @@ public final class AggregateScanner implements AutoCloseable {
     /// For a query that is small enough for one thread.
     private static final Executor NO_THREADS = _ -> {};
 
-    private final Semaphore places = new Semaphore(QUERIES_MAX);
+    private final Semaphore places = new Semaphore(QUERIES_MAX, true);
     private final FileCaches files;
     private final ScanThreads pools;
 
@@ -69,12 +70,12 @@ public final class AggregateScanner implements AutoCloseable {
     public List<AggregateGroups> aggregate(
             AggregateRequest request, RegionEngine.RegionSources region)
             throws InterruptedException {
-        takePlace();
         var isCancelled = new AtomicBoolean();
+        if (SmallScan.isSmall(onTags(request, region.schema()), region, files)) {
+            return SmallScan.run(() -> compute(request, region, isCancelled, NO_THREADS));
+        }
+        places.acquire();
         try {
-            if (SmallScan.isSmall(onTags(request, region.schema()), region, files)) {
-                return SmallScan.run(() -> compute(request, region, isCancelled, NO_THREADS));
-            }
             var known = SmallScan.run(() -> known(request, region));
             return known.isPresent()
                     ? known.get()
@@ -98,21 +99,12 @@ public final class AggregateScanner implements AutoCloseable {
         return ScanThreads.isShort(request.times(), region, selector);
     }
 
-    private void takePlace() {
-        if (!places.tryAcquire()) {
-            throw TerraneException.unavailable(
-                    ErrorCode.OVERLOADED,
-                    "too many queries at once on this datanode, try again in a moment: max=%d",
-                    QUERIES_MAX);
-        }
-    }
-
     /// See [RegionEngine#samples].
     public void samples(
             ScanRequest request, RegionEngine.RegionSources region, Supplier<SampleSink> sinks)
             throws InterruptedException {
         var _ = RowScanner.columns(request, region.schema());
-        takePlace();
+        places.acquire();
         try (var query = new SampleQuery(request, region, sinks.get(), files)) {
             var shares =
                     query.readsAllSeries()
@@ -140,7 +132,7 @@ public final class AggregateScanner implements AutoCloseable {
 
     /// Holds no place while the reader takes the parts.
     private List<ScanPart> nextRound(PieceScan scan) throws InterruptedException {
-        takePlace();
+        places.acquire();
         try {
             Callable<Optional<List<ScanPart>>> begin =
                     // To wake another thread would take as long as many a query.

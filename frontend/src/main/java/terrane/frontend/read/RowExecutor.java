@@ -10,7 +10,9 @@ import terrane.core.scan.RowRequest.Selection;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TextFormat;
 import terrane.core.table.Column;
+import terrane.core.time.Clock;
 import terrane.frontend.catalog.RpcClient;
+import terrane.frontend.read.fanout.RegionStreams;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.RowQuery;
 import terrane.query.result.ArrowCells;
@@ -18,6 +20,7 @@ import terrane.query.result.QueryResult.ResultColumn;
 import terrane.query.result.ResultVectors;
 import terrane.query.result.RowSink;
 import terrane.query.result.RowText;
+import terrane.wire.Request;
 import terrane.wire.message.RegionRequest.ScanChunk;
 import terrane.wire.message.RegionRequest.SelectRows;
 import terrane.wire.message.RegionRequest.SelectText;
@@ -26,50 +29,48 @@ import terrane.wire.rpc.ReplyStream;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 
 /// Passes on the rows that the leaders of the regions send.
 final class RowExecutor {
     private final RpcClient rpcClient;
     private final SelectExecutor executor;
+    private final Clock clock;
 
-    RowExecutor(RpcClient rpcClient, SelectExecutor executor) {
+    RowExecutor(RpcClient rpcClient, SelectExecutor executor, Clock clock) {
+        this.clock = clock;
         this.rpcClient = rpcClient;
         this.executor = executor;
     }
 
     void run(QueryPlan.Rows plan, Duration atMost, RowSink sink) throws InterruptedException {
+        var client = new RegionStreams.Client(rpcClient, clock, atMost);
         var format = sink.textFormat();
         if (format.isPresent() && canBeText(plan)) {
-            passText(plan, format.get(), atMost, sink);
+            passText(plan, format.get(), client, sink);
             return;
         }
         var query = plan.query();
-        var request = plan.isMerged() ? RowMerge.withKeys(query) : query.request();
+        if (!plan.isMerged()) {
+            pass(plan, client, new Rows(query, sink));
+            return;
+        }
+        var request = RowMerge.withKeys(query);
         var regions = new ArrayDeque<ReplyStream<ScanChunk>>();
         try {
             for (var leader : plan.leaders()) {
-                regions.add(open(request, leader, atMost));
+                regions.add(client.stream(leader, select(request, leader)));
             }
-            var rows = new Rows(query, sink);
-            if (plan.isMerged()) {
-                merge(query, regions, rows);
-            } else {
-                pass(regions, rows);
-            }
+            merge(query, regions, new Rows(query, sink));
         } finally {
             regions.forEach(ReplyStream::close);
         }
     }
 
-    private ReplyStream<ScanChunk> open(RowRequest rows, LeaderHint leader, Duration atMost)
-            throws InterruptedException {
-        var request =
-                new SelectRows(
-                        leader.region(), leader.epoch(), leader.leader().incarnation(), rows);
-        return rpcClient.stream(leader.address(), request, atMost);
+    private static SelectRows select(RowRequest rows, LeaderHint leader) {
+        return new SelectRows(leader.region(), leader.epoch(), leader.leader().incarnation(), rows);
     }
 
     /// Whether datanodes can write the result as the client gets it: then no row is left out here.
@@ -90,42 +91,43 @@ final class RowExecutor {
                 .toList();
     }
 
-    private void passText(QueryPlan.Rows plan, TextFormat format, Duration atMost, RowSink sink)
+    private static void passText(
+            QueryPlan.Rows plan, TextFormat format, RegionStreams.Client client, RowSink sink)
             throws InterruptedException {
         var rows = plan.query().request();
-        var regions = new ArrayList<ReplyStream<TextChunk>>();
-        try {
-            for (var leader : plan.leaders()) {
-                var request =
+        Function<LeaderHint, Request<TextChunk>> requests =
+                leader ->
                         new SelectText(
                                 leader.region(),
                                 leader.epoch(),
                                 leader.leader().incarnation(),
                                 rows,
                                 format);
-                regions.add(rpcClient.stream(leader.address(), request, atMost));
-            }
+        try (var regions =
+                RegionStreams.open(client, plan.leaders(), plan.leaders().size(), requests)) {
             sink.begin(
                     ResultVectors.schema(
                             columns(plan.query()).stream()
                                     .map(c -> new ResultColumn(c.name(), c.type().label()))
                                     .toList()));
-            for (var region : regions) {
-                for (var part = region.next(); part.isPresent(); part = region.next()) {
-                    sink.add(part.get().text(), part.get().rowCount());
-                    sink.flush();
-                }
+            for (var part = regions.next(); part.isPresent(); part = regions.next()) {
+                sink.add(part.get().text(), part.get().rowCount());
+                sink.flush();
             }
-        } finally {
-            regions.forEach(ReplyStream::close);
         }
     }
 
     /// Passes on the rows of one region after the other, while the others send ahead.
-    private void pass(Iterable<ReplyStream<ScanChunk>> regions, Rows rows)
+    private void pass(QueryPlan.Rows plan, RegionStreams.Client client, Rows rows)
             throws InterruptedException {
-        for (var region : regions) {
-            for (var part = region.next(); part.isPresent(); part = region.next()) {
+        var request = plan.query().request();
+        try (var regions =
+                RegionStreams.open(
+                        client,
+                        plan.leaders(),
+                        plan.leaders().size(),
+                        leader -> select(request, leader))) {
+            for (var part = regions.next(); part.isPresent(); part = regions.next()) {
                 executor.read(part.get().arrow(), rows::begin, rows::add);
                 rows.sink.flush();
                 if (rows.isComplete()) {

@@ -22,6 +22,7 @@ import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.ClusterLevel;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.read.QueryPlan.Method;
+import terrane.frontend.read.fanout.RegionStreams;
 import terrane.frontend.read.follower.FollowerRouter;
 import terrane.frontend.read.pushdown.CollectedTexts;
 import terrane.frontend.read.pushdown.IntervalQueries;
@@ -80,7 +81,6 @@ final class SelectRunner {
     private final SelectExecutor executor;
     private final Sources sources;
     private final Clock clock;
-    private final AggregateExecutor aggregates;
     private final RowExecutor rows;
     private final RemoteQueryExecutor remote;
     private final MemoryLimiter promqlMemory;
@@ -100,8 +100,7 @@ final class SelectRunner {
         this.executor = executor;
         this.sources = sources;
         this.clock = clock;
-        this.aggregates = new AggregateExecutor(sources.rpcClient());
-        this.rows = new RowExecutor(sources.rpcClient(), executor);
+        this.rows = new RowExecutor(sources.rpcClient(), executor, clock);
         this.remote = new RemoteQueryExecutor(sources.rpcClient(), executor);
     }
 
@@ -268,19 +267,16 @@ final class SelectRunner {
 
     private void execute(QueryPlan plan, Session session, Duration atMost, RowSink sink)
             throws InterruptedException {
+        var client = new RegionStreams.Client(sources.rpcClient(), clock, atMost);
         switch (plan) {
             case QueryPlan.Aggregates query ->
-                    aggregates.run(query, atMost).pass(executor.allocator(), sink);
+                    AggregateExecutor.run(query, client).pass(executor.allocator(), sink);
             case QueryPlan.Rows query -> rows.run(query, atMost, sink);
             case QueryPlan.Pushdown query ->
                     executor.cuts()
                             .execute(
                                     query.select(),
-                                    RegionPieces.source(
-                                            query.leaders(),
-                                            query.limits(),
-                                            sources.rpcClient(),
-                                            atMost),
+                                    RegionPieces.source(query.leaders(), query.limits(), client),
                                     atMost,
                                     sink);
             case QueryPlan.Intervals(var select, var limit) -> {

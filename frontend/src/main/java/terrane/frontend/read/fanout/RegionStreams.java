@@ -1,0 +1,133 @@
+package terrane.frontend.read.fanout;
+
+import terrane.core.ErrorCode;
+import terrane.core.LeaderHint;
+/// The replies of several regions to one query, region after region, while some further ones
+// compute
+/// theirs. For one thread.
+///
+/// A region that a busy datanode refuses is asked again. If the whole query began again instead,
+/// queries of many regions would keep each other from ever ending.
+import terrane.core.TerraneException;
+import terrane.core.time.Clock;
+import terrane.core.time.InterruptedOutage;
+import terrane.frontend.catalog.RpcClient;
+import terrane.wire.Reply;
+import terrane.wire.Request;
+import terrane.wire.rpc.ReplyStream;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+public final class RegionStreams<R extends Reply> implements AutoCloseable {
+    /// Of one region. Then the query fails, or is planned again.
+    static final Duration REFUSED_TIME_MAX = Duration.ofSeconds(10);
+
+    private final Client client;
+    private final List<LeaderHint> regions;
+    private final Function<LeaderHint, Request<R>> requests;
+    private final int openMax;
+
+    /// Of the region at [#place] and those behind it.
+    private final Deque<ReplyStream<R>> open = new ArrayDeque<>();
+
+    /// Begins again at 1 after a refusal.
+    private int openLimit;
+
+    private int place;
+    private boolean hasReplied;
+
+    /// @param atMost for each reply
+    public record Client(RpcClient rpc, Clock clock, Duration atMost) {
+        public <R extends Reply> ReplyStream<R> stream(LeaderHint leader, Request<R> request)
+                throws InterruptedException {
+            return rpc.stream(leader.address(), request, atMost);
+        }
+    }
+
+    private RegionStreams(
+            Client client,
+            List<LeaderHint> regions,
+            int openMax,
+            Function<LeaderHint, Request<R>> requests) {
+        this.client = client;
+        this.regions = regions;
+        this.requests = requests;
+        this.openMax = openMax;
+        this.openLimit = openMax;
+    }
+
+    /// Sends the first requests.
+    public static <R extends Reply> RegionStreams<R> open(
+            Client client,
+            List<LeaderHint> regions,
+            int openMax,
+            Function<LeaderHint, Request<R>> requests)
+            throws InterruptedException {
+        var streams = new RegionStreams<>(client, regions, openMax, requests);
+        try {
+            streams.send();
+            return streams;
+        } catch (InterruptedException | RuntimeException e) {
+            streams.close();
+            throw e;
+        }
+    }
+
+    private void send() throws InterruptedException {
+        while (open.size() < openLimit && place + open.size() < regions.size()) {
+            var leader = regions.get(place + open.size());
+            open.add(client.stream(leader, requests.apply(leader)));
+        }
+    }
+
+    /// @return empty after the last reply of the last region
+    public Optional<R> next() throws InterruptedException {
+        while (!open.isEmpty()) {
+            // Before the first region has replied, nothing is lost if the caller tries another
+            // method.
+            var reply = hasReplied || place == 0 ? open.getFirst().next() : firstReply();
+            hasReplied = reply.isPresent();
+            if (hasReplied) {
+                return reply;
+            }
+            open.removeFirst().close();
+            place++;
+            openLimit = Math.min(openMax, openLimit + 1);
+            send();
+        }
+        return Optional.empty();
+    }
+
+    /// Of the reply that [#next] has just returned.
+    public LeaderHint region() {
+        return regions.get(place);
+    }
+
+    private Optional<R> firstReply() throws InterruptedException {
+        long deadline = client.clock().nanosAfter(REFUSED_TIME_MAX);
+        while (true) {
+            try {
+                return open.getFirst().next();
+            } catch (TerraneException.Unavailable e) {
+                if (e.code() != ErrorCode.OVERLOADED || client.clock().passed(deadline)) {
+                    throw e;
+                }
+                close();
+                InterruptedOutage.sleep(client.clock(), e.retryAfter(), e);
+                openLimit = 1;
+                send();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        open.forEach(ReplyStream::close);
+        open.clear();
+    }
+}
