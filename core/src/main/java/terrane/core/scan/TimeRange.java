@@ -37,4 +37,10 @@ public record TimeRange(long from, long to) {
         }
         return union;
     }
+
+    /// Which part of these times lies in a range that overlaps them, from 0 to 1.
+    public double shareIn(TimeRange other) {
+        double common = (double) Math.min(to, other.to) - Math.max(from, other.from);
+        return (common + 1) / ((double) to - from + 1);
+    }
 }

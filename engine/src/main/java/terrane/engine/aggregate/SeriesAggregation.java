@@ -5,8 +5,12 @@ import terrane.core.scan.AggregateRequest.Aggregate;
 import terrane.core.scan.AggregateRequest.Function;
 import terrane.core.scan.TimeRange;
 import terrane.engine.mask.Masks;
+import terrane.engine.page.DoublePage;
+import terrane.engine.page.IntegerPage;
+import terrane.engine.page.RealPage;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
+import terrane.engine.parquet.PageLayout;
 import terrane.engine.series.RowConditions;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SortedSource;
@@ -24,6 +28,8 @@ import java.util.List;
 final class SeriesAggregation implements Closeable {
     /// A shorter run is read faster than its bounds.
     private static final int BOUNDED_ROWS_MIN = 128;
+
+    private static final int DECODED_ROWS_MIN = 256;
 
     private final SortedSource source;
     private final TimeRange times;
@@ -51,6 +57,12 @@ final class SeriesAggregation implements Closeable {
     private int dividedFrom;
     private int dividedGroup;
     private long rejectedRows;
+
+    /// Some rows of the column at hand, if its page does not hold its values as doubles.
+    private double[] doubles = new double[0];
+
+    private int decodedFrom;
+    private int decodedTo;
 
     /// @param interval 0 if the rows have no fixed one
     private record Rows(long firstTime, long interval, int count) {
@@ -131,6 +143,9 @@ final class SeriesAggregation implements Closeable {
 
     private void addSeries(int firstRow, int endRow, int group) throws IOException {
         int row = skip(firstRow, endRow);
+        if (endRow - row > PageLayout.PAGE_ROWS_MAX) {
+            row = source.firstAtOrAfter(row, endRow, times.from());
+        }
         while (row < endRow) {
             var page = source.times(row);
             int end = Math.min(endRow, page.endRow());
@@ -242,6 +257,7 @@ final class SeriesAggregation implements Closeable {
 
     private void addValues(ColumnStates column, int place, StateRuns runs) throws IOException {
         var page = pages.page(place, runs.begin(0));
+        decodedTo = 0;
         for (int run = 0; page != null && run < runs.count(); run++) {
             int state = runs.state(run);
             if (column.function().isPoint()) {
@@ -276,7 +292,7 @@ final class SeriesAggregation implements Closeable {
     }
 
     /// Adds the rows between the nulls.
-    private static void addSome(ColumnStates column, int state, ValuePage page, int from, int to) {
+    private void addSome(ColumnStates column, int state, ValuePage page, int from, int to) {
         int begin = page.firstValue(from, to);
         while (begin < to) {
             int end = page.firstNull(begin, to);
@@ -286,14 +302,28 @@ final class SeriesAggregation implements Closeable {
     }
 
     /// @param from the first of some rows that are not null
-    private static void addAll(ColumnStates column, int state, ValuePage page, int from, int to) {
-        if (to - from >= BOUNDED_ROWS_MIN && column.keepsExtreme(state, page, from, to)) {
+    private void addAll(ColumnStates column, int state, ValuePage page, int from, int to) {
+        if (column.function() == Function.COUNT
+                || (to - from >= BOUNDED_ROWS_MIN && column.keepsExtreme(state, page, from, to))) {
             column.addCount(state, to - from);
-        } else if (page.doubles().length > 0 && column.function() != Function.COUNT) {
-            column.addDoubles(state, page.doubles(), from - page.firstRow(), to - page.firstRow());
+        } else if (page instanceof IntegerPage integers) {
+            column.addResult(state, integers.result(column.function(), from, to), to - from);
+        } else if (page instanceof DoublePage plain) {
+            column.addDoubles(state, plain.doubles(), from - page.firstRow(), to - page.firstRow());
         } else {
-            column.addResult(state, page.result(column.function(), from, to), to - from);
+            if (to > decodedTo) {
+                decode((RealPage) page, from, to);
+            }
+            column.addDoubles(state, doubles, from - decodedFrom, to - decodedFrom);
         }
+    }
+
+    /// With the rows behind a short run, which the next ones mostly have.
+    private void decode(RealPage page, int from, int to) {
+        decodedFrom = from;
+        decodedTo = Math.max(to, Math.min(from + DECODED_ROWS_MIN, spans.end(spans.count() - 1)));
+        doubles = doubles.length < decodedTo - from ? new double[decodedTo - from] : doubles;
+        page.read(from, decodedTo, doubles);
     }
 
     @Override

@@ -73,6 +73,14 @@ final class ColumnLoader implements CompiledExpr.Step {
     private void convert(ColumnValues.Bytes texts, int from, int count) {
         long[] into = vector.longs();
         boolean hasNulls = texts.validity().isPresent();
+        long[] byCode = hasNulls ? null : ofText.byCode(texts.dictionary(), count);
+        if (byCode != null) {
+            int[] codes = texts.codes();
+            for (int i = 0; i < count; i++) {
+                into[i] = byCode[codes[from + i]];
+            }
+            return;
+        }
         for (int i = 0; i < count; i++) {
             into[i] = hasNulls && texts.isNull(from + i) ? 0 : ofText.of(texts, from + i);
         }

@@ -11,6 +11,7 @@ import terrane.engine.series.RowCollector;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -54,6 +55,7 @@ final class GroupOutput implements PieceOutput {
     private final int[] groupOf = new int[RowBlock.ROWS_MAX];
     private final int[] firsts = new int[RowBlock.ROWS_MAX];
     private int firstCount;
+    private final int[] groupOfValue = new int[RowBlock.ROWS_MAX / 2];
 
     private final PackedKeys packedKeys = new PackedKeys();
     private final GroupCache cache = new GroupCache();
@@ -229,12 +231,36 @@ final class GroupOutput implements PieceOutput {
     private void findPacked(RowBlock block, long[] keys, int count) {
         int context = contexts.number(key);
         long[] valid = complete;
+        long width = values[0].most() - values[0].least();
+        if (valid == null
+                && values.length == 1
+                && !values[0].isReal()
+                && width >= 0
+                && width < count / 2) {
+            findNear(block, context, (int) width, count);
+            return;
+        }
         for (int i = 0; i < count; i++) {
             int row = selected[i];
             groupOf[i] =
                     valid == null || valid[row] == 1
                             ? cachedGroup(block, row, context, keys[row])
                             : groupOfRow(block, row);
+        }
+    }
+
+    /// For one key whose values lie close together, as the codes of a few texts do.
+    private void findNear(RowBlock block, int context, int width, int count) {
+        long[] keys = values[0].longs();
+        long least = values[0].least();
+        Arrays.fill(groupOfValue, 0, width + 1, -1);
+        for (int i = 0; i < count; i++) {
+            int row = selected[i];
+            int place = (int) (keys[row] - least);
+            if (groupOfValue[place] < 0) {
+                groupOfValue[place] = cachedGroup(block, row, context, keys[row]);
+            }
+            groupOf[i] = groupOfValue[place];
         }
     }
 

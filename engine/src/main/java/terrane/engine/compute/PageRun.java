@@ -16,14 +16,12 @@ import terrane.engine.series.SourcePages;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 
 /// At most [RowBlock#ROWS_MAX] rows in one page of a sorted source: of one series, unless the
 /// [PieceWorker] joins several. It moves on, and copies only what is asked for.
 final class PageRun implements SeriesRun {
     private final SortedSource source;
     private final SeriesTable.View series;
-    private final List<Column> columns;
     private final SourcePages pages;
     private final @Nullable ColumnValues[] copies;
     private final int[] textIds;
@@ -35,7 +33,6 @@ final class PageRun implements SeriesRun {
     PageRun(SortedSource source, List<Column> columns) {
         this.source = source;
         this.series = source.series();
-        this.columns = columns;
         this.pages = new SourcePages(source, columns);
         this.textIds =
                 columns.stream()
@@ -103,43 +100,9 @@ final class PageRun implements SeriesRun {
     public ColumnValues values(int column) throws IOException {
         var known = copies[column];
         if (known == null) {
-            known = copy(column);
+            known = pages.copy(column, firstRow, firstRow + count, null);
             copies[column] = known;
         }
         return known;
-    }
-
-    private ColumnValues copy(int place) throws IOException {
-        var column = columns.get(place);
-        if (place == SeriesRequest.TIME) {
-            long[] values = new long[count];
-            times().read(firstRow, firstRow + count, values);
-            return new ColumnValues.Longs(column.id(), column.type(), Optional.empty(), values);
-        }
-        boolean isText = column.type().physical() == ColumnType.Physical.BYTES;
-        if (isText && source.hasColumn(column.id())) {
-            return source.texts(column, firstRow, firstRow + count);
-        }
-        var page = isText ? null : page(place);
-        if (page == null) {
-            return ColumnValues.nulls(column.id(), column.type(), count);
-        }
-        var validity = page.hasNulls() ? Optional.of(validity(page)) : Optional.<long[]>empty();
-        if (column.type().physical() == ColumnType.Physical.DOUBLE) {
-            int from = firstRow - page.firstRow();
-            double[] values = Arrays.copyOfRange(page.doubles(), from, from + count);
-            return new ColumnValues.Doubles(column.id(), column.type(), validity, values);
-        }
-        long[] values = new long[count];
-        page.read(firstRow, firstRow + count, values);
-        return new ColumnValues.Longs(column.id(), column.type(), validity, values);
-    }
-
-    private long[] validity(ValuePage page) {
-        long[] bits = new long[Math.ceilDiv(count, Long.SIZE)];
-        for (int i = 0; i < count; i++) {
-            bits[i >> 6] |= page.isNull(firstRow + i) ? 0 : 1L << i;
-        }
-        return bits;
     }
 }

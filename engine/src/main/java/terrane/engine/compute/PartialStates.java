@@ -8,6 +8,7 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Reduction;
 import terrane.core.table.ColumnType;
 import terrane.engine.group.Sums;
+import terrane.engine.page.IntegerPage;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -150,9 +151,28 @@ final class PartialStates implements GroupPartial {
             }
             return;
         }
+        if (reduction != Reduction.SUM && !values.isReal()) {
+            addExtremes(rows, groups, count);
+            return;
+        }
         for (int i = 0; i < count; i++) {
             if (valid == null || valid[rows[i]] == 1) {
                 addRow(groups[i], rows[i]);
+            }
+        }
+    }
+
+    /// Of integers, which mostly are times. So the greatest is looked for from the end, and few
+    /// rows are better than the one before.
+    private void addExtremes(int[] rows, int[] groups, int count) {
+        long[] keys = values.longs();
+        long flip = wantsLeast() ? 0 : -1;
+        for (int step = 0; step < count; step++) {
+            int i = flip == 0 ? step : count - 1 - step;
+            int row = rows[i];
+            if (((keys[row] ^ flip) < (seconds[groups[i]] ^ flip) || counts[groups[i]] == 0)
+                    && !values.isNull(row)) {
+                addRow(groups[i], row);
             }
         }
     }
@@ -180,8 +200,7 @@ final class PartialStates implements GroupPartial {
     }
 
     private long wholeSum(int from, int to, int count) {
-        var page = values.page();
-        if (count == to - from && page != null) {
+        if (count == to - from && values.page() instanceof IntegerPage page) {
             return page.result(
                     AggregateRequest.Function.SUM,
                     values.firstRow() + from,
@@ -259,8 +278,7 @@ final class PartialStates implements GroupPartial {
                         : values.most() <= seconds[group])) {
             return;
         }
-        var page = values.page();
-        if (!isAt(reduction) && count == to - from && page != null && !values.isReal()) {
+        if (!isAt(reduction) && count == to - from && values.page() instanceof IntegerPage page) {
             var function =
                     wantsLeast ? AggregateRequest.Function.MIN : AggregateRequest.Function.MAX;
             long extreme = page.result(function, values.firstRow() + from, values.firstRow() + to);

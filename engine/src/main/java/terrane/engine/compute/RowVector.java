@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.engine.group.Sums;
 import terrane.engine.mask.Masks;
+import terrane.engine.page.IntegerPage;
+import terrane.engine.page.RealPage;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
 
@@ -159,11 +161,11 @@ final class RowVector {
             Objects.requireNonNull(times).read(firstRow, firstRow + count, longs);
         } else if (pending == Pending.TRUTHS) {
             Masks.spread(ownTruths, longs, count);
-        } else if (isReal) {
-            var source = Objects.requireNonNull(page);
-            System.arraycopy(source.doubles(), firstRow - source.firstRow(), doubles, 0, count);
         } else {
-            Objects.requireNonNull(page).read(firstRow, firstRow + count, longs);
+            switch (Objects.requireNonNull(page)) {
+                case RealPage reals -> reals.read(firstRow, firstRow + count, doubles);
+                case IntegerPage integers -> integers.read(firstRow, firstRow + count, longs);
+            }
         }
         pending = Pending.NOTHING;
     }

@@ -32,8 +32,8 @@ public interface SamplePage {
 
         @Override
         public void read(int from, int to, double[] into) {
-            if (type.physical() == ColumnType.Physical.DOUBLE && !page.hasNulls()) {
-                System.arraycopy(page.doubles(), from - page.firstRow(), into, 0, to - from);
+            if (page instanceof RealPage reals && !page.hasNulls()) {
+                reals.read(from, to, into);
                 return;
             }
             for (int row = from; row < to; row++) {
@@ -54,9 +54,7 @@ public interface SamplePage {
             if (page.isNull(row)) {
                 return SampleSink.ABSENT;
             }
-            return type.physical() == ColumnType.Physical.DOUBLE
-                    ? page.doubles()[row - page.firstRow()]
-                    : number(type, page.bits(row));
+            return page instanceof RealPage reals ? reals.value(row) : number(type, page.bits(row));
         }
     }
 }

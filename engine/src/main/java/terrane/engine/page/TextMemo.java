@@ -1,5 +1,7 @@
 package terrane.engine.page;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.rows.ColumnValues;
 
 import java.util.function.ToLongFunction;
@@ -22,12 +24,31 @@ public final class TextMemo {
     }
 
     /// @param row not null
-    @SuppressWarnings("ReferenceEquality") // to compare the bytes would cost what this spares
     public long of(ColumnValues.Bytes values, int row) {
-        int code = values.codes()[row];
-        return code < texts.length && texts[code] == values.dictionary()[code]
+        return of(values.dictionary(), values.codes()[row]);
+    }
+
+    /// The number of each code, until the next call.
+    ///
+    /// @return null if it is faster to ask for each of so many rows
+    public long @Nullable [] byCode(byte[][] dictionary, int rows) {
+        if (dictionary.length == 0 || dictionary.length > Math.min(TEXTS_MAX, rows / 2)) {
+            return null;
+        }
+        for (int code = 0; code < dictionary.length; code++) {
+            if (dictionary[code] == null) {
+                return null; // it has room for more texts
+            }
+            var _ = of(dictionary, code);
+        }
+        return results;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // to compare the bytes would cost what this spares
+    private long of(byte[][] dictionary, int code) {
+        return code < texts.length && texts[code] == dictionary[code]
                 ? results[code]
-                : compute(values.dictionary(), code);
+                : compute(dictionary, code);
     }
 
     private long compute(byte[][] dictionary, int code) {

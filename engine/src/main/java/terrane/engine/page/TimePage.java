@@ -1,5 +1,7 @@
 package terrane.engine.page;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 
 /// Decoded times. Most clients send the rows of a series at a fixed interval. Then its first time
@@ -14,8 +16,8 @@ public final class TimePage implements ScanCache.Entry {
     private final int firstRow;
     private final int endRow;
 
-    /// One for each row; empty if there are runs.
-    private final long[] times;
+    /// Null if there are runs.
+    private final @Nullable IrregularTimes times;
 
     /// Rows at a fixed interval: the first row of each run, its time, and the interval.
     private final int[] starts;
@@ -24,7 +26,12 @@ public final class TimePage implements ScanCache.Entry {
     private final long[] steps;
 
     private TimePage(
-            int firstRow, int endRow, long[] times, int[] starts, long[] firsts, long[] steps) {
+            int firstRow,
+            int endRow,
+            @Nullable IrregularTimes times,
+            int[] starts,
+            long[] firsts,
+            long[] steps) {
         this.firstRow = firstRow;
         this.endRow = endRow;
         this.times = times;
@@ -63,14 +70,14 @@ public final class TimePage implements ScanCache.Entry {
                 ? new TimePage(
                         firstRow,
                         endRow,
-                        new long[0],
+                        null,
                         Arrays.copyOf(starts, runs),
                         Arrays.copyOf(firsts, runs),
                         Arrays.copyOf(steps, runs))
                 : new TimePage(
                         firstRow,
                         endRow,
-                        Arrays.copyOf(times, rows),
+                        new IrregularTimes(times, rows),
                         new int[0],
                         new long[0],
                         new long[0]);
@@ -103,8 +110,8 @@ public final class TimePage implements ScanCache.Entry {
     }
 
     public long time(int row) {
-        if (times.length > 0) {
-            return times[row - firstRow];
+        if (times != null) {
+            return times.time(row - firstRow);
         }
         int run = runOf(row);
         return firsts[run] + (row - starts[run]) * steps[run];
@@ -124,7 +131,7 @@ public final class TimePage implements ScanCache.Entry {
 
     /// Returns the interval between some rows, or 0 if it is not known to be always the same.
     public long interval(int from, int to) {
-        if (times.length > 0) {
+        if (times != null) {
             return 0;
         }
         int run = runOf(from);
@@ -133,8 +140,8 @@ public final class TimePage implements ScanCache.Entry {
 
     /// Copies the times of some rows.
     public void read(int from, int to, long[] into) {
-        if (times.length > 0) {
-            System.arraycopy(times, from - firstRow, into, 0, to - from);
+        if (times != null) {
+            times.read(from - firstRow, to - firstRow, into);
             return;
         }
         int run = runOf(from);
@@ -157,8 +164,8 @@ public final class TimePage implements ScanCache.Entry {
         if (from >= to) {
             return to;
         }
-        if (times.length > 0) {
-            return search(from, to, time);
+        if (times != null) {
+            return firstRow + times.firstAtOrAfter(from - firstRow, to - firstRow, time);
         }
         for (int run = runOf(from); run < starts.length && starts[run] < to; run++) {
             int end = run + 1 < starts.length ? Math.min(to, starts[run + 1]) : to;
@@ -174,31 +181,8 @@ public final class TimePage implements ScanCache.Entry {
         return to;
     }
 
-    /// Parts of a series are short, so this doubles its steps before it halves them.
-    private int search(int from, int to, long time) {
-        int step = 1;
-        int low = from - firstRow;
-        int end = to - firstRow;
-        int high = low;
-        while (high < end && times[high] < time) {
-            low = high + 1;
-            high += step;
-            step *= 2;
-        }
-        high = Math.min(high, end);
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (times[middle] < time) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return firstRow + low;
-    }
-
     @Override
     public long sizeBytes() {
-        return 8L * times.length + 20L * starts.length + 100;
+        return (times == null ? 0 : times.sizeBytes()) + 20L * starts.length + 100;
     }
 }

@@ -128,6 +128,17 @@ public final class ParquetFooter {
         return start + chunk.pageRows[chunk.pageOf(row - start)];
     }
 
+    /// Whether two columns of the file have their pages at the same rows. Those of long texts are
+    /// divided further.
+    public boolean haveSamePages(int fieldId, int otherId) {
+        for (int group = 0; group < groupCount(); group++) {
+            if (chunk(index(fieldId), group).pageCount != chunk(index(otherId), group).pageCount) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// The row behind the page that has a row.
     public int pageEnd(int fieldId, int row) {
         int group = groupOf(row);

@@ -83,26 +83,20 @@ final class ScanThreads implements AutoCloseable {
                                         at -> found.index().endRow(at) - found.index().firstRow(at))
                                 .sum();
                 rows +=
-                        all * share(file.times(), times)
+                        all * file.times().shareIn(times)
                                 + (double) ROWS_FOR_SERIES * own.cardinality();
             }
         }
         for (var memtable : region.memtables()) {
             if (rows <= SHORT_ROWS_MAX && memtable.times().overlaps(times)) {
                 double each =
-                        share(memtable.times(), times)
+                        memtable.times().shareIn(times)
                                 * memtable.rowCount()
                                 / Math.max(1, memtable.series().count());
                 rows += (each + ROWS_FOR_SERIES) * wanted.of(memtable.series()).cardinality();
             }
         }
         return rows <= SHORT_ROWS_MAX;
-    }
-
-    private static double share(TimeRange source, TimeRange asked) {
-        double common =
-                (double) Math.min(source.to(), asked.to()) - Math.max(source.from(), asked.from());
-        return (common + 1) / ((double) source.to() - source.from() + 1);
     }
 
     /// Returns only when no task runs any more, because the caller gives the files back.

@@ -273,11 +273,13 @@ final class ColumnCondition {
     }
 
     private int narrow(ColumnValues.Bytes values, int[] rows, int count) {
+        long[] byCode = ofTexts.byCode(values.dictionary(), count);
+        int[] codes = values.codes();
         int kept = 0;
         for (int i = 0; i < count; i++) {
             int row = rows[i];
             rows[kept] = row;
-            kept += (int) ofTexts.of(values, row);
+            kept += (int) (byCode == null ? ofTexts.of(values, row) : byCode[codes[row]]);
         }
         return kept;
     }

@@ -7,8 +7,10 @@ import terrane.core.scan.SampleSink;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.page.DoublePage;
 import terrane.engine.page.SamplePage;
 import terrane.engine.page.ScanCache;
+import terrane.engine.page.TextPage;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
 import terrane.engine.parquet.ColumnPage;
@@ -22,7 +24,6 @@ import terrane.engine.statistics.RowGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -55,6 +56,12 @@ public final class DataFileRows implements SortedSource {
 
     /// By column, the undecoded page that was read last.
     private final Map<Integer, OpenPage> unpacked = new HashMap<>();
+
+    /// By column, the cached page of texts that was read last.
+    private final Map<Integer, TextPage> texts = new HashMap<>();
+
+    /// By column, the first row of the last page that had too many texts for the cache.
+    private final Map<Integer, Integer> uncached = new HashMap<>();
 
     private record OpenPage(ColumnPage.Unpacked page, long[] dictionary) implements SamplePage {
         @Override
@@ -143,19 +150,6 @@ public final class DataFileRows implements SortedSource {
         }
     }
 
-    /// Whether the cache probably has all pages of these columns: it has the first and the last.
-    boolean isCached(List<Column> columns) {
-        int lastRow = endRow(series().count() - 1) - 1;
-        for (var column : columns) {
-            int id = column.id();
-            if (hasColumn(id)
-                    && (cache.find(key(id, 0)) == null || cache.find(key(id, lastRow)) == null)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     @Override
     public SeriesTable.View series() {
         return index.series();
@@ -209,18 +203,44 @@ public final class DataFileRows implements SortedSource {
         return hasColumn(columnId) ? index.footer().pageEnd(columnId, row) : pageEnd(row);
     }
 
-    /// Texts stay out of the cache.
     @Override
     public ColumnValues.Bytes texts(Column column, int from, int to) throws IOException {
-        var page = reader().page(column.id(), from);
-        var all =
-                new ColumnValues.Bytes(
-                        column.id(),
-                        column.type(),
-                        Optional.ofNullable(page.validity()),
-                        page.dictionary(),
-                        page.codes());
-        return SortedSource.part(all, from - page.firstRow(), to - page.firstRow());
+        var known = texts.get(column.id());
+        if (known == null || !known.has(from)) {
+            known = findTexts(column, from);
+            if (known == null) {
+                var page = reader().page(column.id(), from);
+                return TextPage.part(
+                        textsOf(column, page), from - page.firstRow(), to - page.firstRow());
+            }
+            texts.put(column.id(), known);
+        }
+        return known.read(from, to);
+    }
+
+    /// @return null for a page that stays out of the cache
+    private @Nullable TextPage findTexts(Column column, int row) throws IOException {
+        var key = key(column.id(), row);
+        if (uncached.getOrDefault(column.id(), -1) == key.number()) {
+            return null;
+        }
+        if (cache.find(key) instanceof TextPage known) {
+            return known;
+        }
+        var page = reader().page(column.id(), row);
+        var found = TextPage.of(page.firstRow(), page.endRow(), textsOf(column, page));
+        found.ifPresentOrElse(
+                small -> cache.put(key, small), () -> uncached.put(column.id(), key.number()));
+        return found.orElse(null);
+    }
+
+    static ColumnValues.Bytes textsOf(Column column, ColumnPage page) {
+        return new ColumnValues.Bytes(
+                column.id(),
+                column.type(),
+                Optional.ofNullable(page.validity()),
+                page.dictionary(),
+                page.codes());
     }
 
     private TimePage findTimes(int row) throws IOException {
@@ -246,7 +266,8 @@ public final class DataFileRows implements SortedSource {
             for (int i = 0; i < doubles.length; i++) {
                 doubles[i] = Double.longBitsToDouble(stretch.values()[i]);
             }
-            return ValuePage.of(stretch.firstRow(), stretch.endRow(), stretch.validity(), doubles);
+            return new DoublePage(
+                    stretch.firstRow(), stretch.endRow(), stretch.validity(), doubles);
         }
         var key = key(columnId, row);
         if (cache.find(key) instanceof ValuePage known) {

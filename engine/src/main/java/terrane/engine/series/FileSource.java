@@ -302,9 +302,7 @@ final class FileSource implements SeriesSource {
         return switch (column.type().physical()) {
             case LONG -> new Longs(column.id(), column.type(), validity, page.longs());
             case DOUBLE -> new Doubles(column.id(), column.type(), validity, page.doubles());
-            case BYTES ->
-                    new Bytes(
-                            column.id(), column.type(), validity, page.dictionary(), page.codes());
+            case BYTES -> DataFileRows.textsOf(column, page);
         };
     }
 

@@ -11,6 +11,7 @@ import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.memtable.StoredColumn;
 import terrane.engine.page.ScanCache;
+import terrane.engine.page.TextPage;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
 
@@ -37,7 +38,7 @@ public final class MemtableRows implements SortedSource {
     private @Nullable TimePage times;
 
     /// By column. The cache may have no room for all that a scan reads.
-    private final Map<Integer, ColumnValues.Bytes> texts = new HashMap<>();
+    private final Map<Integer, ScanCache.Entry> texts = new HashMap<>();
 
     /// @param selection null for all series
     MemtableRows(
@@ -77,7 +78,7 @@ public final class MemtableRows implements SortedSource {
         }
     }
 
-    /// A column of texts.
+    /// A column of many different texts.
     private record Texts(ColumnValues.Bytes values, long sizeBytes) implements ScanCache.Entry {
         static Texts of(ColumnValues.Bytes values) {
             long bytes = 0;
@@ -179,8 +180,10 @@ public final class MemtableRows implements SortedSource {
 
     @Override
     public ColumnValues.Bytes texts(Column column, int from, int to) {
-        return SortedSource.part(
-                texts.computeIfAbsent(column.id(), id -> ((Texts) column(id)).values()), from, to);
+        var all = texts.computeIfAbsent(column.id(), this::column);
+        return all instanceof TextPage page
+                ? page.read(from, to)
+                : TextPage.part(((Texts) all).values(), from, to);
     }
 
     private ScanCache.Entry column(int columnId) {
@@ -203,7 +206,10 @@ public final class MemtableRows implements SortedSource {
                     ValuePage.of(0, block.rowCount(), validity, longs.values());
             case ColumnValues.Doubles doubles ->
                     ValuePage.of(0, block.rowCount(), validity, doubles.values());
-            case ColumnValues.Bytes texts -> Texts.of(texts);
+            case ColumnValues.Bytes texts ->
+                    TextPage.ofRepeated(texts)
+                            .map(ScanCache.Entry.class::cast)
+                            .orElseGet(() -> Texts.of(texts));
         };
     }
 

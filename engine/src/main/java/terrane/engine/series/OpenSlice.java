@@ -6,8 +6,10 @@ import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
 import terrane.core.scan.TimeRange;
+import terrane.core.table.Column;
 import terrane.core.table.ColumnType.Physical;
 import terrane.core.table.MergeMode;
+import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesSet;
 import terrane.engine.memtable.SeriesTable;
@@ -32,7 +34,7 @@ import java.util.Set;
 /// The rows of a [SeriesSlice], by series. Only the rows of one series are compared, and only if
 /// several sources have some.
 final class OpenSlice implements Closeable {
-    /// With a smaller part of a file's series it is faster to read just these.
+    /// With a smaller part of a file's series or times it is faster to read just these.
     private static final int SERIES_SHARE = 16;
 
     /// Each block of a memtable has a number for each series. With fewer rows of each, a selection
@@ -41,6 +43,9 @@ final class OpenSlice implements Closeable {
 
     /// For the tags of the files of one slice. To match their series takes as much again.
     private static final long TAG_BYTES_MAX = HeapLimit.of(Long.MAX_VALUE, 4);
+
+    /// A scan holds a page of each column of each file. Only a [FileSource] counts their memory.
+    private static final int SHARED_PAGES_MAX = 128;
 
     private final SeriesRequest request;
     private final List<WordSearch> searches;
@@ -62,7 +67,10 @@ final class OpenSlice implements Closeable {
     /// Those that records are tested for before their rows are sorted; null if none.
     private final @Nullable RowConditions early;
 
+    private final boolean hasFewPages;
+
     private OpenSlice(SeriesRequest request, SeriesSlice slice) {
+        this.hasFewPages = slice.files().size() * request.columns().size() <= SHARED_PAGES_MAX;
         this.request = request;
         this.early =
                 !request.rowConditions().isEmpty() && hidesNoRows(request, slice)
@@ -220,19 +228,11 @@ final class OpenSlice implements Closeable {
         checkMemory(index.series());
         int timeId = request.columns().get(SeriesRequest.TIME).id();
         var rows = new DataFileRows(name, local.path(), index, timeId, files.pages());
-        // A scan of many series adds no pages to the cache. A filter uses those that are there, and
-        // free room: mostly it decodes little more than the columns of its conditions.
-        var tested =
-                request.rowConditions().stream()
-                        .map(each -> request.columns().get(request.place(each.columnId())))
-                        .toList();
-        boolean hasRoom =
-                files.pages()
-                        .hasRoom((long) Long.BYTES * tested.size() * index.footer().rowCount());
+        // A scan that returns most rows of a file adds no pages to the cache.
+        boolean isSelective =
+                hasFewTimes(local.file().times(), times) || !request.rowConditions().isEmpty();
         boolean isShared =
-                series.isReadAgain()
-                        || hasFewSeries(index, chosen)
-                        || (!tested.isEmpty() && (hasRoom || rows.isCached(request.columns())));
+                series.isReadAgain() || hasFewSeries(index, chosen) || (isSelective && hasFewPages);
         var source =
                 isShared && hasSharedPages(index.footer())
                         ? new SharedPageSource(rows, request.columns(), range)
@@ -274,6 +274,11 @@ final class OpenSlice implements Closeable {
         }
     }
 
+    /// These few rows may still lie in all pages.
+    private static boolean hasFewTimes(TimeRange own, TimeRange wanted) {
+        return SERIES_SHARE * own.shareIn(wanted) < 1;
+    }
+
     private static boolean hasFewSeries(DataFileIndex index, BitSet chosen) {
         if (!index.series().isSelection()) {
             return SERIES_SHARE * chosen.cardinality() < index.series().count();
@@ -291,11 +296,20 @@ final class OpenSlice implements Closeable {
         for (var column : request.columns()) {
             boolean hasTexts =
                     column.type().physical() == Physical.BYTES && footer.hasColumn(column.id());
-            if (hasTexts || !DataFileRows.hasAsItIs(footer, column)) {
+            if ((hasTexts && !canShareTexts(footer, column))
+                    || !DataFileRows.hasAsItIs(footer, column)) {
                 return false;
             }
         }
         return true;
+    }
+
+    /// Only a [FileSource] asks the filters of words, and counts the memory of long texts and of
+    /// native histograms.
+    private boolean canShareTexts(ParquetFooter footer, Column column) {
+        return searches.isEmpty()
+                && !SeriesFilter.hasLabels(request.schema())
+                && footer.haveSamePages(column.id(), request.schema().timeIndex().id());
     }
 
     /// Leaves only the last row of each series, if one whole file has all rows and enough series

@@ -86,12 +86,14 @@ public final class RowCollector {
     /// Adds the last row of each run, whether it meets the conditions or not.
     void addLast(List<SeriesRun> runs) throws IOException {
         var tagsOfRun = new ArrayList<@Nullable Tag[]>();
+        var narrowed = new ArrayList<SeriesRun>();
         for (var run : runs) {
+            narrowed.add(SourcePages.narrow(run, new int[] {run.to() - 1}, 1).run());
             tagsOfRun.add(tagsOfSource.computeIfAbsent(run.series(), this::tags));
         }
         for (int i = 0; i < places.length; i++) {
             for (int number = 0; number < runs.size(); number++) {
-                var run = runs.get(number);
+                var run = narrowed.get(number);
                 if (places[i] >= 0) {
                     values[i].add(run.values(places[i]), run.to() - 1);
                 } else {
@@ -106,10 +108,11 @@ public final class RowCollector {
     ///
     /// @param rows places in the run's values; the first `rowCount` are in use
     public void add(SeriesRun run, int[] rows, int rowCount) throws IOException {
+        var chosen = SourcePages.narrow(run, rows, rowCount);
         var tags = tagsOfSource.computeIfAbsent(run.series(), this::tags);
         for (int i = 0; i < places.length; i++) {
             if (places[i] >= 0) {
-                values[i].add(run.values(places[i]), rows, rowCount);
+                values[i].add(chosen.run().values(places[i]), chosen.rows(), rowCount);
             } else {
                 addTag(values[i], tags[i], run.number(), rowCount);
             }

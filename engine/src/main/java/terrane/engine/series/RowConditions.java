@@ -16,6 +16,7 @@ import terrane.engine.statistics.RowGroupMemo;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// Finds the rows that meet the conditions of a request on fields and the time. Numbers in pages
 /// are tested where they lie. Not thread-safe.
@@ -28,6 +29,8 @@ public final class RowConditions {
 
     /// For each condition whether [#find] tests it.
     private final boolean[] testsPages;
+
+    private final boolean testsAnyPage;
 
     private final RowGroupMemo<Boolean> ofGroups = new RowGroupMemo<>(this::test);
     private int[] selected = new int[0];
@@ -52,6 +55,7 @@ public final class RowConditions {
         for (int i = 0; i < places.length; i++) {
             testsPages[i] = places[i] != SeriesRequest.TIME && conditions.get(i).canTestPages();
         }
+        this.testsAnyPage = IntStream.range(0, places.length).anyMatch(i -> testsPages[i]);
     }
 
     private static ColumnType type(SeriesRequest request, Predicate condition) {
@@ -110,7 +114,7 @@ public final class RowConditions {
     ///
     /// @return how many of them meet all conditions; [#selected] begins with their places
     public int select(SeriesRun run, int from, int to) throws IOException {
-        var pages = isEmpty() || from == to ? null : run.pages();
+        var pages = !testsAnyPage || from == to ? null : run.pages();
         int rows = to - from;
         if (pages == null) {
             selectAll(from, rows);

@@ -26,6 +26,9 @@ public final class RowsByTime {
     /// further slice so many times more.
     private static final int GROWTH = 8;
 
+    /// A slice without a wanted row counts as if it had this part of one.
+    private static final double FOUND_MIN = 0.25;
+
     private final SeriesRequest request;
     private final FileCaches files;
     private final Deque<SeriesSlice> slices;
@@ -38,6 +41,10 @@ public final class RowsByTime {
 
     /// About how many rows of memtables the next slice may have.
     private long rowsInMemory;
+
+    /// How many rows of files, of all series, come to one that the query finds; a guess from the
+    /// last slice.
+    private double rowsForOne = 1;
 
     /// @param slices in the order of the result
     /// @param limit how many rows are wanted at most
@@ -71,7 +78,7 @@ public final class RowsByTime {
     public record Part(List<ColumnValues> columns, int rowCount, long rowsRead) {}
 
     public Part next() throws IOException {
-        var slice = nextSlice();
+        var slice = narrowFiles(nextSlice());
         var rows = new RowCollector(request, columns);
         var wanted = slice.times();
         long rowsRead = 0;
@@ -80,7 +87,11 @@ public final class RowsByTime {
             // No time is wanted any more once enough rows have the slice's very first or last.
             for (var run = scan.next(); run.isPresent() && !wanted.isEmpty(); run = scan.next()) {
                 rowsRead += run.get().to() - run.get().from();
-                rows.add(run.get(), wanted);
+                if (wanted.equals(slice.times())) {
+                    rows.add(run.get());
+                } else {
+                    rows.add(run.get(), wanted);
+                }
                 if (rows.count() > 2 * Math.min(left, ROWS_MAX / 2)) {
                     if (left > ROWS_MAX / 2 && divide(slice, rows)) {
                         return new Part(List.of(), 0, rowsRead);
@@ -91,6 +102,7 @@ public final class RowsByTime {
         }
         var _ = keepFirst(rows, wanted);
         left -= rows.count();
+        rowsForOne = Math.max(1, slice.guessFileRows() / Math.max(FOUND_MIN, rows.count()));
         return new Part(rows.values().subList(0, columns.size() - 1), rows.count(), rowsRead);
     }
 
@@ -108,6 +120,27 @@ public final class RowsByTime {
         long cut = isDescending ? cuts.getLast() : cuts.getFirst();
         putBackParts(slice, cut);
         return slices.removeFirst();
+    }
+
+    /// Files are sorted by series, so any of their rows could be among the first. A slice with
+    /// about twice as many as are wanted spares reading the others. A search for words would ask
+    /// its filters again for each.
+    private SeriesSlice narrowFiles(SeriesSlice slice) {
+        double wanted = rowsForOne * Math.min(2.0 * Math.max(left, GROWTH), 0.75 * ROWS_MAX);
+        double share = wanted / slice.guessFileRows();
+        var times = slice.times();
+        long length = (long) (share * ((double) times.to() - times.from()));
+        if (share > 0.5 || times.from() == times.to() || searchesWords()) {
+            return slice;
+        }
+        long cut = isDescending ? times.to() - length : times.from() + length + 1;
+        putBackParts(slice, Math.clamp(cut, times.from() + 1, times.to()));
+        return slices.removeFirst();
+    }
+
+    private boolean searchesWords() {
+        return request.rowConditions().stream()
+                .anyMatch(each -> WordSearch.of(each, request.schema()).isPresent());
     }
 
     /// @param cut the first time of the newer part

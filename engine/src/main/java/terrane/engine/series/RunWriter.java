@@ -116,11 +116,12 @@ public final class RunWriter {
             number = current.number();
             beginSeries(current);
         }
+        var chosen = SourcePages.narrow(current, conditions.selected(), count);
         for (int i = 0; i < places.length; i++) {
-            fields[i] = places[i] < 0 ? null : current.values(places[i]);
+            fields[i] = places[i] < 0 ? null : chosen.run().values(places[i]);
         }
         int before = out.sizeBytes();
-        out.add(fields, conditions.selected(), count);
+        out.add(fields, chosen.rows(), count);
         int rowBytes = (out.sizeBytes() - before) / count + 1;
         rowsAtOnce = Math.clamp(BYTES_MAX / rowBytes, 1, ROWS_MAX);
     }

@@ -32,6 +32,15 @@ public record SeriesSlice(
                 + memtables.stream().mapToLong(MemtableSnapshot::rowCount).sum();
     }
 
+    /// How many rows its files have in the range, if they lie evenly over each file's times.
+    double guessFileRows() {
+        double rows = 0;
+        for (var each : files) {
+            rows += each.file().rowCount() * each.file().times().shareIn(times);
+        }
+        return rows;
+    }
+
     /// Divides the range so that each part has about so many rows in memtables. Together the parts
     /// have the whole range, the oldest first.
     public List<SeriesSlice> divide(int rowsInMemory) {

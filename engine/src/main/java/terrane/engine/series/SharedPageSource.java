@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
-import terrane.core.table.ColumnType.Physical;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.PagedRows;
 import terrane.engine.parquet.FileColumn;
@@ -18,11 +17,9 @@ import java.util.Optional;
 /// The rows of some times in pages that all queries share. Some rows of a column are copied at a
 /// time, so that a query of few series costs little.
 final class SharedPageSource implements SeriesSource {
-    /// A multiple of 64, because bits are copied in words.
-    private static final int ROWS_AT_ONCE = 1_024;
+    static final int ROWS_AT_ONCE = 1_024;
 
     private final SortedSource rows;
-    private final List<Column> columns;
     private final TimeRange range;
     private final SourcePages pages;
 
@@ -35,7 +32,6 @@ final class SharedPageSource implements SeriesSource {
     /// @param range only rows of these times count
     SharedPageSource(SortedSource rows, List<Column> columns, TimeRange range) {
         this.rows = rows;
-        this.columns = columns;
         this.range = range;
         this.pages = new SourcePages(rows, columns);
         this.copied = new Copied[columns.size()];
@@ -96,7 +92,14 @@ final class SharedPageSource implements SeriesSource {
         int first = firstCopied(row);
         var known = copied[column];
         if (known == null || known.firstRow() != first) {
-            known = new Copied(first, copy(column, first, blockEnd(row)));
+            known =
+                    new Copied(
+                            first,
+                            pages.copy(
+                                    column,
+                                    first,
+                                    blockEnd(row),
+                                    known == null ? null : known.values()));
             copied[column] = known;
         }
         return known.values();
@@ -110,49 +113,6 @@ final class SharedPageSource implements SeriesSource {
     @Override
     public SourcePages pages() {
         return pages;
-    }
-
-    /// All columns have their pages at the same rows.
-    private ColumnValues copy(int number, int from, int to) throws IOException {
-        var column = columns.get(number);
-        if (number == SeriesRequest.TIME) {
-            long[] values = room(number, to - from);
-            rows.times(from).read(from, to, values);
-            return new ColumnValues.Longs(column.id(), column.type(), Optional.empty(), values);
-        }
-        boolean isText = column.type().physical() == Physical.BYTES;
-        if (isText && rows.hasColumn(column.id())) {
-            return rows.texts(column, from, to);
-        }
-        var page = isText ? null : pages.page(number, from);
-        if (page == null) {
-            return ColumnValues.nulls(column.id(), column.type(), to - from);
-        }
-        var validity = Optional.ofNullable(page.validity(from, to));
-        if (column.type().physical() == Physical.DOUBLE) {
-            var last = copied[number];
-            double[] values =
-                    last != null
-                                    && last.values() instanceof ColumnValues.Doubles doubles
-                                    && doubles.values().length >= to - from
-                            ? doubles.values()
-                            : new double[to - from];
-            System.arraycopy(page.doubles(), from - page.firstRow(), values, 0, to - from);
-            return new ColumnValues.Doubles(column.id(), column.type(), validity, values);
-        }
-        long[] values = room(number, to - from);
-        page.read(from, to, values);
-        return new ColumnValues.Longs(column.id(), column.type(), validity, values);
-    }
-
-    /// The array of the column's last rows, if there is one: the processor's cache still has it.
-    private long[] room(int column, int rows) {
-        var last = copied[column];
-        return last != null
-                        && last.values() instanceof ColumnValues.Longs longs
-                        && longs.values().length >= rows
-                ? longs.values()
-                : new long[rows];
     }
 
     @Override

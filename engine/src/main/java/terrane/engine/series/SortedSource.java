@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.ColumnValues;
 import terrane.core.table.Column;
-import terrane.engine.mask.Masks;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.PagedRows;
 import terrane.engine.page.ScanCache;
@@ -13,7 +12,6 @@ import terrane.engine.statistics.RowGroup;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.Arrays;
 
 /// Rows sorted by series and time, of a data file or of a part of a memtable. Each thread needs its
 /// own; all share the [ScanCache].
@@ -43,23 +41,6 @@ public interface SortedSource extends PagedRows, Closeable {
     /// @param column one of texts that the source [has][#hasColumn]
     ColumnValues.Bytes texts(Column column, int from, int to) throws IOException;
 
-    /// Some rows of a page of texts.
-    static ColumnValues.Bytes part(ColumnValues.Bytes page, int from, int to) {
-        var validity =
-                page.validity()
-                        .map(bits -> {
-                            long[] part = new long[Masks.words(to - from)];
-                            Masks.copy(bits, from, part, to - from);
-                            return part;
-                        });
-        return new ColumnValues.Bytes(
-                page.columnId(),
-                page.type(),
-                validity,
-                page.dictionary(),
-                Arrays.copyOfRange(page.codes(), from, to));
-    }
-
     /// Null if nothing is known of the rows before they are decoded.
     default @Nullable RowGroup rowGroup(int row) {
         return null;
@@ -69,16 +50,18 @@ public interface SortedSource extends PagedRows, Closeable {
     ///
     /// @param to at most this row; up to it, all rows are of one series
     default int firstAtOrAfter(int from, int to, long time) throws IOException {
-        int row = from;
-        while (row < to) {
+        // Looks at the first page, and then halves the rest: one series may have hundreds.
+        int low = from;
+        int high = to;
+        for (int row = from; low < high; row = (low + high) >>> 1) {
             var page = times(row);
-            int end = Math.min(to, page.endRow());
-            row = page.firstAtOrAfter(row, end, time);
-            if (row < end) {
-                return row;
-            }
+            int begin = Math.max(low, page.firstRow());
+            int end = Math.min(high, page.endRow());
+            int found = page.firstAtOrAfter(begin, end, time);
+            low = found > begin ? found : low;
+            high = found < end ? found : high;
         }
-        return to;
+        return high;
     }
 
     @Override

@@ -2,16 +2,25 @@ package terrane.engine.series;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.rows.ColumnValues;
 import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.engine.memtable.SeriesTable;
+import terrane.engine.page.IntegerPage;
+import terrane.engine.page.RealPage;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /// The page of each field of a source that was asked for last. Most rows lie in the page of those
 /// before them, and all threads share the lock of the cache.
 public final class SourcePages {
+    /// A smaller part of a series is worth a copy of its own.
+    private static final int PART_MIN = 8;
+
     private final SortedSource source;
     private final List<Column> columns;
     private final @Nullable ValuePage[] pages;
@@ -38,6 +47,100 @@ public final class SourcePages {
             pages[column] = page;
         }
         return page;
+    }
+
+    /// Copies some rows of one page.
+    ///
+    /// @param spare an earlier copy of the column that is not needed any more: the processor's
+    ///   cache still has its array
+    public ColumnValues copy(int place, int from, int to, @Nullable ColumnValues spare)
+            throws IOException {
+        var column = columns.get(place);
+        int count = to - from;
+        if (place == SeriesRequest.TIME) {
+            long[] values = longs(spare, count);
+            source.times(from).read(from, to, values);
+            return new ColumnValues.Longs(column.id(), column.type(), Optional.empty(), values);
+        }
+        boolean isText = column.type().physical() == ColumnType.Physical.BYTES;
+        if (isText && source.hasColumn(column.id())) {
+            return source.texts(column, from, to);
+        }
+        return switch (isText ? null : page(place, from)) {
+            case null -> ColumnValues.nulls(column.id(), column.type(), count);
+            case IntegerPage page -> {
+                long[] values = longs(spare, count);
+                page.read(from, to, values);
+                yield new ColumnValues.Longs(
+                        column.id(), column.type(), page.validity(from, to), values);
+            }
+            case RealPage page -> {
+                double[] values =
+                        spare instanceof ColumnValues.Doubles old && old.values().length >= count
+                                ? old.values()
+                                : new double[count];
+                page.read(from, to, values);
+                yield new ColumnValues.Doubles(
+                        column.id(), column.type(), page.validity(from, to), values);
+            }
+        };
+    }
+
+    private static long[] longs(@Nullable ColumnValues spare, int count) {
+        return spare instanceof ColumnValues.Longs old && old.values().length >= count
+                ? old.values()
+                : new long[count];
+    }
+
+    /// Some rows of a run.
+    ///
+    /// @param rows places in its values, in any order
+    record Chosen(SeriesRun run, int[] rows) {}
+
+    /// The first `count` of some rows, in a run that has only those from the first to the last of
+    /// them, if that spares most of the copying.
+    static Chosen narrow(SeriesRun run, int[] rows, int count) {
+        var pages = run.pages();
+        if (pages == null || count == 0 || count > SharedPageSource.ROWS_AT_ONCE / PART_MIN) {
+            return new Chosen(run, rows);
+        }
+        int first = rows[0];
+        int last = first;
+        for (int i = 1; i < count; i++) {
+            first = Math.min(first, rows[i]);
+            last = Math.max(last, rows[i]);
+        }
+        int all = pages.source.endRow(run.number()) - pages.source.firstRow(run.number());
+        if ((last - first + 1) * PART_MIN > Math.min(all, SharedPageSource.ROWS_AT_ONCE)) {
+            return new Chosen(run, rows);
+        }
+        int[] moved = new int[count];
+        for (int i = 0; i < count; i++) {
+            moved[i] = rows[i] - first;
+        }
+        return new Chosen(
+                new Stretch(
+                        pages,
+                        run.series(),
+                        run.number(),
+                        run.firstRow() + first,
+                        last - first + 1),
+                moved);
+    }
+
+    /// Copies a column each time that it is asked for.
+    private record Stretch(
+            SourcePages pages, SeriesTable.View series, int number, int firstRow, int to)
+            implements SeriesRun {
+        @Override
+        public int from() {
+            return 0;
+        }
+
+        @Override
+        public ColumnValues values(int column) throws IOException {
+            return pages.copy(column, firstRow, firstRow + to, null);
+        }
     }
 
     /// Wide tables have many fields that most series lack.

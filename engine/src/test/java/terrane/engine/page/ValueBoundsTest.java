@@ -26,7 +26,7 @@ class ValueBoundsTest {
         }
     }
 
-    private static void check(ValuePage page, long[] values, int from, int to) {
+    private static void check(IntegerPage page, long[] values, int from, int to) {
         var some = Arrays.stream(values, from, to).summaryStatistics();
         assertThat(page.lowerBound(FIRST_ROW + from, FIRST_ROW + to))
                 .isLessThanOrEqualTo(some.getMin());

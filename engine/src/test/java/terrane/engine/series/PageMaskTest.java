@@ -51,6 +51,19 @@ class PageMaskTest {
     }
 
     @Test
+    void decimalsAreFoundBetweenAnyDoubles() {
+        for (int round = 0; round < 2_000; round++) {
+            double scale = Math.pow(10, round % 10);
+            long base = new long[] {0, -3, -100_000, 1L << 49}[random.nextInt(4)];
+            int width = new int[] {7, 250, 60_000, 1 << 30}[random.nextInt(4)];
+            double[] values = new double[1 + random.nextInt(900)];
+            Arrays.setAll(values, _ -> (base + random.nextInt(width)) / scale);
+            long[] keys = Arrays.stream(values).mapToLong(ValuePage::sortKey).toArray();
+            check(ValuePage.of(FIRST, FIRST + values.length, null, values), keys);
+        }
+    }
+
+    @Test
     void nullsAreFoundFromAnyRow() {
         for (int round = 0; round < 300; round++) {
             int rows = 1 + random.nextInt(300);
