@@ -65,6 +65,10 @@ final class PageRun implements SeriesRun {
         return firstRow;
     }
 
+    SortedSource source() {
+        return source;
+    }
+
     TimePage times() throws IOException {
         return source.times(firstRow);
     }

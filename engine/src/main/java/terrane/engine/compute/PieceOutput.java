@@ -29,5 +29,15 @@ interface PieceOutput {
         return true;
     }
 
+    /// Whether the newest rows of a series may make the others needless.
+    default boolean wantsNewestFirst() {
+        return false;
+    }
+
+    /// No earlier row of the series at hand could change the result.
+    default long oldestWanted() {
+        return Long.MIN_VALUE;
+    }
+
     PieceWorker.Found result();
 }

@@ -35,6 +35,9 @@ public final class PieceWorker {
     public static final long BYTES_MAX =
             HeapLimit.of(64L << 20, 8 * Runtime.getRuntime().availableProcessors());
 
+    /// The first stretch of a series that is read from its end.
+    private static final int NEWEST_ROWS = 256;
+
     private final SeriesRequest series;
     private final RowBlock block = new RowBlock();
     private final Optional<CompiledExpr> onTags;
@@ -199,17 +202,46 @@ public final class PieceWorker {
             if (times.to() < Long.MAX_VALUE) {
                 end = source.firstAtOrAfter(row, end, times.to() + 1);
             }
-            while (row < end && output.wants(times)) {
-                if (inPages.isPresent()) {
-                    int to = Math.min(end, source.pageEnd(row));
-                    addPassed(run, number, row, to);
-                    row = to;
-                } else {
-                    row = run.moveTo(number, row, end);
-                    add(run, 0);
-                }
-                row = skip(source, row, end);
+            if (output.wantsNewestFirst()) {
+                readBackward(run, number, row, end, times);
+            } else {
+                readForward(run, number, row, end, times);
             }
+        }
+    }
+
+    /// Reads ever longer stretches from the end of a series, until the rest is too old.
+    private void readBackward(PageRun run, int number, int from, int to, TimeRange times)
+            throws IOException {
+        var source = run.source();
+        int end = to;
+        for (long rows = NEWEST_ROWS; end > from; rows *= 4) {
+            int begin = (int) Math.max(from, end - rows);
+            int first = skip(source, begin, end);
+            long oldest = output.oldestWanted();
+            if (first < end
+                    && oldest > Long.MIN_VALUE
+                    && source.times(end - 1).time(end - 1) < oldest) {
+                return;
+            }
+            readForward(run, number, first, end, times);
+            end = begin;
+        }
+    }
+
+    private void readForward(PageRun run, int number, int from, int end, TimeRange times)
+            throws IOException {
+        int row = from;
+        while (row < end && output.wants(times)) {
+            if (inPages.isPresent()) {
+                int to = Math.min(end, run.source().pageEnd(row));
+                addPassed(run, number, row, to);
+                row = to;
+            } else {
+                row = run.moveTo(number, row, end);
+                add(run, 0);
+            }
+            row = skip(run.source(), row, end);
         }
     }
 

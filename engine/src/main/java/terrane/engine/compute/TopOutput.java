@@ -44,6 +44,9 @@ final class TopOutput implements PieceOutput {
     /// Whether no row of a block is better than one that was offered before it.
     private final boolean isInOrder;
 
+    /// Whether the first key is the time, descending.
+    private final boolean isNewestFirst;
+
     /// Of the first key.
     private final RowGroupMemo<ValueRange> ranges;
 
@@ -148,6 +151,8 @@ final class TopOutput implements PieceOutput {
         this.rows = rows;
         this.timeId = compiler.timeId();
         this.isBackward = shape.keys().stream().anyMatch(key -> isTime(key) && key.isDescending());
+        this.isNewestFirst =
+                shape.keys().stream().limit(1).anyMatch(key -> isTime(key) && key.isDescending());
         var ofRows = shape.keys().stream().filter(key -> !compiler.readsOnlyTags(key.value()));
         this.isInOrder = ofRows.allMatch(key -> isTime(key) && key.isDescending() == isBackward);
         this.next = new Candidate(keys.size());
@@ -240,6 +245,16 @@ final class TopOutput implements PieceOutput {
         boolean canTie =
                 keys.size() > 1 || ties != PieceRequest.Ties.ANY || bound == Long.MIN_VALUE;
         return bound < threshold() || (canTie && bound == threshold());
+    }
+
+    @Override
+    public boolean wantsNewestFirst() {
+        return spans == null && limit > 0 && isNewestFirst;
+    }
+
+    @Override
+    public long oldestWanted() {
+        return wantsNewestFirst() ? ~threshold() : Long.MIN_VALUE;
     }
 
     /// The directed value of the first key that a row needs at least.

@@ -3,12 +3,12 @@ package terrane.engine.page;
 import org.jspecify.annotations.Nullable;
 
 import terrane.engine.mask.Masks;
-/// Doubles that each are an integer divided by one power of ten, bit for bit, as most measurements
-/// are. They take one, two or four bytes, and are compared as these integers.
 
 import java.util.Arrays;
 import java.util.Optional;
 
+/// Doubles that each are an integer divided by one power of ten, bit for bit, as most measurements
+/// are. They take one, two or four bytes, and are compared as these integers.
 final class DecimalPage extends RealPage {
     private static final double SCALE_MAX = 1e9;
 

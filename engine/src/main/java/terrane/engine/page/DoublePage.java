@@ -1,10 +1,10 @@
 package terrane.engine.page;
 
 import org.jspecify.annotations.Nullable;
-/// Any doubles, in eight bytes each.
 
 import terrane.engine.mask.RangeBits;
 
+/// Any doubles, in eight bytes each.
 public final class DoublePage extends RealPage {
     private final double[] doubles;
 

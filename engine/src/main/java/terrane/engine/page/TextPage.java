@@ -2,13 +2,13 @@ package terrane.engine.page;
 
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.Dictionary;
-/// Texts of which few are different, such as states or levels: each of these once, and a code of
-// one or two bytes for each row.
 import terrane.engine.mask.Masks;
 
 import java.util.Arrays;
 import java.util.Optional;
 
+/// Texts of which few are different, such as states or levels: each of these once, and a code of
+/// one or two bytes for each row.
 public final class TextPage implements ScanCache.Entry {
     private static final int TEXTS_MAX = 1 << 12;
     private static final int TEXT_BYTES_MAX = 128 << 10;

@@ -2,12 +2,6 @@ package terrane.frontend.read.fanout;
 
 import terrane.core.ErrorCode;
 import terrane.core.LeaderHint;
-/// The replies of several regions to one query, region after region, while some further ones
-// compute
-/// theirs. For one thread.
-///
-/// A region that a busy datanode refuses is asked again. If the whole query began again instead,
-/// queries of many regions would keep each other from ever ending.
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.core.time.InterruptedOutage;
@@ -23,6 +17,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
+/// The replies of several regions to one query, region after region, while some further ones
+/// compute theirs. For one thread.
+///
+/// A region that a busy datanode refuses is asked again. If the whole query began again instead,
+/// queries of many regions would keep each other from ever ending.
 public final class RegionStreams<R extends Reply> implements AutoCloseable {
     /// Of one region. Then the query fails, or is planned again.
     static final Duration REFUSED_TIME_MAX = Duration.ofSeconds(10);
