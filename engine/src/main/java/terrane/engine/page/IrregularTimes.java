@@ -4,7 +4,6 @@ import java.util.Arrays;
 
 /// A time for each row of a page. They take four bytes if their distances from the first one fit,
 /// in the column's unit or a coarser one: clients often write milliseconds into nanoseconds.
-
 final class IrregularTimes {
     private static final long UNIT_MAX = 1_000_000_000;
 

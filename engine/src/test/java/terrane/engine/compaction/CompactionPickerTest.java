@@ -163,8 +163,8 @@ class CompactionPickerTest {
         for (long rows : List.of(10L, 5_000_000L)) {
             files.clear();
             for (int window = 0; window < 100; window++) {
-                flush(0, rows, window * 2 * HOUR, window * 2 * HOUR + 1);
-                flush(1, rows, window * 2 * HOUR, window * 2 * HOUR + 1);
+                flush(0, rows, window * 2L * HOUR, window * 2L * HOUR + 1);
+                flush(1, rows, window * 2L * HOUR, window * 2L * HOUR + 1);
             }
             assertThat(PICKER.pickAny(files)).hasSize(rows == 10 ? 64 : 1);
         }

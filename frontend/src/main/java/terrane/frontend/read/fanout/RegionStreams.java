@@ -87,8 +87,7 @@ public final class RegionStreams<R extends Reply> implements AutoCloseable {
     /// @return empty after the last reply of the last region
     public Optional<R> next() throws InterruptedException {
         while (!open.isEmpty()) {
-            // Before the first region has replied, nothing is lost if the caller tries another
-            // method.
+            // Before the first region has replied, nothing is lost if the caller begins again.
             var reply = hasReplied || place == 0 ? open.getFirst().next() : firstReply();
             hasReplied = reply.isPresent();
             if (hasReplied) {
