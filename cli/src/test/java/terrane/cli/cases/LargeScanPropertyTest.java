@@ -133,12 +133,12 @@ FROM range($rows) r(i)
                     "SELECT ts AS e, $N, s FROM t WHERE $T AND $C ORDER BY ts DESC LIMIT $limit",
                     "SELECT DISTINCT ON (h) * FROM t WHERE $T AND $C ORDER BY h, ts DESC",
                     "SELECT h, ts FROM t WHERE $C QUALIFY rank() OVER (PARTITION BY h ORDER BY ts"
-                        + " DESC) <= 3 ORDER BY ts",
+                            + " DESC) <= 3 ORDER BY ts",
                     "SELECT * FROM t WHERE ts BETWEEN 700000 AND 703000 ORDER BY ts",
                     "SELECT h, arg_max(s, ts), arg_min(d, ts) FROM t WHERE $T GROUP BY h ORDER BY"
-                        + " h",
+                            + " h",
                     "SELECT n, min(d), max(d), count(s) FROM t WHERE $T AND $C GROUP BY n ORDER BY"
-                        + " n");
+                            + " n");
 
     private static final Pattern RULE = Pattern.compile("\\$([A-Z])");
 

@@ -35,15 +35,14 @@ final class DecimalPage extends RealPage {
         double scale = 1;
         double largest = 0;
         for (int i = 0; i < rows; i++) {
-            if (isValue(validity, i)) {
-                while (!isDecimal(values[i], scale)) {
-                    scale *= 10;
-                    if (scale > SCALE_MAX) {
-                        return Optional.empty();
-                    }
+            double value = isValue(validity, i) ? values[i] : 0;
+            while (!isDecimal(value, scale)) {
+                scale *= 10;
+                if (scale > SCALE_MAX) {
+                    return Optional.empty();
                 }
-                largest = Math.abs(values[i]) > largest ? Math.abs(values[i]) : largest;
             }
+            largest = Math.abs(value) > largest ? Math.abs(value) : largest;
         }
         if (largest * scale >= DIGITS_MAX) {
             return Optional.empty();
