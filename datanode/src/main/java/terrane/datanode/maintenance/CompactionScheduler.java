@@ -61,7 +61,7 @@ public final class CompactionScheduler implements AutoCloseable {
     private final Map<RegionReplica, RegionCompactor> compactors = new HashMap<>();
 
     /// What clients wait for.
-    private final Map<RegionReplica, Request> requested = new ConcurrentHashMap<>();
+    private final Map<RegionReplica, Requested> requested = new ConcurrentHashMap<>();
 
     private final AtomicLong requestCount = new AtomicLong();
 
@@ -80,10 +80,10 @@ public final class CompactionScheduler implements AutoCloseable {
 
     /// @param number tells it from one that it has replaced, whose last step may have seen an older
     ///   schema
-    private record Request(long number, RegionCompactor.Goal goal, CompletableFuture<Void> done) {
-        Request and(Request later) {
+    private record Requested(long number, RegionCompactor.Goal goal, CompletableFuture<Void> done) {
+        Requested and(Requested later) {
             var upTo = WalOffset.max(goal.upTo(), later.goal.upTo());
-            return new Request(
+            return new Requested(
                     later.number, new RegionCompactor.Goal(upTo, later.goal.askedAt()), done);
         }
     }
@@ -191,7 +191,7 @@ public final class CompactionScheduler implements AutoCloseable {
         try {
             var replacer =
                     new FileReplacer(uses, replica, leading.epoch(), replica.data().schema());
-            var progress = region.step(replacer, request.map(Request::goal));
+            var progress = region.step(replacer, request.map(Requested::goal));
             if (progress == RegionCompactor.Progress.DONE) {
                 request.filter(same -> requested.remove(replica, same))
                         .ifPresent(met -> met.done().complete(null));
@@ -236,8 +236,8 @@ public final class CompactionScheduler implements AutoCloseable {
         var flushed = replica.position(epoch).flushed();
         replica.data().checkNotPending();
         var goal = new RegionCompactor.Goal(flushed, clock.now());
-        var own = new Request(requestCount.incrementAndGet(), goal, new CompletableFuture<>());
-        var request = requested.merge(replica, own, Request::and);
+        var own = new Requested(requestCount.incrementAndGet(), goal, new CompletableFuture<>());
+        var request = requested.merge(replica, own, Requested::and);
         var _ = wakeUp.offer(true);
         try {
             clock.get(request.done, timeout);
