@@ -57,8 +57,9 @@ public final class SeriesPostings {
     }
 
     /// @param all the tags of the first `count` series; one that is missing is null in each
+    /// @param ignored series that are not found, and stand for no others
     /// @return the numbers of those that meet the conditions, ascending
-    public int[] find(SeriesFilter filter, List<? extends Tag> all, int count) {
+    public int[] find(SeriesFilter filter, List<? extends Tag> all, int count, BitSet ignored) {
         lock.lock();
         try {
             var conditions = new ArrayList<Codes>();
@@ -74,8 +75,8 @@ public final class SeriesPostings {
             var tables = tag(all, MetricTables.DATA_ID_COLUMN);
             boolean needsLabels = !filter.labels().isEmpty() || filter.distinct().isPresent();
             return needsLabels && texts != null && tables != null
-                    ? findByLabels(filter, conditions, tables, texts, count)
-                    : find(conditions, count);
+                    ? findByLabels(filter, conditions, tables, texts, count, ignored)
+                    : without(find(conditions, count), ignored);
         } finally {
             lock.unlock();
         }
@@ -130,6 +131,12 @@ public final class SeriesPostings {
         return Arrays.copyOf(numbers, found);
     }
 
+    private static int[] without(int[] numbers, BitSet ignored) {
+        return ignored.isEmpty()
+                ? numbers
+                : Arrays.stream(numbers).filter(series -> !ignored.get(series)).toArray();
+    }
+
     private static boolean holdFor(List<Codes> conditions, int series) {
         for (int i = 0; i < conditions.size(); i++) {
             if (!conditions.get(i).holdsFor(series)) {
@@ -162,7 +169,12 @@ public final class SeriesPostings {
     }
 
     private int[] findByLabels(
-            SeriesFilter filter, List<Codes> conditions, Tag tables, Tag texts, int count) {
+            SeriesFilter filter,
+            List<Codes> conditions,
+            Tag tables,
+            Tag texts,
+            int count,
+            BitSet ignored) {
         var narrowest = narrowest(conditions);
         int atMost = narrowest == null ? count : (int) narrowest.seriesCount();
         if (atMost == 0) {
@@ -177,7 +189,7 @@ public final class SeriesPostings {
             var lists = postings(texts, count).postings;
             conditions.add(new Codes(texts, named, false, named.stream().map(lists::count).sum()));
         }
-        int[] numbers = candidates(narrowest(conditions), count);
+        int[] numbers = without(candidates(narrowest(conditions), count), ignored);
         int found = keepAdmitted(numbers, search, conditions, tables, texts, count);
         var examples = search.examples();
         return examples == null

@@ -190,9 +190,28 @@ public final class MemtableSnapshot {
         return rows;
     }
 
-    /// All series of the rows, by their numbers.
+    /// All series of the rows, by their numbers. It may have others too: those of records that were
+    /// dropped, or that lie outside of this part. See [#withoutRows].
     public SeriesTable.View series() {
         return series;
+    }
+
+    /// Those of some series that none of the records has.
+    public BitSet withoutRows(BitSet numbers) {
+        var missing = (BitSet) numbers.clone();
+        var found = new BitSet();
+        int place = 0;
+        // Most series are in the first records, and the directory skips those without the others.
+        for (int records = 16; place >= 0 && !missing.isEmpty(); records *= 2) {
+            var wanted = SeriesSet.of(missing);
+            place = directory.next(place, wanted);
+            for (int i = 0; i < records && place >= 0; i++) {
+                batches.get(place).series().addTo(found);
+                place = directory.next(place + 1, wanted);
+            }
+            missing.andNot(found);
+        }
+        return missing;
     }
 
     /// Times at which the rows can be divided into parts of about so many, ascending. Each record

@@ -11,6 +11,7 @@ import terrane.engine.index.UsedCodes;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -124,7 +125,12 @@ public final class SeriesTable {
 
         /// The numbers of the series that meet some conditions, ascending. Not for a selection.
         public int[] find(SeriesFilter filter) {
-            return Objects.requireNonNull(postings).find(filter, tags, count);
+            return find(filter, new BitSet(0));
+        }
+
+        /// As if some series did not exist.
+        public int[] find(SeriesFilter filter, BitSet ignored) {
+            return Objects.requireNonNull(postings).find(filter, tags, count, ignored);
         }
 
         /// Some of these series, numbered from 0.

@@ -13,6 +13,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
 import terrane.engine.index.NumberPlaces;
 import terrane.engine.index.SeriesKeys;
+import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.MilliScale;
 import terrane.engine.page.PagedSamples;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.WeakHashMap;
 
 /// Passes the rows of a region to a [SampleSink], which chooses the series by their tags.
@@ -57,6 +59,9 @@ public final class SampleScan {
     /// For a listing: the series of the sources with deletes, by [#hash]. These are listed only if
     /// they have a row left. Another series with the same hash is merely read too.
     private final BitSet mayBeDeleted = new BitSet();
+
+    /// For a listing: memtables, and the names of files. Each may be in many slices.
+    private final Set<Object> listed = new HashSet<>();
 
     /// @param rows its columns are tags and one numeric field, and maybe then the native histograms
     ///   of a physical table; without a field only the rows of series with deletes are read
@@ -112,12 +117,15 @@ public final class SampleScan {
 
     private void list(SeriesSlice slice) throws IOException {
         for (var file : slice.files()) {
-            chosen.of(chosen.selector().index(file.file().name(), file.path()).series());
+            if (listed.add(file.file().name())) {
+                var series = chosen.selector().index(file.file().name(), file.path()).series();
+                list(series, inShare(series));
+            }
             if (sink.isFull()) {
                 return;
             }
         }
-        slice.memtables().forEach(memtable -> chosen.of(chosen.selector().series(memtable)));
+        slice.memtables().stream().filter(listed::add).forEach(this::list);
         if (mayBeDeleted.isEmpty()) {
             return;
         }
@@ -129,6 +137,33 @@ public final class SampleScan {
                 }
             }
         }
+    }
+
+    private void list(MemtableSnapshot memtable) {
+        var series = chosen.selector().seriesWithRows(memtable);
+        list(series, inShare(series));
+    }
+
+    /// Leaves out those that may be deleted.
+    private void list(SeriesTable.View series, BitSet wanted) {
+        var tags = tagIds.stream().map(series::tag).toList();
+        for (int at = wanted.nextSetBit(0);
+                at >= 0 && !sink.isFull();
+                at = wanted.nextSetBit(at + 1)) {
+            if (!mayBeDeleted(tags, at)) {
+                var _ = sink.open(texts(tags, at));
+            }
+        }
+    }
+
+    private BitSet inShare(SeriesTable.View series) {
+        var wanted = chosen.find(series);
+        share.narrow(series, wanted);
+        return wanted;
+    }
+
+    private boolean mayBeDeleted(List<Optional<SeriesTable.TagView>> tags, int series) {
+        return !mayBeDeleted.isEmpty() && mayBeDeleted.get(hash(tags, series));
     }
 
     /// Looks at all slices first: a file may reach beyond the times of the deletes of its rows.
@@ -251,8 +286,7 @@ public final class SampleScan {
     /// @return the key of the series, which is the same in all sources; or [SampleSink#UNWANTED]
     private int open(List<Optional<SeriesTable.TagView>> tags, int series) {
         if (request.columns().size() == 1) { // a listing, which wants no samples
-            boolean isRead = !mayBeDeleted.isEmpty() && mayBeDeleted.get(hash(tags, series));
-            return isRead ? 0 : sink.open(texts(tags, series));
+            return mayBeDeleted(tags, series) ? 0 : SampleSink.UNWANTED;
         }
         if (sink.remembersSeries()) {
             return sink.open(texts(tags, series));

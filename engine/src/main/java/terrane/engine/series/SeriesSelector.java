@@ -27,6 +27,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -221,6 +222,21 @@ public final class SeriesSelector {
     /// The series of a memtable: a selection if it has many, otherwise all.
     SeriesTable.View series(MemtableSnapshot memtable) {
         return select(memtable.series()).map(Selection::series).orElse(memtable.series());
+    }
+
+    /// As [#series], for those who read no rows: a memtable also knows series of which it has none.
+    SeriesTable.View seriesWithRows(MemtableSnapshot memtable) {
+        var all = memtable.series();
+        var every = new BitSet();
+        every.set(0, all.count());
+        var selection = select(all);
+        var selected = selection.isEmpty() ? every : new BitSet();
+        selection.ifPresent(some -> Arrays.stream(some.numbers()).forEach(selected::set));
+        if (memtable.withoutRows(selected).isEmpty()) {
+            return selection.map(Selection::series).orElse(all);
+        }
+        // The search begins again, because such a series may have stood for others.
+        return all.select(all.find(filter, memtable.withoutRows(every)));
     }
 
     /// How many rows of a memtable hold about `selectedRows` of the selected series, and at least

@@ -165,6 +165,23 @@ class SeriesSelectionTest {
         checkLabels();
     }
 
+    /// A follower drops the records that its leader has flushed, and a merge may remove their rows.
+    @Test
+    void seriesOfDroppedRecordsAreNeitherListedNorStandForOthers() throws Exception {
+        var all = Stream.generate(this::metricSeries).limit(3_000).distinct().toList();
+        write(all.subList(0, 1_000), 0);
+        var kept = memtable.snapshot().lastOffset().orElseThrow().next();
+        model.clear();
+        write(all.subList(1_000, all.size()), 1);
+
+        memtable.dropBelow(kept);
+
+        assertThat(memtable.seriesCount()).isGreaterThan(model.size());
+        for (int i = 0; i < 5; i++) {
+            checkLabels();
+        }
+    }
+
     @Test
     void indexesOfTagsSelectWhatATestOfEachSeriesSelects() throws Exception {
         schema = schema(false);
@@ -498,6 +515,7 @@ class SeriesSelectionTest {
             List<Predicate> onTags, List<SeriesChoice.Condition> conditions, List<Series> expected)
             throws InterruptedException {
         var found = samples(onTags, new SeriesChoice(conditions, Optional.empty()), true);
+        found.values().removeIf(Map::isEmpty);
         assertThat(found)
                 .as("%s", conditions)
                 .isEqualTo(
