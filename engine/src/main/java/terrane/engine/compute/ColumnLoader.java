@@ -4,7 +4,10 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.page.TextMemo;
+import terrane.engine.parquet.PlainTexts;
 import terrane.engine.series.SeriesRequest;
+import terrane.engine.series.SourcePages;
+import terrane.engine.text.TextFunction;
 
 import java.io.IOException;
 import java.util.function.ToLongFunction;
@@ -15,6 +18,7 @@ final class ColumnLoader implements CompiledExpr.Step {
     private final boolean isUnsigned;
     private final boolean isText;
     private final TextMemo ofText;
+    private final TextFunction inPlace;
     private final RowVector vector;
     private long serial = -1;
 
@@ -25,6 +29,7 @@ final class ColumnLoader implements CompiledExpr.Step {
         this.isUnsigned = column.type() == ColumnType.UINT64;
         this.isText = column.type().physical() == ColumnType.Physical.BYTES;
         this.ofText = new TextMemo(ofText);
+        this.inPlace = TextFunction.of(ofText);
         this.vector = new RowVector(column.type().physical() == ColumnType.Physical.DOUBLE);
     }
 
@@ -41,8 +46,16 @@ final class ColumnLoader implements CompiledExpr.Step {
 
     private RowVector load(RowBlock block) throws IOException {
         int count = block.count();
+        var texts = isText ? SourcePages.texts(block.run(), place) : null;
+        if (texts != null) {
+            int first = block.run().firstRow() + block.from();
+            var plain = texts.inPlace(first, first + count);
+            return plain == null
+                    ? copy(texts.read(first, first + count), 0, block)
+                    : compute(plain, first, block);
+        }
         if (isText || !(block.run() instanceof PageRun run)) {
-            return copy(block.run().values(place), block.from(), count);
+            return copy(block.run().values(place), block.from(), block);
         }
         if (place == SeriesRequest.TIME) {
             return vector.of(run.times(), run.firstRow(), count);
@@ -51,14 +64,35 @@ final class ColumnLoader implements CompiledExpr.Step {
         return page == null ? vector.nulls(count) : vector.of(page, run.firstRow(), count);
     }
 
-    private RowVector copy(ColumnValues values, int from, int count) {
+    private RowVector compute(PlainTexts texts, int firstRow, RowBlock block) {
+        int count = block.count();
+        long[] passed = block.passed();
+        long[] into = vector.begin(count).longs();
+        boolean hasNulls = false;
+        for (int i = 0; i < count; i++) {
+            int start = texts.start(firstRow + i);
+            hasNulls |= start < 0;
+            boolean isWanted = start >= 0 && (passed == null || passed[i] == 1);
+            into[i] = isWanted ? inPlace.apply(texts.bytes(), start, texts.end(start)) : 0;
+        }
+        if (hasNulls) {
+            long[] valid = vector.ownValidity();
+            for (int i = 0; i < count; i++) {
+                valid[i] = texts.start(firstRow + i) < 0 ? 0 : 1;
+            }
+        }
+        return vector.measure();
+    }
+
+    private RowVector copy(ColumnValues values, int from, RowBlock block) {
+        int count = block.count();
         var into = vector.begin(count);
         switch (values) {
             case ColumnValues.Longs longs ->
                     System.arraycopy(longs.values(), from, into.longs(), 0, count);
             case ColumnValues.Doubles doubles ->
                     System.arraycopy(doubles.values(), from, into.doubles(), 0, count);
-            case ColumnValues.Bytes texts -> convert(texts, from, count);
+            case ColumnValues.Bytes texts -> convert(texts, from, block);
         }
         if (values.validity().isPresent()) {
             long[] bits = values.validity().get();
@@ -70,7 +104,8 @@ final class ColumnLoader implements CompiledExpr.Step {
         return into.isReal() ? into : into.measure();
     }
 
-    private void convert(ColumnValues.Bytes texts, int from, int count) {
+    private void convert(ColumnValues.Bytes texts, int from, RowBlock block) {
+        int count = block.count();
         long[] into = vector.longs();
         boolean hasNulls = texts.validity().isPresent();
         long[] byCode = hasNulls ? null : ofText.byCode(texts.dictionary(), count);
@@ -81,8 +116,11 @@ final class ColumnLoader implements CompiledExpr.Step {
             }
             return;
         }
+        long[] passed = block.passed();
         for (int i = 0; i < count; i++) {
-            into[i] = hasNulls && texts.isNull(from + i) ? 0 : ofText.of(texts, from + i);
+            boolean isWanted =
+                    (passed == null || passed[i] == 1) && !(hasNulls && texts.isNull(from + i));
+            into[i] = isWanted ? ofText.of(texts, from + i) : 0;
         }
     }
 }

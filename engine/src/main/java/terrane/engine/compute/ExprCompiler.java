@@ -13,12 +13,13 @@ import terrane.core.scan.RowExpr.Operation;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.MetricTables;
-import terrane.engine.filter.TextMatcher;
 import terrane.engine.index.LabelText;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.statistics.ExprRanges;
 import terrane.engine.statistics.RowGroup;
 import terrane.engine.statistics.ValueRange;
+import terrane.engine.text.TextFunction;
+import terrane.engine.text.TextMatcher;
 
 import java.io.IOException;
 import java.util.HashMap;
@@ -156,12 +157,12 @@ final class ExprCompiler {
                 });
     }
 
-    private static ToLongFunction<byte[]> numbering(Dictionary texts) {
-        return bytes -> {
+    private static TextFunction numbering(Dictionary texts) {
+        return (bytes, from, to) -> {
             if (texts.sizeBytes() > TEXT_BYTES_MAX) {
                 throw PieceWorker.tooLarge("groups");
             }
-            return texts.code(bytes, 0, bytes.length);
+            return texts.code(bytes, from, to - from);
         };
     }
 

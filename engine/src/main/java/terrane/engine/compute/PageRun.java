@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.ColumnValues;
 import terrane.core.table.Column;
-import terrane.core.table.ColumnType;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
@@ -34,11 +33,7 @@ final class PageRun implements SeriesRun {
         this.source = source;
         this.series = source.series();
         this.pages = new SourcePages(source, columns);
-        this.textIds =
-                columns.stream()
-                        .filter(column -> column.type().physical() == ColumnType.Physical.BYTES)
-                        .mapToInt(Column::id)
-                        .toArray();
+        this.textIds = SeriesRequest.textIds(columns);
         this.copies = new ColumnValues[columns.size()];
     }
 

@@ -273,7 +273,7 @@ public final class PieceWorker {
             int next = run.moveTo(number, from + at, to) - from;
             block.moveTo(run, 0);
             Masks.copy(mask, at, passedInPage.ownTruths(), next - at);
-            var _ = passedInPage.ofTruths(next - at);
+            block.filter(passedInPage.ofTruths(next - at));
             addBlock(Optional.of(afterPages));
             at = Masks.firstSet(mask, next, rows);
         }
@@ -313,6 +313,7 @@ public final class PieceWorker {
             output.add(block, null);
         } else if (passed.most() == 1) {
             block.guard(passed, true);
+            block.filter(passed);
             output.add(block, passed);
         }
     }

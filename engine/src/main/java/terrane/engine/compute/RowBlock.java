@@ -31,6 +31,9 @@ final class RowBlock {
 
     private final BitSet wanted = new BitSet();
 
+    /// See [#filter].
+    private @Nullable RowVector filter;
+
     /// Goes to a series, of which only the tags may be read.
     void moveTo(SeriesTable.View view, int seriesNumber) {
         series = view;
@@ -39,6 +42,7 @@ final class RowBlock {
         count = 1;
         serial++;
         guards.clear();
+        filter = null;
     }
 
     /// @param first a place in the run's values
@@ -96,6 +100,17 @@ final class RowBlock {
             end++;
         }
         return end;
+    }
+
+    /// Until the next move, the rows in which a condition is not true are dropped, whatever is
+    /// computed for them.
+    void filter(RowVector condition) {
+        filter = condition;
+    }
+
+    /// 1 for each row that is not known to be dropped; null if none is.
+    long @Nullable [] passed() {
+        return filter == null ? null : filter.longs();
     }
 
     /// Until [#unguard], only the rows count in which a condition is true, or is not.

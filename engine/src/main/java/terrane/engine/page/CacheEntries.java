@@ -85,6 +85,34 @@ final class CacheEntries {
         boolean wasPassing = passing.remove(key);
         boolean isFull = sizeBytes() + sizeBytes > bytesMax;
         var queue = wasPassing || (!wasKept && isFull && comesBackLate(key)) ? passing : kept;
+        add(queue, key, entry, sizeBytes);
+    }
+
+    /// See [ScanCache#putPassing].
+    void putPassing(ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
+        if (sizeBytes <= bytesMax / PASSING_PART && find(key) == null) {
+            add(passing, key, entry, sizeBytes);
+        }
+    }
+
+    /// See [ScanCache#offer].
+    void offer(ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
+        if (sizeBytes > bytesMax / PASSING_PART || find(key) != null) {
+            return;
+        }
+        long lastUse = forgottenUse(key);
+        while (sizeBytes() + sizeBytes > bytesMax) {
+            var older = passing.oldestUse() < kept.oldestUse() ? passing : kept;
+            if (older.oldestUse() > lastUse) {
+                noteForgotten(key, ++uses);
+                return;
+            }
+            forgetOldest(older);
+        }
+        add(passing, key, entry, sizeBytes);
+    }
+
+    private void add(Queue queue, ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
         while (sizeBytes() > 0 && sizeBytes() + sizeBytes > bytesMax) {
             boolean hasShare = passing.sizeBytes > bytesMax / PASSING_PART;
             forgetOldest(hasShare || passing.oldestUse() < kept.oldestUse() ? passing : kept);
@@ -94,17 +122,26 @@ final class CacheEntries {
     }
 
     private boolean comesBackLate(ScanCache.Key key) {
-        int hash = key.hashCode();
-        long lastUse = forgottenHashes[slot(hash)] == hash ? forgottenUses[slot(hash)] : 0;
+        long lastUse = forgottenUse(key);
         return lastUse > 0 && lastUse < kept.oldestUse() && !kept.entries.isEmpty();
     }
 
     private void forgetOldest(Queue queue) {
         var oldest = queue.entries.pollFirstEntry();
         queue.sizeBytes -= oldest.getValue().sizeBytes;
-        int hash = oldest.getKey().hashCode();
+        noteForgotten(oldest.getKey(), oldest.getValue().lastUse);
+    }
+
+    private void noteForgotten(ScanCache.Key key, long lastUse) {
+        int hash = key.hashCode();
         forgottenHashes[slot(hash)] = hash;
-        forgottenUses[slot(hash)] = oldest.getValue().lastUse;
+        forgottenUses[slot(hash)] = lastUse;
+    }
+
+    /// The last use of an entry that is not here; 0 if that is not known.
+    private long forgottenUse(ScanCache.Key key) {
+        int hash = key.hashCode();
+        return forgottenHashes[slot(hash)] == hash ? forgottenUses[slot(hash)] : 0;
     }
 
     private int slot(int hash) {

@@ -44,6 +44,28 @@ public final class ScanCache {
         }
     }
 
+    /// For entries of which one query may bring any number. Together they take only the free room
+    /// and a small part from the others.
+    public void putPassing(Key key, Entry entry) {
+        lock.lock();
+        try {
+            entries.putPassing(key, entry, size(entry));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// For large entries that are seldom needed again. One takes free room, or the place of entries
+    /// that were not used since it was last offered.
+    public void offer(Key key, Entry entry) {
+        lock.lock();
+        try {
+            entries.offer(key, entry, size(entry));
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// Leaves out an entry that would replace more than half of what the cache can hold.
     public void putUnlessHuge(Key key, Entry entry) {
         if (size(entry) <= bytesMax / 2) {

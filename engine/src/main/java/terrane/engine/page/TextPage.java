@@ -1,5 +1,7 @@
 package terrane.engine.page;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.Dictionary;
 import terrane.engine.mask.Masks;
@@ -14,7 +16,7 @@ public final class TextPage implements ScanCache.Entry {
     private static final int TEXT_BYTES_MAX = 128 << 10;
 
     /// Of an array, and of its place in the dictionary.
-    private static final int OVERHEAD_BYTES = 24;
+    public static final int OVERHEAD_BYTES = 24;
 
     private final int firstRow;
     private final int endRow;
@@ -81,8 +83,10 @@ public final class TextPage implements ScanCache.Entry {
                         values.columnId(), values.type(), values.validity(), dictionary, codes));
     }
 
-    public boolean has(int row) {
-        return row >= firstRow && row < endRow;
+    public byte @Nullable [] text(int row) {
+        int place = row - firstRow;
+        int high = highBytes.length > 0 ? highBytes[place] << Byte.SIZE : 0;
+        return texts.isNull(place) ? null : texts.dictionary()[high | (lowBytes[place] & 0xFF)];
     }
 
     /// Copies the codes of some rows.

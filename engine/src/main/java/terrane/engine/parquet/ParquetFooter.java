@@ -128,6 +128,11 @@ public final class ParquetFooter {
         return start + chunk.pageRows[chunk.pageOf(row - start)];
     }
 
+    /// Whether a column has codes in the row group that has a row.
+    public boolean hasDictionary(int fieldId, int row) {
+        return chunk(index(fieldId), groupOf(row)).encoding == ColumnChunk.Encoding.RLE_DICTIONARY;
+    }
+
     /// Whether two columns of the file have their pages at the same rows. Those of long texts are
     /// divided further.
     public boolean haveSamePages(int fieldId, int otherId) {

@@ -17,6 +17,9 @@ final class TextEncoder extends DictionaryEncoder {
     /// Pages of long values get fewer rows, or a page could exceed memory.
     private static final int PAGE_BYTES_MAX = 1 << 20;
 
+    /// The same for texts that are mostly different. A query unpacks a whole page for one row.
+    private static final int PLAIN_PAGE_BYTES_MAX = 128 << 10;
+
     /// Callers with more dictionaries at a time number the same values again.
     private static final int CALLERS_DICTIONARIES_MAX = 128;
 
@@ -97,7 +100,9 @@ final class TextEncoder extends DictionaryEncoder {
     /// 64 rows, for the sake of the bitmap.
     private void holdParts(int firstRow) {
         int rows = validity.rowCount();
-        if ((long) longestBytes * rows <= PAGE_BYTES_MAX) {
+        boolean looksPlain = plain || found * REPETITIONS_MIN > count;
+        int bytesMax = looksPlain && column.type().isText() ? PLAIN_PAGE_BYTES_MAX : PAGE_BYTES_MAX;
+        if ((long) longestBytes * rows <= bytesMax) {
             hold(firstRow, 0, rows, count);
             return;
         }
@@ -110,7 +115,7 @@ final class TextEncoder extends DictionaryEncoder {
             while (end < stop) {
                 bytes += distinct[codes[end++]].length;
             }
-            if (bytes > PAGE_BYTES_MAX || next == rows) {
+            if (bytes > bytesMax || next == rows) {
                 hold(firstRow, from, next, end);
                 from = next;
                 bytes = 0;

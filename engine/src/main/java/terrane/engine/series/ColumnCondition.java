@@ -5,15 +5,20 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.Predicate;
-import terrane.core.scan.Words;
+import terrane.core.scan.RowExpr;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.engine.mask.Masks;
 import terrane.engine.page.TextMemo;
 import terrane.engine.page.ValuePage;
+import terrane.engine.parquet.PlainTexts;
 import terrane.engine.statistics.RowGroup;
+import terrane.engine.text.FileTexts;
+import terrane.engine.text.TextFunction;
+import terrane.engine.text.TextMatcher;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,11 +59,14 @@ final class ColumnCondition {
 
     private final Operator textOperator;
 
-    /// Ascending.
     private final byte[][] texts;
 
     private final boolean areTerms;
-    private final TextMemo ofTexts = new TextMemo(text -> holds(text) ? 1 : 0);
+
+    /// Gives 1 for a text that meets the condition.
+    private final TextFunction ofText;
+
+    private final TextMemo ofTexts;
 
     private ColumnCondition(Predicate predicate, ColumnType type) {
         this.type = type;
@@ -80,7 +88,6 @@ final class ColumnCondition {
                     values.stream()
                             .map(value -> ((Literal.Text) value).value())
                             .map(text -> text.getBytes(StandardCharsets.UTF_8))
-                            .sorted(Arrays::compareUnsigned)
                             .toArray(byte[][]::new);
         } else {
             ranges = values.stream().map(value -> range(operator, value)).toArray(long[][]::new);
@@ -93,6 +100,30 @@ final class ColumnCondition {
                         .sorted()
                         .toArray();
         joined = ranges.length > 1 ? join(listed) : ranges;
+        ofText =
+                type.physical() == ColumnType.Physical.BYTES && ranges.length == 0
+                        ? textTest(predicate, operator)
+                        : (_, _, _) -> wantsNull ? 0 : 1;
+        ofTexts = new TextMemo(ofText);
+    }
+
+    private static TextFunction textTest(Predicate predicate, Operator operator) {
+        var relation =
+                switch (operator) {
+                    case EQ, NOT_EQ ->
+                            predicate instanceof Predicate.HasTerm
+                                    ? RowExpr.TextRelation.HAS_TERM
+                                    : RowExpr.TextRelation.EQUAL;
+                    case LT, GT_EQ -> RowExpr.TextRelation.LESS;
+                    case GT, LT_EQ -> RowExpr.TextRelation.GREATER;
+                };
+        var texts =
+                values(predicate).stream().map(value -> ((Literal.Text) value).value()).toList();
+        var test = TextMatcher.of(new RowExpr.TextTest(predicate.columnId(), relation, texts));
+        return switch (operator) {
+            case EQ, LT, GT -> test;
+            case NOT_EQ, GT_EQ, LT_EQ -> (bytes, from, to) -> 1 - test.apply(bytes, from, to);
+        };
     }
 
     private static long[][] join(long[] keys) {
@@ -240,6 +271,32 @@ final class ColumnCondition {
         return kept;
     }
 
+    /// The same for texts that are tested where they lie.
+    ///
+    /// @param rows counted from `firstRow`
+    int narrow(PlainTexts page, int firstRow, int[] rows, int count) {
+        int kept = 0;
+        for (int i = 0; i < count; i++) {
+            int start = page.start(firstRow + rows[i]);
+            if (start < 0 ? wantsNull : ofText.apply(page.bytes(), start, page.end(start)) == 1) {
+                rows[kept++] = rows[i];
+            }
+        }
+        return kept;
+    }
+
+    /// The same for a few texts, whose page need not be unpacked.
+    int narrow(FileTexts field, int firstRow, int[] rows, int count) throws IOException {
+        int kept = 0;
+        for (int i = 0; i < count; i++) {
+            byte[] text = field.text(firstRow + rows[i]);
+            if (text == null ? wantsNull : ofText.applyAsLong(text) == 1) {
+                rows[kept++] = rows[i];
+            }
+        }
+        return kept;
+    }
+
     /// The common case.
     private int narrow(long[] values, int[] rows, int count) {
         long first = ranges[0][0];
@@ -326,35 +383,5 @@ final class ColumnCondition {
             differs &= difference | -difference;
         }
         return differs >= 0;
-    }
-
-    private boolean holds(byte[] value) {
-        if (ranges.length > 0) {
-            return !wantsNull; // IS NOT NULL
-        }
-        if (!areTerms && textOperator == Operator.EQ) {
-            return texts.length == 1
-                    ? Arrays.equals(texts[0], value)
-                    : Arrays.binarySearch(texts, value, Arrays::compareUnsigned) >= 0;
-        }
-        for (byte[] text : texts) {
-            if (areTerms
-                    ? Words.hasTerm(value, text)
-                    : holds(Arrays.compareUnsigned(value, text))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean holds(int order) {
-        return switch (textOperator) {
-            case EQ -> order == 0;
-            case NOT_EQ -> order != 0;
-            case LT -> order < 0;
-            case LT_EQ -> order <= 0;
-            case GT -> order > 0;
-            case GT_EQ -> order >= 0;
-        };
     }
 }

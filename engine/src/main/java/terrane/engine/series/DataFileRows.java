@@ -10,7 +10,6 @@ import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.DoublePage;
 import terrane.engine.page.SamplePage;
 import terrane.engine.page.ScanCache;
-import terrane.engine.page.TextPage;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
 import terrane.engine.parquet.ColumnPage;
@@ -20,12 +19,12 @@ import terrane.engine.parquet.ParquetReader;
 import terrane.engine.parquet.RangeReader;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 import terrane.engine.statistics.RowGroup;
+import terrane.engine.text.FileTexts;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /// The rows of a data file. Opens it only if the cache lacks a page.
 ///
@@ -57,11 +56,8 @@ public final class DataFileRows implements SortedSource {
     /// By column, the undecoded page that was read last.
     private final Map<Integer, OpenPage> unpacked = new HashMap<>();
 
-    /// By column, the cached page of texts that was read last.
-    private final Map<Integer, TextPage> texts = new HashMap<>();
-
-    /// By column, the first row of the last page that had too many texts for the cache.
-    private final Map<Integer, Integer> uncached = new HashMap<>();
+    /// By column.
+    private final Map<Integer, FileTexts> texts = new HashMap<>();
 
     private record OpenPage(ColumnPage.Unpacked page, long[] dictionary) implements SamplePage {
         @Override
@@ -204,43 +200,19 @@ public final class DataFileRows implements SortedSource {
     }
 
     @Override
+    public int textsStart(int columnId, int row) {
+        return hasColumn(columnId) ? index.footer().pageStart(columnId, row) : 0;
+    }
+
+    @Override
     public ColumnValues.Bytes texts(Column column, int from, int to) throws IOException {
-        var known = texts.get(column.id());
-        if (known == null || !known.has(from)) {
-            known = findTexts(column, from);
-            if (known == null) {
-                var page = reader().page(column.id(), from);
-                return TextPage.part(
-                        textsOf(column, page), from - page.firstRow(), to - page.firstRow());
-            }
-            texts.put(column.id(), known);
-        }
-        return known.read(from, to);
+        return fileTexts(column).read(from, to);
     }
 
-    /// @return null for a page that stays out of the cache
-    private @Nullable TextPage findTexts(Column column, int row) throws IOException {
-        var key = key(column.id(), row);
-        if (uncached.getOrDefault(column.id(), -1) == key.number()) {
-            return null;
-        }
-        if (cache.find(key) instanceof TextPage known) {
-            return known;
-        }
-        var page = reader().page(column.id(), row);
-        var found = TextPage.of(page.firstRow(), page.endRow(), textsOf(column, page));
-        found.ifPresentOrElse(
-                small -> cache.put(key, small), () -> uncached.put(column.id(), key.number()));
-        return found.orElse(null);
-    }
-
-    static ColumnValues.Bytes textsOf(Column column, ColumnPage page) {
-        return new ColumnValues.Bytes(
-                column.id(),
-                column.type(),
-                Optional.ofNullable(page.validity()),
-                page.dictionary(),
-                page.codes());
+    @Override
+    public FileTexts fileTexts(Column column) {
+        return texts.computeIfAbsent(
+                column.id(), _ -> new FileTexts(name, index.footer(), column, cache, this::reader));
     }
 
     private TimePage findTimes(int row) throws IOException {
@@ -362,6 +334,7 @@ public final class DataFileRows implements SortedSource {
 
     @Override
     public void close() throws IOException {
+        texts.values().forEach(FileTexts::close);
         if (reader != null) {
             reader.close();
         }

@@ -21,6 +21,7 @@ import terrane.engine.parquet.RangeReader;
 import terrane.engine.parquet.WordFilters;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 import terrane.engine.statistics.RowGroup;
+import terrane.engine.text.FileTexts;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -302,7 +303,7 @@ final class FileSource implements SeriesSource {
         return switch (column.type().physical()) {
             case LONG -> new Longs(column.id(), column.type(), validity, page.longs());
             case DOUBLE -> new Doubles(column.id(), column.type(), validity, page.doubles());
-            case BYTES -> DataFileRows.textsOf(column, page);
+            case BYTES -> FileTexts.values(column, page);
         };
     }
 

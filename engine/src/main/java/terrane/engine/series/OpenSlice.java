@@ -309,7 +309,8 @@ final class OpenSlice implements Closeable {
     private boolean canShareTexts(ParquetFooter footer, Column column) {
         return searches.isEmpty()
                 && !SeriesFilter.hasLabels(request.schema())
-                && footer.haveSamePages(column.id(), request.schema().timeIndex().id());
+                && (hasFewPages
+                        || footer.haveSamePages(column.id(), request.schema().timeIndex().id()));
     }
 
     /// Leaves only the last row of each series, if one whole file has all rows and enough series

@@ -111,7 +111,10 @@ public final class RowCollector {
         var chosen = SourcePages.narrow(run, rows, rowCount);
         var tags = tagsOfSource.computeIfAbsent(run.series(), this::tags);
         for (int i = 0; i < places.length; i++) {
-            if (places[i] >= 0) {
+            var texts = places[i] < 0 ? null : SourcePages.texts(run, places[i]);
+            if (texts != null) {
+                values[i].add(texts, run.firstRow(), rows, rowCount);
+            } else if (places[i] >= 0) {
                 values[i].add(chosen.run().values(places[i]), chosen.rows(), rowCount);
             } else {
                 addTag(values[i], tags[i], run.number(), rowCount);

@@ -12,6 +12,7 @@ import terrane.engine.memtable.StoredColumn;
 import terrane.engine.page.ValuePage;
 import terrane.engine.statistics.RowGroup;
 import terrane.engine.statistics.RowGroupMemo;
+import terrane.engine.text.FileTexts;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -125,10 +126,26 @@ public final class RowConditions {
         }
         for (int i = 0; i < places.length && rows > 0; i++) {
             if (pages == null || !testsPages[i]) {
-                rows = conditions.get(i).narrow(run.values(places[i]), selected, rows);
+                rows = narrowSelected(conditions.get(i), run, places[i], rows);
             }
         }
         return rows;
+    }
+
+    private int narrowSelected(ColumnCondition condition, SeriesRun run, int place, int count)
+            throws IOException {
+        var texts = SourcePages.texts(run, place);
+        int first = run.firstRow();
+        if (texts != null && count <= FileTexts.FEW_ROWS) {
+            return condition.narrow(texts, first, selected, count);
+        }
+        var plain =
+                texts == null
+                        ? null
+                        : texts.inPlace(first + selected[0], first + selected[count - 1] + 1);
+        return plain == null
+                ? condition.narrow(run.values(place), selected, count)
+                : condition.narrow(plain, first, selected, count);
     }
 
     private void makeRoom(int rows) {

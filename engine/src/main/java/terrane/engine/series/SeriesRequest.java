@@ -3,9 +3,11 @@ package terrane.engine.series;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -22,6 +24,18 @@ public record SeriesRequest(
         List<Predicate> rowConditions) {
     /// The place of the time index among the columns.
     public static final int TIME = 0;
+
+    /// The ids of those columns whose pages may be divided further.
+    public static int[] textIds(List<Column> columns) {
+        int[] ids = new int[columns.size()];
+        int count = 0;
+        for (var column : columns) {
+            if (column.type().physical() == ColumnType.Physical.BYTES) {
+                ids[count++] = column.id();
+            }
+        }
+        return Arrays.copyOf(ids, count);
+    }
 
     public static SeriesRequest of(ScanRequest rows, TableSchema schema) {
         var columns = new ArrayList<Column>();

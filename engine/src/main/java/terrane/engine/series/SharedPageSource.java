@@ -26,6 +26,13 @@ final class SharedPageSource implements SeriesSource {
     /// For each column what was copied last.
     private final @Nullable Copied[] copied;
 
+    private final int[] textIds;
+
+    /// The rows that are copied together with the one that was asked for last.
+    private int blockStart;
+
+    private int blockEnd;
+
     private record Copied(int firstRow, ColumnValues values) {}
 
     /// @param rows is closed with this
@@ -35,6 +42,7 @@ final class SharedPageSource implements SeriesSource {
         this.range = range;
         this.pages = new SourcePages(rows, columns);
         this.copied = new Copied[columns.size()];
+        this.textIds = SeriesRequest.textIds(columns);
     }
 
     @Override
@@ -75,7 +83,8 @@ final class SharedPageSource implements SeriesSource {
 
     @Override
     public int blockEnd(int row) throws IOException {
-        return Math.min(rows.times(row).endRow(), firstCopied(row) + ROWS_AT_ONCE);
+        findBlock(row);
+        return blockEnd;
     }
 
     @Override
@@ -84,7 +93,21 @@ final class SharedPageSource implements SeriesSource {
     }
 
     private int firstCopied(int row) throws IOException {
-        return row - (row - rows.times(row).firstRow()) % ROWS_AT_ONCE;
+        findBlock(row);
+        return blockStart;
+    }
+
+    private void findBlock(int row) throws IOException {
+        if (row >= blockStart && row < blockEnd) {
+            return;
+        }
+        var page = rows.times(row);
+        blockStart = row - (row - page.firstRow()) % ROWS_AT_ONCE;
+        blockEnd = Math.min(page.endRow(), blockStart + ROWS_AT_ONCE);
+        for (int id : textIds) {
+            blockStart = Math.max(blockStart, rows.textsStart(id, row));
+            blockEnd = Math.min(blockEnd, rows.textsEnd(id, row));
+        }
     }
 
     @Override

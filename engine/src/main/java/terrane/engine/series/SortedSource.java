@@ -9,6 +9,7 @@ import terrane.engine.page.PagedRows;
 import terrane.engine.page.ScanCache;
 import terrane.engine.page.TimePage;
 import terrane.engine.statistics.RowGroup;
+import terrane.engine.text.FileTexts;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -34,6 +35,18 @@ public interface SortedSource extends PagedRows, Closeable {
     /// As [#pageEnd], for a column of texts, whose pages may be divided further.
     default int textsEnd(int columnId, int row) throws IOException {
         return pageEnd(row);
+    }
+
+    /// The first row of such a page; it may be an earlier one if the page is not divided.
+    default int textsStart(int columnId, int row) {
+        return 0;
+    }
+
+    /// Null if this is no file.
+    ///
+    /// @param column as for [#texts]
+    default @Nullable FileTexts fileTexts(Column column) {
+        return null;
     }
 
     /// Copies the codes of some rows of one such page.

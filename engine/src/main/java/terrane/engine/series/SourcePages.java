@@ -10,6 +10,7 @@ import terrane.engine.page.IntegerPage;
 import terrane.engine.page.RealPage;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
+import terrane.engine.text.FileTexts;
 
 import java.io.IOException;
 import java.util.List;
@@ -24,12 +25,32 @@ public final class SourcePages {
     private final SortedSource source;
     private final List<Column> columns;
     private final @Nullable ValuePage[] pages;
+    private final @Nullable FileTexts[] texts;
 
     /// @param columns as in a [SeriesRequest]
     public SourcePages(SortedSource source, List<Column> columns) {
         this.source = source;
         this.columns = columns;
         this.pages = new ValuePage[columns.size()];
+        this.texts = new FileTexts[columns.size()];
+    }
+
+    /// Reads single rows of a run, counted from its [SeriesRun#firstRow].
+    ///
+    /// @return null unless the column has texts that lie in a file
+    public static @Nullable FileTexts texts(SeriesRun run, int place) throws IOException {
+        var pages = run.pages();
+        return pages == null ? null : pages.texts(place);
+    }
+
+    private @Nullable FileTexts texts(int place) throws IOException {
+        var column = columns.get(place);
+        if (texts[place] == null
+                && column.type().physical() == ColumnType.Physical.BYTES
+                && source.hasColumn(column.id())) {
+            texts[place] = source.fileTexts(column);
+        }
+        return texts[place];
     }
 
     /// The page has at least the rows of the row's [TimePage].

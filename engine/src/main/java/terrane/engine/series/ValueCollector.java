@@ -7,7 +7,9 @@ import terrane.core.rows.ColumnValues.Longs;
 import terrane.core.rows.Dictionary;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType.Physical;
+import terrane.engine.text.FileTexts;
 
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -97,6 +99,20 @@ final class ValueCollector {
             }
         }
         count += rowCount;
+    }
+
+    /// The same for a field of texts in a file.
+    ///
+    /// @param rows counted from `firstRow`
+    void add(FileTexts from, int firstRow, int[] rows, int rowCount) throws IOException {
+        reserve(rowCount);
+        for (int i = 0; i < rowCount; i++, count++) {
+            byte[] text = from.text(firstRow + rows[i]);
+            texts[count] = text == null ? NOTHING : text;
+            if (text == null) {
+                setNull(count);
+            }
+        }
     }
 
     private static byte[] text(Bytes values, int row) {

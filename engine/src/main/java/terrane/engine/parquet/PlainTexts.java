@@ -1,0 +1,79 @@
+package terrane.engine.parquet;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+
+/// A page of texts without a dictionary, unpacked. They are read where they lie, because an array
+/// for each would cost more than the unpacking. Immutable.
+public final class PlainTexts {
+    private static final int NULL = -1;
+
+    private final int firstRow;
+    private final byte[] bytes;
+
+    /// For each row where its text begins, behind its length; or [#NULL].
+    private final int[] starts;
+
+    /// @param bytes the page is in the first `length`
+    /// @throws IndexOutOfBoundsException if they are no such page
+    PlainTexts(FileColumn column, byte[] bytes, int length, int firstRow, int endRow) {
+        this.firstRow = firstRow;
+        this.bytes = bytes;
+        this.starts = new int[endRow - firstRow];
+        int at = 0;
+        long[] validity = null;
+        if (column.nullable()) {
+            at = Integer.BYTES + PageBuffer.getInt(bytes, 0);
+            long[] bits = new long[(starts.length >>> 6) + 1];
+            int present = PageValidity.decode(bytes, Integer.BYTES, starts.length, bits);
+            validity = present < starts.length ? bits : null;
+        }
+        findStarts(at, length, validity);
+    }
+
+    private void findStarts(int from, int end, long @Nullable [] validity) {
+        int at = from;
+        for (int row = 0; row < starts.length; row++) {
+            if (validity != null && PageValidity.bit(validity, row) == 0) {
+                starts[row] = NULL;
+                continue;
+            }
+            int length = PageBuffer.getInt(bytes, at);
+            at += Integer.BYTES;
+            if (length < 0 || length > end - at) {
+                throw new IndexOutOfBoundsException("text longer than its page");
+            }
+            starts[row] = at;
+            at += length;
+        }
+        if (at != end) {
+            throw new IndexOutOfBoundsException("another number of values");
+        }
+    }
+
+    /// Not to be changed.
+    public byte[] bytes() {
+        return bytes;
+    }
+
+    /// Where the text of a row of the file begins in [#bytes]; negative for null.
+    public int start(int row) {
+        return starts[row - firstRow];
+    }
+
+    /// The place behind the text that has this [#start].
+    public int end(int start) {
+        return start + PageBuffer.getInt(bytes, start - Integer.BYTES);
+    }
+
+    /// A copy.
+    public byte @Nullable [] text(int row) {
+        int start = start(row);
+        return start < 0 ? null : Arrays.copyOfRange(bytes, start, end(start));
+    }
+
+    public long sizeBytes() {
+        return bytes.length + 4L * starts.length;
+    }
+}

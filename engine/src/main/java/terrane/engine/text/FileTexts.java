@@ -1,0 +1,248 @@
+package terrane.engine.text;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.rows.ColumnValues;
+import terrane.core.table.Column;
+import terrane.engine.mask.Masks;
+import terrane.engine.page.ScanCache;
+import terrane.engine.page.TextPage;
+import terrane.engine.parquet.ColumnPage;
+import terrane.engine.parquet.ParquetFooter;
+import terrane.engine.parquet.ParquetReader;
+import terrane.engine.parquet.PlainTexts;
+
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.Optional;
+
+/// One field of texts in a data file, for one thread. When it leaves a page that it has unpacked,
+/// the cache gets what the same query would need again:
+///
+/// - the codes, if the page has a small dictionary;
+/// - else the *stretches* of rows that were read, if these are few;
+/// - else the whole page if it is plain, but only as an [offer][ScanCache#offer].
+public final class FileTexts implements AutoCloseable {
+    private static final int STRETCH_ROWS = 16;
+
+    /// More neighbouring rows are not looked for in stretches.
+    public static final int FEW_ROWS = 4 * STRETCH_ROWS;
+
+    /// If more than this part of a page was read, its stretches stay out of the cache.
+    private static final int STRETCHES_PART = 4;
+
+    private static final byte[] NOTHING = new byte[0];
+
+    private final String name;
+    private final ParquetFooter footer;
+    private final Column column;
+    private final ScanCache cache;
+    private final Opener opener;
+    private final StretchesOf stretchKind;
+
+    /// The rows of the page at hand.
+    private int firstRow;
+
+    private int endRow;
+
+    // At most one of these three has that page.
+    private @Nullable TextPage coded;
+    private @Nullable PlainTexts plain;
+    private @Nullable ColumnPage decoded;
+
+    /// Whether that page was unpacked here, and is not in the cache.
+    private boolean isOwn;
+
+    /// Its stretches that were read.
+    private final BitSet used = new BitSet();
+
+    private @Nullable Stretch stretch;
+
+    /// Opens the file when a page is first needed. Nobody else reads this column with the reader.
+    public interface Opener {
+        ParquetReader reader() throws IOException;
+    }
+
+    private record StretchesOf(int columnId) {}
+
+    private record Stretch(int firstRow, byte[] @Nullable [] texts, long sizeBytes)
+            implements ScanCache.Entry {}
+
+    private record PlainPage(PlainTexts texts, long sizeBytes) implements ScanCache.Entry {}
+
+    /// @param name of the data file, which has the column
+    public FileTexts(
+            String name, ParquetFooter footer, Column column, ScanCache cache, Opener opener) {
+        this.name = name;
+        this.footer = footer;
+        this.column = column;
+        this.cache = cache;
+        this.opener = opener;
+        this.stretchKind = new StretchesOf(column.id());
+    }
+
+    /// Shares the page's arrays.
+    public static ColumnValues.Bytes values(Column column, ColumnPage page) {
+        return new ColumnValues.Bytes(
+                column.id(),
+                column.type(),
+                Optional.ofNullable(page.validity()),
+                page.dictionary(),
+                page.codes());
+    }
+
+    /// Not to be changed.
+    public byte @Nullable [] text(int row) throws IOException {
+        moveTo(row);
+        if (!hasPage()) {
+            var known = findStretch(row);
+            if (known != null) {
+                return known.texts()[row - known.firstRow()];
+            }
+            unpack();
+        }
+        if (isOwn) {
+            used.set((row - firstRow) / STRETCH_ROWS);
+        }
+        return textInPage(row);
+    }
+
+    /// For a test of some rows of one page.
+    ///
+    /// @return null if they are better [#read]
+    public @Nullable PlainTexts inPlace(int from, int to) throws IOException {
+        use(from, to);
+        return plain;
+    }
+
+    /// Copies some rows of one page.
+    public ColumnValues.Bytes read(int from, int to) throws IOException {
+        use(from, to);
+        if (coded != null) {
+            return coded.read(from, to);
+        }
+        if (decoded != null) {
+            return TextPage.part(values(column, decoded), from - firstRow, to - firstRow);
+        }
+        byte[][] texts = new byte[to - from][];
+        int[] codes = new int[texts.length];
+        long[] validity = new long[Masks.words(texts.length)];
+        boolean hasNulls = false;
+        for (int i = 0; i < texts.length; i++) {
+            byte[] text = plain == null ? text(from + i) : plain.text(from + i);
+            texts[i] = text == null ? NOTHING : text;
+            codes[i] = i;
+            validity[i >> 6] |= text == null ? 0 : 1L << i;
+            hasNulls |= text == null;
+        }
+        return new ColumnValues.Bytes(
+                column.id(),
+                column.type(),
+                hasNulls ? Optional.of(validity) : Optional.empty(),
+                texts,
+                codes);
+    }
+
+    /// Gets the page of some rows, unless they are few.
+    private void use(int from, int to) throws IOException {
+        moveTo(from);
+        boolean areFew = to - from <= FEW_ROWS;
+        if (!areFew && !hasPage()) {
+            unpack();
+        }
+        if (isOwn) {
+            used.set(
+                    areFew ? (from - firstRow) / STRETCH_ROWS : 0,
+                    Math.ceilDiv((areFew ? to : endRow) - firstRow, STRETCH_ROWS));
+        }
+    }
+
+    private boolean hasPage() {
+        return coded != null || plain != null || decoded != null;
+    }
+
+    private void moveTo(int row) {
+        if (row >= firstRow && row < endRow) {
+            return;
+        }
+        leavePage();
+        firstRow = footer.pageStart(column.id(), row);
+        endRow = footer.pageEnd(column.id(), row);
+        var known = cache.find(pageKey());
+        coded = known instanceof TextPage page ? page : null;
+        plain = known instanceof PlainPage page ? page.texts() : null;
+        decoded = null;
+    }
+
+    private @Nullable Stretch findStretch(int row) {
+        int first = row - (row - firstRow) % STRETCH_ROWS;
+        if (stretch == null || stretch.firstRow() != first) {
+            stretch = cache.find(stretchKey(first)) instanceof Stretch known ? known : null;
+        }
+        return stretch;
+    }
+
+    private void unpack() throws IOException {
+        if (footer.hasDictionary(column.id(), firstRow)) {
+            var page = opener.reader().page(column.id(), firstRow);
+            coded = TextPage.of(firstRow, endRow, values(column, page)).orElse(null);
+            if (coded != null) {
+                cache.put(pageKey(), coded);
+                return;
+            }
+            decoded = page;
+        } else {
+            plain = opener.reader().plainTexts(column.id(), firstRow);
+        }
+        isOwn = true;
+    }
+
+    private byte @Nullable [] textInPage(int row) {
+        if (coded != null) {
+            return coded.text(row);
+        }
+        if (plain != null) {
+            return plain.text(row);
+        }
+        var page = Objects.requireNonNull(decoded);
+        return page.isNull(row) ? null : page.dictionary()[page.codes()[row - firstRow]];
+    }
+
+    private void leavePage() {
+        if (!isOwn) {
+            return;
+        }
+        if (used.cardinality() <= Math.ceilDiv(endRow - firstRow, STRETCH_ROWS * STRETCHES_PART)) {
+            used.stream().forEach(number -> keepStretch(firstRow + number * STRETCH_ROWS));
+        } else if (plain != null) {
+            cache.offer(pageKey(), new PlainPage(plain, plain.sizeBytes()));
+        }
+        isOwn = false;
+        used.clear();
+    }
+
+    private void keepStretch(int first) {
+        byte[] @Nullable [] texts = new byte[Math.min(STRETCH_ROWS, endRow - first)][];
+        long bytes = 0;
+        for (int i = 0; i < texts.length; i++) {
+            byte[] text = textInPage(first + i);
+            texts[i] = text;
+            bytes += TextPage.OVERHEAD_BYTES + (text == null ? 0 : text.length);
+        }
+        cache.putPassing(stretchKey(first), new Stretch(first, texts, bytes));
+    }
+
+    private ScanCache.Key pageKey() {
+        return new ScanCache.Key(name, column.id(), firstRow);
+    }
+
+    private ScanCache.Key stretchKey(int first) {
+        return new ScanCache.Key(name, stretchKind, first);
+    }
+
+    @Override
+    public void close() {
+        leavePage();
+    }
+}
