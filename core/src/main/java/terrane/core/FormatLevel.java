@@ -56,8 +56,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets scans count the values of percentiles in buckets.
     public static final FormatLevel RANKS = NUMBERED_WRITES;
 
+    /// Lets scans match texts in lower case, and count their characters.
+    public static final FormatLevel TEXTS = new FormatLevel(14);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = NUMBERED_WRITES;
+    public static final FormatLevel CURRENT = TEXTS;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

@@ -45,11 +45,22 @@ public record PieceRequest(
 
     /// Whether it names single labels of a physical table.
     public boolean readsLabels() {
-        var ofWindows = windows.stream().flatMap(Windows::expressions);
         return windows.filter(each -> !each.labels().isEmpty()).isPresent()
-                || Stream.concat(expressions(), ofWindows)
-                        .flatMap(RowExpr::parts)
-                        .anyMatch(RowExpr.Label.class::isInstance);
+                || allParts().anyMatch(RowExpr.Label.class::isInstance);
+    }
+
+    /// Whether it lowers or measures texts.
+    public boolean hasTextFunctions() {
+        return allParts()
+                .anyMatch(part ->
+                        part instanceof RowExpr.TextLength
+                                || (part instanceof RowExpr.TextTest test
+                                        && test.relation() == RowExpr.TextRelation.LOWER_LIKE));
+    }
+
+    private Stream<RowExpr> allParts() {
+        var ofWindows = windows.stream().flatMap(Windows::expressions);
+        return Stream.concat(expressions(), ofWindows).flatMap(RowExpr::parts);
     }
 
     public boolean hasRanks() {

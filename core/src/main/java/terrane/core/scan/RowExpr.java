@@ -76,7 +76,9 @@ public sealed interface RowExpr {
         /// `%` and `_` match any text and any character; a backslash escapes the next one.
         LIKE,
         /// See [Words#hasTerm].
-        HAS_TERM
+        HAS_TERM,
+        /// [#LIKE] of the text in lower case, with patterns in ASCII. From format level 14 on.
+        LOWER_LIKE
     }
 
     record Call(Operation operation, List<RowExpr> operands) implements RowExpr {
@@ -101,6 +103,9 @@ public sealed interface RowExpr {
             texts = List.copyOf(texts);
         }
     }
+
+    /// The number of characters. From format level 14 on.
+    record TextLength(int columnId) implements RowExpr {}
 
     /// A column. Of texts it gives integers that are equal where the texts are.
     record Stored(int columnId) implements RowExpr {}
@@ -132,6 +137,7 @@ public sealed interface RowExpr {
                     case Narrowed(var value, long _, long _) -> value.parts();
                     case LabelTest test -> test.label().parts();
                     case TextTest _,
+                            TextLength _,
                             Stored _,
                             Label _,
                             Given _,
@@ -150,6 +156,8 @@ public sealed interface RowExpr {
                 ids.accept(id);
             } else if (part instanceof TextTest test) {
                 ids.accept(test.columnId());
+            } else if (part instanceof TextLength(int id)) {
+                ids.accept(id);
             } else if (part instanceof Label) {
                 ids.accept(MetricTables.LABELS_COLUMN);
             }
@@ -168,6 +176,7 @@ public sealed interface RowExpr {
                     new Narrowed(value.with(values), least, most);
             case Given(int index) -> values.get(index);
             case TextTest _,
+                    TextLength _,
                     LabelTest _,
                     Stored _,
                     Label _,

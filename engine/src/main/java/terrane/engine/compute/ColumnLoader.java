@@ -10,6 +10,7 @@ import terrane.engine.series.SourcePages;
 import terrane.engine.text.TextFunction;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.function.ToLongFunction;
 
 /// Puts the values of a field or of the time index into a vector, once for each block.
@@ -68,19 +69,19 @@ final class ColumnLoader implements CompiledExpr.Step {
         int count = block.count();
         long[] passed = block.passed();
         long[] into = vector.begin(count).longs();
-        boolean hasNulls = false;
-        for (int i = 0; i < count; i++) {
-            int start = texts.start(firstRow + i);
-            hasNulls |= start < 0;
-            boolean isWanted = start >= 0 && (passed == null || passed[i] == 1);
-            into[i] = isWanted ? inPlace.apply(texts.bytes(), start, texts.end(start)) : 0;
+        if (passed == null) {
+            Arrays.fill(into, 0, count, 1);
+        } else {
+            System.arraycopy(passed, 0, into, 0, count);
         }
-        if (hasNulls) {
+        if (texts.hasNulls()) {
             long[] valid = vector.ownValidity();
             for (int i = 0; i < count; i++) {
                 valid[i] = texts.start(firstRow + i) < 0 ? 0 : 1;
+                into[i] &= valid[i];
             }
         }
+        inPlace.applyAll(texts, firstRow, into, count);
         return vector.measure();
     }
 

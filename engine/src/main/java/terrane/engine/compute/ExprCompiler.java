@@ -18,6 +18,7 @@ import terrane.engine.series.SeriesRequest;
 import terrane.engine.statistics.ExprRanges;
 import terrane.engine.statistics.RowGroup;
 import terrane.engine.statistics.ValueRange;
+import terrane.engine.text.ByteSearch;
 import terrane.engine.text.TextFunction;
 import terrane.engine.text.TextMatcher;
 
@@ -97,6 +98,11 @@ final class ExprCompiler {
             case RowExpr.TextTest test -> {
                 check(column(test.columnId()).type().isText(), expression);
                 yield load(column(test.columnId()), TextMatcher.of(test));
+            }
+            case RowExpr.TextLength(int id) -> {
+                check(column(id).type().isText(), expression);
+                TextFunction length = ByteSearch::countCharacters;
+                yield load(column(id), length);
             }
             case RowExpr.Label label -> load(label, numbering(new Dictionary()));
             case RowExpr.LabelTest test -> load(test.label(), TextMatcher.of(test));

@@ -95,21 +95,21 @@ final class CacheEntries {
         }
     }
 
-    /// See [ScanCache#offer].
-    void offer(ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
-        if (sizeBytes > bytesMax / PASSING_PART || find(key) != null) {
-            return;
+    /// See [ScanCache#admits].
+    boolean admits(ScanCache.Key key, long sizeBytes) {
+        if (sizeBytes > bytesMax / PASSING_PART) {
+            return false;
         }
         long lastUse = forgottenUse(key);
         while (sizeBytes() + sizeBytes > bytesMax) {
             var older = passing.oldestUse() < kept.oldestUse() ? passing : kept;
             if (older.oldestUse() > lastUse) {
                 noteForgotten(key, ++uses);
-                return;
+                return false;
             }
             forgetOldest(older);
         }
-        add(passing, key, entry, sizeBytes);
+        return true;
     }
 
     private void add(Queue queue, ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {

@@ -8,6 +8,9 @@ import java.util.concurrent.locks.ReentrantLock;
 /// unpacking one takes longer than all the rest of a small query. [CacheEntries] decides what is
 /// forgotten. Safe for many threads.
 public final class ScanCache {
+    /// Of a key and its place in the map.
+    private static final int OVERHEAD_BYTES = 180;
+
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
     private CacheEntries entries;
@@ -55,12 +58,12 @@ public final class ScanCache {
         }
     }
 
-    /// For large entries that are seldom needed again. One takes free room, or the place of entries
-    /// that were not used since it was last offered.
-    public void offer(Key key, Entry entry) {
+    /// Asks before [#putPassing] of a large entry that is seldom needed again. It gets free room,
+    /// or the place of entries that were not used since it was last refused.
+    public boolean admits(Key key, long sizeBytes) {
         lock.lock();
         try {
-            entries.offer(key, entry, size(entry));
+            return entries.admits(key, sizeBytes + OVERHEAD_BYTES);
         } finally {
             lock.unlock();
         }
@@ -92,8 +95,7 @@ public final class ScanCache {
         }
     }
 
-    /// With the key and the place in the map.
     private static long size(Entry entry) {
-        return entry.sizeBytes() + 180;
+        return entry.sizeBytes() + OVERHEAD_BYTES;
     }
 }

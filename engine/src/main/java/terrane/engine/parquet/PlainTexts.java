@@ -5,12 +5,15 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 
 /// A page of texts without a dictionary, unpacked. They are read where they lie, because an array
-/// for each would cost more than the unpacking. Immutable.
+/// for each would cost more than the unpacking. Only a [#copy] outlasts the next page that the
+/// reader unpacks of the column.
 public final class PlainTexts {
     private static final int NULL = -1;
 
     private final int firstRow;
     private final byte[] bytes;
+    private final int byteCount;
+    private final boolean hasNulls;
 
     /// For each row where its text begins, behind its length; or [#NULL].
     private final int[] starts;
@@ -29,7 +32,17 @@ public final class PlainTexts {
             int present = PageValidity.decode(bytes, Integer.BYTES, starts.length, bits);
             validity = present < starts.length ? bits : null;
         }
+        this.byteCount = length;
+        this.hasNulls = validity != null;
         findStarts(at, length, validity);
+    }
+
+    private PlainTexts(PlainTexts page) {
+        this.firstRow = page.firstRow;
+        this.bytes = Arrays.copyOf(page.bytes, page.byteCount);
+        this.byteCount = page.byteCount;
+        this.hasNulls = page.hasNulls;
+        this.starts = page.starts;
     }
 
     private void findStarts(int from, int end, long @Nullable [] validity) {
@@ -50,6 +63,15 @@ public final class PlainTexts {
         if (at != end) {
             throw new IndexOutOfBoundsException("another number of values");
         }
+    }
+
+    /// Immutable.
+    public PlainTexts copy() {
+        return new PlainTexts(this);
+    }
+
+    public boolean hasNulls() {
+        return hasNulls;
     }
 
     /// Not to be changed.
@@ -74,6 +96,6 @@ public final class PlainTexts {
     }
 
     public long sizeBytes() {
-        return bytes.length + 4L * starts.length;
+        return byteCount + 4L * starts.length;
     }
 }

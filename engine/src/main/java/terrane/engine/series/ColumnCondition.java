@@ -67,6 +67,7 @@ final class ColumnCondition {
     private final TextFunction ofText;
 
     private final TextMemo ofTexts;
+    private long[] results = new long[0];
 
     private ColumnCondition(Predicate predicate, ColumnType type) {
         this.type = type;
@@ -275,10 +276,17 @@ final class ColumnCondition {
     ///
     /// @param rows counted from `firstRow`
     int narrow(PlainTexts page, int firstRow, int[] rows, int count) {
+        int first = rows[0];
+        int length = rows[count - 1] + 1 - first;
+        results = length <= results.length ? results : new long[2 * length];
+        Arrays.fill(results, 0, length, 0);
+        for (int i = 0; i < count; i++) {
+            results[rows[i] - first] = page.start(firstRow + rows[i]) < 0 ? 0 : 1;
+        }
+        ofText.applyAll(page, firstRow + first, results, length);
         int kept = 0;
         for (int i = 0; i < count; i++) {
-            int start = page.start(firstRow + rows[i]);
-            if (start < 0 ? wantsNull : ofText.apply(page.bytes(), start, page.end(start)) == 1) {
+            if (wantsNull ? page.start(firstRow + rows[i]) < 0 : results[rows[i] - first] == 1) {
                 rows[kept++] = rows[i];
             }
         }

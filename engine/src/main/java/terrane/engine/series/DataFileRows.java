@@ -321,12 +321,18 @@ public final class DataFileRows implements SortedSource {
         return index.footer().column(index.footer().index(columnId)).type();
     }
 
+    /// Is closed with this.
+    RangeReader file() throws IOException {
+        if (open == null) {
+            open = RangeReader.open(path);
+        }
+        return open;
+    }
+
     private ParquetReader reader() throws IOException {
         var known = reader;
         if (known == null) {
-            var opened = RangeReader.open(path);
-            open = opened;
-            known = new ParquetReader(opened, index.footer());
+            known = new ParquetReader(file(), index.footer());
             reader = known;
         }
         return known;

@@ -18,13 +18,11 @@ import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.PageLayout;
 import terrane.engine.parquet.ParquetReader;
 import terrane.engine.parquet.RangeReader;
-import terrane.engine.parquet.WordFilters;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 import terrane.engine.statistics.RowGroup;
 import terrane.engine.text.FileTexts;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -49,9 +47,6 @@ final class FileSource implements SeriesSource {
     private int pageStart;
 
     private int pageEnd;
-
-    private int lastFilter = -1;
-    private boolean mayLastMatch;
 
     /// The columns for whose page there is memory.
     private final BitSet reserved = new BitSet();
@@ -96,6 +91,10 @@ final class FileSource implements SeriesSource {
         this.constants = new ColumnValues[columns.size()];
     }
 
+    RangeReader file() {
+        return file;
+    }
+
     String name() {
         return name;
     }
@@ -103,37 +102,6 @@ final class FileSource implements SeriesSource {
     /// Whether all rows of the file count, and each is ordinary.
     boolean isWhole() {
         return range.equals(TimeRange.ALL) && !hasState;
-    }
-
-    /// Leaves out the rows whose filters lack the words that a condition needs.
-    List<SourceRows> narrow(SourceRows rows, List<WordSearch> searches) throws IOException {
-        var found = new ArrayList<SourceRows>();
-        for (int from = rows.from(); from < rows.to(); ) {
-            int filter = from / WordFilters.ROWS;
-            int to = (int) Math.min(rows.to(), (filter + 1L) * WordFilters.ROWS);
-            if (mayMatch(filter, searches)) {
-                boolean isAdjacent = !found.isEmpty() && found.getLast().to() == from;
-                found.add(
-                        new SourceRows(
-                                this,
-                                rows.number(),
-                                isAdjacent ? found.removeLast().from() : from,
-                                to));
-            }
-            from = to;
-        }
-        return found;
-    }
-
-    private boolean mayMatch(int filter, List<WordSearch> searches) throws IOException {
-        if (filter != lastFilter) { // many short series have one filter
-            lastFilter = filter;
-            mayLastMatch = true;
-            for (var search : searches) {
-                mayLastMatch = mayLastMatch && search.mayMatch(file, index.footer(), filter);
-            }
-        }
-        return mayLastMatch;
     }
 
     @Override

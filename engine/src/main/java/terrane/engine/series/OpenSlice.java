@@ -25,9 +25,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -54,6 +56,9 @@ final class OpenSlice implements Closeable {
     private final List<SeriesSource> sources = new ArrayList<>();
 
     private final List<BitSet> wanted = new ArrayList<>();
+
+    /// Of the files, if there are searches.
+    private final Map<SeriesSource, FileWords> words = new HashMap<>();
 
     /// By source: for each series of the slice its number in the source, or -1. Empty if there is
     /// one source, whose numbers count.
@@ -245,6 +250,14 @@ final class OpenSlice implements Closeable {
                                 files.openFiles());
         wanted.add(chosen);
         sources.add(source);
+        if (!searches.isEmpty()) {
+            words.put(
+                    source,
+                    new FileWords(
+                            searches,
+                            index.footer(),
+                            source instanceof FileSource own ? own::file : rows::file));
+        }
     }
 
     /// Without the ends that leave out no row of a source, and so need no search in each series.
@@ -304,11 +317,9 @@ final class OpenSlice implements Closeable {
         return true;
     }
 
-    /// Only a [FileSource] asks the filters of words, and counts the memory of long texts and of
-    /// native histograms.
+    /// Only a [FileSource] counts the memory of native histograms, and of long texts in many files.
     private boolean canShareTexts(ParquetFooter footer, Column column) {
-        return searches.isEmpty()
-                && !SeriesFilter.hasLabels(request.schema())
+        return !SeriesFilter.hasLabels(request.schema())
                 && (hasFewPages
                         || footer.haveSamePages(column.id(), request.schema().timeIndex().id()));
     }
@@ -416,9 +427,8 @@ final class OpenSlice implements Closeable {
         // A row that does not match may still hide an older version of itself that does.
         boolean hasVersions =
                 sources.size() > 1 && request.schema().mergeMode() != MergeMode.APPEND;
-        return !searches.isEmpty() && !hasVersions && source instanceof FileSource file
-                ? file.narrow(rows, searches)
-                : List.of(rows);
+        var filters = searches.isEmpty() || hasVersions ? null : words.get(source);
+        return filters == null ? List.of(rows) : filters.narrow(rows);
     }
 
     /// Puts the rows of one series into the order of time, if each source ends before the next one

@@ -31,7 +31,8 @@ public record ExprRanges(TableSchema schema, RowGroup group) {
                 var first = of(operands.getFirst());
                 yield call(operation, first, operands.size() == 2 ? of(operands.getLast()) : first);
             }
-            case RowExpr.Label _, RowExpr.LabelTest _, RowExpr.Given _ -> ValueRange.ANY;
+            case RowExpr.TextLength _, RowExpr.Label _, RowExpr.LabelTest _, RowExpr.Given _ ->
+                    ValueRange.ANY;
         };
     }
 

@@ -22,7 +22,7 @@ import java.util.Optional;
 ///
 /// - the codes, if the page has a small dictionary;
 /// - else the *stretches* of rows that were read, if these are few;
-/// - else the whole page if it is plain, but only as an [offer][ScanCache#offer].
+/// - else the whole page if it is plain, and the cache [admits][ScanCache#admits] it.
 public final class FileTexts implements AutoCloseable {
     private static final int STRETCH_ROWS = 16;
 
@@ -215,8 +215,8 @@ public final class FileTexts implements AutoCloseable {
         }
         if (used.cardinality() <= Math.ceilDiv(endRow - firstRow, STRETCH_ROWS * STRETCHES_PART)) {
             used.stream().forEach(number -> keepStretch(firstRow + number * STRETCH_ROWS));
-        } else if (plain != null) {
-            cache.offer(pageKey(), new PlainPage(plain, plain.sizeBytes()));
+        } else if (plain != null && cache.admits(pageKey(), plain.sizeBytes())) {
+            cache.putPassing(pageKey(), new PlainPage(plain.copy(), plain.sizeBytes()));
         }
         isOwn = false;
         used.clear();

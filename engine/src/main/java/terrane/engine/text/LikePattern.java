@@ -1,5 +1,7 @@
 package terrane.engine.text;
 
+import terrane.engine.parquet.PlainTexts;
+
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -7,9 +9,12 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /// A pattern of `LIKE`, with the backslash as its escape. Gives 1 for a text that matches, else 0.
-public final class LikePattern implements TextFunction {
+final class LikePattern implements TextFunction {
     private static final int ANY_TEXT = -1;
     private static final int ANY_CHARACTER = -2;
+
+    /// With this part of some rows left, a further search through all of them saves nothing.
+    private static final int FEW_PART = 8;
 
     /// The only characters outside of ASCII whose small letters lie in it.
     private static final char DOTTED_CAPITAL_I = 0x130;
@@ -27,22 +32,32 @@ public final class LikePattern implements TextFunction {
     /// What stands between the wildcards; none if the pattern needs no search.
     private final ByteSearch[] literals;
 
-    /// Whether each text matches that has these in order.
+    /// Those of their parts that each text has as they are.
+    private final ByteSearch[] needed;
+
+    /// Whether each text matches that has the literals in order.
     private final boolean isDecided;
 
     /// @param lowers whether texts are matched in lower case. Then the pattern must be ASCII
-    public LikePattern(byte[] text, boolean lowers) {
+    LikePattern(byte[] text, boolean lowers) {
         this.pattern = parse(text);
         this.lowers = lowers;
-        this.hasRareCapitals = lowers && Arrays.stream(pattern).anyMatch(c -> c == 'i' || c == 'k');
+        this.hasRareCapitals =
+                lowers && Arrays.stream(pattern).anyMatch(LikePattern::hasRareCapital);
         int last = Math.max(0, pattern.length - 1);
         boolean hasSearch = Arrays.stream(pattern, 0, last).anyMatch(each -> each == ANY_TEXT);
         this.literals = hasSearch ? literals(pattern, lowers) : new ByteSearch[0];
+        var certain = Arrays.stream(pattern).map(c -> hasRareCapital(c) ? ANY_CHARACTER : c);
+        this.needed = hasSearch && hasRareCapitals ? literals(certain.toArray(), lowers) : literals;
         this.isDecided =
                 hasSearch
                         && pattern[0] == ANY_TEXT
                         && pattern[last] == ANY_TEXT
                         && Arrays.stream(pattern).noneMatch(each -> each == ANY_CHARACTER);
+    }
+
+    private static boolean hasRareCapital(int letter) {
+        return letter == 'i' || letter == 'k';
     }
 
     private static int[] parse(byte[] text) {
@@ -86,6 +101,17 @@ public final class LikePattern implements TextFunction {
             return matches(text, 0, text.length) ? 1 : 0;
         }
         return matches(bytes, from, to) ? 1 : 0;
+    }
+
+    @Override
+    public void applyAll(PlainTexts page, int firstRow, long[] rows, int count) {
+        int left = count;
+        for (int i = 0; i < needed.length && left > count / FEW_PART; i++) {
+            left = needed[i].narrow(page, firstRow, rows, count);
+        }
+        if (left > 0) {
+            TextFunction.super.applyAll(page, firstRow, rows, count);
+        }
     }
 
     private boolean matches(byte[] bytes, int from, int to) {

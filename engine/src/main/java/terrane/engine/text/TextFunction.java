@@ -1,5 +1,7 @@
 package terrane.engine.text;
 
+import terrane.engine.parquet.PlainTexts;
+
 import java.util.Arrays;
 import java.util.function.ToLongFunction;
 
@@ -11,6 +13,18 @@ public interface TextFunction extends ToLongFunction<byte[]> {
     @Override
     default long applyAsLong(byte[] text) {
         return apply(text, 0, text.length);
+    }
+
+    /// For neighbouring rows of a page.
+    ///
+    /// @param rows has 1 for each that is wanted and not null, which its result replaces; else 0
+    default void applyAll(PlainTexts page, int firstRow, long[] rows, int count) {
+        for (int i = 0; i < count; i++) {
+            if (rows[i] != 0) {
+                int start = page.start(firstRow + i);
+                rows[i] = apply(page.bytes(), start, page.end(start));
+            }
+        }
     }
 
     /// Gives a function that needs whole arrays a copy of each part.

@@ -4,9 +4,11 @@ import terrane.core.rows.Dictionary;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.Words;
 import terrane.core.table.MetricTables;
+import terrane.engine.parquet.PlainTexts;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 
 /// Tests texts in UTF-8 as a [RowExpr.TextTest] says.
 public final class TextMatcher {
@@ -19,21 +21,12 @@ public final class TextMatcher {
         if (texts.size() == 1) {
             return of(test.relation(), texts.getFirst());
         }
-        if (test.relation() == RowExpr.TextRelation.EQUAL) {
+        if (test.relation() == RowExpr.TextRelation.EQUAL && !texts.isEmpty()) {
             var all = new Dictionary();
             texts.forEach(text -> all.code(text, 0, text.length));
             return (bytes, from, to) -> all.find(bytes, from, to - from) >= 0 ? 1 : 0;
         }
-        var tests =
-                texts.stream().map(text -> of(test.relation(), text)).toArray(TextFunction[]::new);
-        return (bytes, from, to) -> {
-            for (var each : tests) {
-                if (each.apply(bytes, from, to) == 1) {
-                    return 1;
-                }
-            }
-            return 0;
-        };
+        return new AnyOf(texts.stream().map(text -> of(test.relation(), text)).toList());
     }
 
     /// The same for the value of a label.
@@ -52,18 +45,60 @@ public final class TextMatcher {
             case GREATER ->
                     (bytes, from, to) ->
                             Arrays.compareUnsigned(bytes, from, to, text, 0, length) > 0 ? 1 : 0;
-            case HAS_TERM -> hasTerm(text);
-            case LIKE -> new LikePattern(text, false);
+            case HAS_TERM -> length == 0 ? of(RowExpr.TextRelation.EQUAL, text) : new HasTerm(text);
+            case LIKE -> new LikePattern(text, /* lowers= */ false);
+            case LOWER_LIKE -> new LikePattern(text, /* lowers= */ true);
         };
     }
 
-    private static TextFunction hasTerm(byte[] term) {
-        var exact = TextFunction.of(text -> Words.hasTerm(text, term) ? 1 : 0);
-        if (term.length == 0) {
-            return exact;
+    private record AnyOf(List<TextFunction> tests) implements TextFunction {
+        @Override
+        public long apply(byte[] bytes, int from, int to) {
+            for (var test : tests) {
+                if (test.apply(bytes, from, to) == 1) {
+                    return 1;
+                }
+            }
+            return 0;
         }
-        var search = new ByteSearch(term, false);
-        return (bytes, from, to) ->
-                search.behindMatch(bytes, from, to) < 0 ? 0 : exact.apply(bytes, from, to);
+
+        @Override
+        public void applyAll(PlainTexts page, int firstRow, long[] rows, int count) {
+            long[] passed = new long[count];
+            long[] next = new long[count];
+            for (var test : tests) {
+                for (int i = 0; i < count; i++) {
+                    next[i] = rows[i] - passed[i];
+                }
+                test.applyAll(page, firstRow, next, count);
+                for (int i = 0; i < count; i++) {
+                    passed[i] |= next[i];
+                }
+            }
+            System.arraycopy(passed, 0, rows, 0, count);
+        }
+    }
+
+    private static final class HasTerm implements TextFunction {
+        private final ByteSearch search;
+        private final TextFunction exact;
+
+        /// @param term not empty
+        HasTerm(byte[] term) {
+            this.search = new ByteSearch(term, /* lowers= */ false);
+            this.exact = TextFunction.of(text -> Words.hasTerm(text, term) ? 1 : 0);
+        }
+
+        @Override
+        public long apply(byte[] bytes, int from, int to) {
+            return exact.apply(bytes, from, to);
+        }
+
+        @Override
+        public void applyAll(PlainTexts page, int firstRow, long[] rows, int count) {
+            if (search.narrow(page, firstRow, rows, count) > 0) {
+                exact.applyAll(page, firstRow, rows, count);
+            }
+        }
     }
 }

@@ -39,6 +39,39 @@ class ScanCacheTest {
         }
     }
 
+    /// As a search of texts does; returns how many pages it had to unpack.
+    private int search(String file, int pages) {
+        int unpacked = 0;
+        for (int page = 0; page < pages; page++) {
+            boolean isMissing = cache.find(key(file, page)) == null;
+            if (isMissing && cache.admits(key(file, page), PAGE_BYTES)) {
+                cache.putPassing(key(file, page), new Page(PAGE_BYTES));
+            }
+            unpacked += isMissing ? 1 : 0;
+        }
+        return unpacked;
+    }
+
+    @Test
+    void searchesTakeNoPagesFromADashboardThatRunsBetweenThem() {
+        scan("dashboard", 70);
+        search("logs", 500);
+        for (int i = 0; i < 3; i++) {
+            assertThat(scan("dashboard", 70)).isZero();
+            assertThat(search("logs", 500)).isEqualTo(470);
+        }
+        assertThat(scan("dashboard", 90)).isEqualTo(20);
+        assertThat(scan("dashboard", 90)).isZero();
+    }
+
+    @Test
+    void aRepeatedSearchReplacesUnusedPages() {
+        scan("old", 100);
+        search("logs", 60);
+        search("logs", 60);
+        assertThat(search("logs", 60)).isZero();
+    }
+
     @Test
     void newPagesReplaceOldOnesAtOnce() {
         for (int i = 0; i < 3; i++) {

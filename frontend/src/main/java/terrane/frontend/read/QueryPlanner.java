@@ -26,6 +26,7 @@ import terrane.query.plan.SelectPlan;
 import terrane.query.sql.AnalyzedSelect;
 import terrane.query.sql.PlanCache;
 import terrane.query.sql.SelectPlanner;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.limit.Keyset;
 import terrane.query.sql.limit.TimeLimit;
 import terrane.query.sql.parse.Statement.Select;
@@ -504,6 +505,10 @@ public final class QueryPlanner {
     private ParsedQuery<CutSelect> cut(AnalyzedSelect select, boolean mayHaveWindows)
             throws InterruptedException {
         var cut = planner.cut(select, mayHaveWindows);
+        if (cut.query().filter(CutSelect::hasTextFunctions).isPresent()
+                && !cache.level().hasIfAvailable(FormatLevel.TEXTS)) {
+            cut = planner.cut(select, ScanAbility.WINDOWS);
+        }
         boolean isTooNew =
                 (cut.query().filter(CutSelect::hasWindows).isPresent()
                                 && !cache.level().hasIfAvailable(FormatLevel.WINDOWS))

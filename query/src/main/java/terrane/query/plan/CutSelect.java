@@ -32,6 +32,10 @@ public record CutSelect(
         return pieces.stream().anyMatch(piece -> piece.request().readsLabels());
     }
 
+    public boolean hasTextFunctions() {
+        return pieces.stream().anyMatch(piece -> piece.request().hasTextFunctions());
+    }
+
     public boolean hasRanks() {
         return pieces.stream().anyMatch(piece -> piece.request().hasRanks());
     }

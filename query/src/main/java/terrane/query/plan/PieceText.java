@@ -131,6 +131,7 @@ public record PieceText(CutSelect.Piece piece) {
                     test(name(id), relation, texts);
             case RowExpr.LabelTest(var label, var relation, var texts) ->
                     test(label.name(), relation, texts);
+            case RowExpr.TextLength(int id) -> "length(%s)".formatted(name(id));
             case RowExpr.Label(var name) -> name;
             case RowExpr.Stored(int id) -> name(id);
             case RowExpr.Given(int index) -> "$" + (index + 1);

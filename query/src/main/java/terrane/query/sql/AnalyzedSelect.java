@@ -9,6 +9,7 @@ import terrane.query.plan.CutSelect;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TableScan;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.limit.Keyset;
 import terrane.query.sql.limit.TimeLimit;
 import terrane.query.sql.tree.QueryNode;
@@ -19,7 +20,9 @@ import tools.jackson.databind.JsonNode;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -38,8 +41,7 @@ public final class AnalyzedSelect {
     private final boolean readsSession;
 
     volatile @Nullable SelectPlan printed;
-    volatile @Nullable ParsedQuery<CutSelect> cut;
-    volatile @Nullable ParsedQuery<CutSelect> cutWithoutWindows;
+    final Map<ScanAbility, ParsedQuery<CutSelect>> cuts = new ConcurrentHashMap<>();
     volatile @Nullable ParsedQuery<TimeLimit> timeLimit;
     volatile @Nullable ParsedQuery<Keyset> keyset;
     volatile @Nullable ParsedQuery<LimitPlanner.Staged> staged;

@@ -24,6 +24,7 @@ import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.QueryAnalyzer;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.cut.SelectCutter;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.dialect.QuerySyntax;
 import terrane.query.sql.dialect.SessionVariables;
 import terrane.query.sql.distribute.DistributedSelect;
@@ -216,21 +217,25 @@ public final class SelectPlanner {
     /// @param mayHaveWindows whether the scans may compute window functions
     public ParsedQuery<CutSelect> cut(AnalyzedSelect select, boolean mayHaveWindows)
             throws InterruptedException {
-        var cut = mayHaveWindows ? select.cut : select.cutWithoutWindows;
-        try {
-            cut = cut == null ? cutAnew(select, mayHaveWindows) : cut;
-        } catch (TerraneException.Rejected e) {
-            return new ParsedQuery<>(Optional.empty(), e.text()); // the next attempt may succeed
-        }
-        if (mayHaveWindows) {
-            select.cut = cut;
-        } else {
-            select.cutWithoutWindows = cut;
+        return cut(select, mayHaveWindows ? ScanAbility.TEXTS : ScanAbility.BASIC);
+    }
+
+    public ParsedQuery<CutSelect> cut(AnalyzedSelect select, ScanAbility ability)
+            throws InterruptedException {
+        var cut = select.cuts.get(ability);
+        if (cut == null) {
+            try {
+                cut = cutAnew(select, ability);
+            } catch (TerraneException.Rejected e) {
+                return new ParsedQuery<>(
+                        Optional.empty(), e.text()); // the next attempt may succeed
+            }
+            select.cuts.put(ability, cut);
         }
         return cut;
     }
 
-    private ParsedQuery<CutSelect> cutAnew(AnalyzedSelect select, boolean mayHaveWindows)
+    private ParsedQuery<CutSelect> cutAnew(AnalyzedSelect select, ScanAbility ability)
             throws InterruptedException {
         try {
             return inSession(session -> {
@@ -242,7 +247,7 @@ public final class SelectPlanner {
                                 trees,
                                 select.unprinted.scans(),
                                 database.clock().now(),
-                                mayHaveWindows);
+                                ability);
                 return new ParsedQuery<>(
                         Optional.of(cutter.cut(select.tree.orElseThrow().deepCopy())), "");
             });

@@ -200,6 +200,7 @@ final class PieceCodec {
             case RowExpr.RealValue(double value) ->
                     out.u8(7).i64(Double.doubleToRawLongBits(value));
             case RowExpr.WholeValue(long value) -> out.u8(8).signed(value);
+            case RowExpr.TextLength(int id) -> out.u8(11).varint(id);
             case RowExpr.Label(var name) -> out.u8(9).string(name);
             case RowExpr.LabelTest(var label, var relation, var texts) ->
                     constant(out.u8(10).string(label.name()), relation)
@@ -233,6 +234,7 @@ final class PieceCodec {
                             new RowExpr.Label(in.string()),
                             constant(in, RowExpr.TextRelation.values()),
                             in.list(ByteReader::string));
+            case 11 -> new RowExpr.TextLength(in.varint32());
             default -> throw in.corrupt("unknown expression " + tag);
         };
     }

@@ -29,7 +29,7 @@ class PieceCodecTest {
                         "[ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER, ABS, FLOOR, CEIL, ROUND,"
                             + " TO_REAL, TO_WHOLE, LESS, EQUAL, AND, OR, NOT, IS_NULL, IF, SQRT");
         assertThat(Arrays.toString(RowExpr.TextRelation.values()))
-                .startsWith("[EQUAL, LESS, GREATER, LIKE, HAS_TERM");
+                .startsWith("[EQUAL, LESS, GREATER, LIKE, HAS_TERM, LOWER_LIKE");
         assertThat(Arrays.toString(PieceRequest.Reduction.values()))
                 .startsWith("[COUNT, SUM, MIN, MAX, SPREAD, AT_MIN, AT_MAX, RANKS");
     }
@@ -123,6 +123,26 @@ class PieceCodecTest {
 
         assertThat(HexFormat.of().formatHex(out.toBytes()))
                 .endsWith("0201010012000100080c04010107000301010012000100090c04010107000301");
+        assertThat(MessageCodec.decode(new ByteReader(out.toBytes()))).isEqualTo(request);
+    }
+
+    @Test
+    void bytesOfTextFunctionsNeverChange() {
+        var rows = new ScanRequest(List.of(1), new TimeRange(0, 9), List.of(), 1);
+        var filters =
+                List.<RowExpr>of(
+                        new RowExpr.TextLength(7),
+                        new RowExpr.TextTest(6, RowExpr.TextRelation.LOWER_LIKE, List.of("%")));
+        var piece = new PieceRequest(rows, filters, new PieceRequest.Shape.Filtered());
+        var some =
+                (RegionRequest.Compute) new RandomMessages(1).message(RegionRequest.Compute.class);
+        var request =
+                new RegionRequest.Compute(
+                        some.region(), some.epoch(), some.leader(), List.of(piece));
+        var out = new ByteWriter();
+        MessageCodec.encode(out, request);
+
+        assertThat(HexFormat.of().formatHex(out.toBytes())).endsWith("020b0703060501012503");
         assertThat(MessageCodec.decode(new ByteReader(out.toBytes()))).isEqualTo(request);
     }
 

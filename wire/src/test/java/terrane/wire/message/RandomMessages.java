@@ -47,6 +47,7 @@ final class RandomMessages {
             Set.of(
                     RowExpr.Label.class,
                     RowExpr.LabelTest.class,
+                    RowExpr.TextLength.class,
                     RegionRequest.Compute.class,
                     PartitionExpr.HashRange.class,
                     Predicate.InShare.class);
@@ -134,11 +135,12 @@ final class RandomMessages {
         return isOneOf ? oneOf(plain, depth) : leaf(plain);
     }
 
-    /// The golden files were drawn from the reductions before `RANKS`.
+    /// The golden files were drawn from the constants before `RANKS` and `LOWER_LIKE`.
     private Object constant(Class<?> type) {
         var constants =
                 Stream.of(type.getEnumConstants())
                         .filter(each -> !each.equals(PieceRequest.Reduction.RANKS))
+                        .filter(each -> !each.equals(RowExpr.TextRelation.LOWER_LIKE))
                         .toList();
         return constants.get(below(constants.size()));
     }

@@ -13,31 +13,18 @@ import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.text.TextSearch;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /// The part of a [RowExprBuilder] for comparisons, tests of texts, and logic.
 final class ConditionBuilder {
-    private static final Set<String> TESTS =
-            Set.of(
-                    "~~",
-                    "!~~",
-                    "like_escape",
-                    "not_like_escape",
-                    "starts_with",
-                    "prefix",
-                    "^@",
-                    "ends_with",
-                    "suffix",
-                    "contains",
-                    "matches_term");
-
     /// The scan compares a number with one after the other.
     private static final int CHOICES_MAX = 64;
 
@@ -59,7 +46,7 @@ final class ConditionBuilder {
                 || expression.is(Kind.CONJUNCTION)
                 || Stream.of("OPERATOR_NOT", "OPERATOR_IS_NULL", "OPERATOR_IS_NOT_NULL")
                         .anyMatch(expression::isForm)
-                || (expression.is(Kind.FUNCTION) && TESTS.contains(expression.function()));
+                || (expression.is(Kind.FUNCTION) && TextSearch.isFunction(expression.function()));
     }
 
     RowExpr build(Expr condition) {
@@ -109,12 +96,46 @@ final class ConditionBuilder {
         return conditions.reduce((a, b) -> RowExprBuilder.small(operation.of(a, b))).orElseThrow();
     }
 
-    /// A column of texts, or a label.
+    /// A column of texts, also in lower case, or a label.
     private interface Text {
         RowExpr test(TextRelation relationTo, List<String> others);
     }
 
+    /// The field of texts that an operand is, if the scan may lower and measure it. Functions of
+    /// tags stay with DuckDB, which computes them once for each value.
+    Optional<Column> textField(Expr operand) {
+        return relation.stored(operand)
+                .filter(column ->
+                        scope.ability() == ScanAbility.TEXTS
+                                && column.semantic() == Column.Semantic.FIELD
+                                && column.type() == ColumnType.STRING
+                                && !Windows.isFunction(column.id()));
+    }
+
+    private Optional<Column> loweredField(Expr operand) {
+        boolean isLower =
+                operand.is(Kind.FUNCTION)
+                        && operand.function().matches("lower|lcase")
+                        && operand.arguments().size() == 1;
+        return isLower ? textField(operand.argument(0)) : Optional.empty();
+    }
+
+    private static RowExpr testLowered(Column field, TextRelation relationTo, List<String> others) {
+        boolean isEqual = relationTo == TextRelation.EQUAL;
+        unless(
+                (isEqual || relationTo == TextRelation.LIKE)
+                        && others.size() <= CHOICES_MAX
+                        && others.stream().allMatch(TextSearch::isAscii),
+                "the scan matches a text in lower case only with patterns in ASCII");
+        var patterns = isEqual ? others.stream().map(TextSearch::escape).toList() : others;
+        return new RowExpr.TextTest(field.id(), TextRelation.LOWER_LIKE, patterns);
+    }
+
     private Optional<Text> text(Expr operand) {
+        var lowered = loweredField(operand);
+        if (lowered.isPresent()) {
+            return Optional.of((to, others) -> testLowered(lowered.get(), to, others));
+        }
         var label = LabelReads.label(operand, relation, scope);
         return label.isPresent()
                 ? Optional.of((to, others) -> new RowExpr.LabelTest(label.get(), to, others))
@@ -229,32 +250,58 @@ final class ConditionBuilder {
     }
 
     private RowExpr test(Expr call) {
+        String function = call.function();
+        var search = search(call);
+        if (function.equals("matches_term")) {
+            return test(
+                    text(call.argument(0)).orElseThrow(),
+                    TextRelation.HAS_TERM,
+                    List.of(call.argument(1)));
+        }
+        unless(search.isExact(), "the scan does not compute " + function);
+        var test = test(call.argument(0), search);
+        return TextSearch.isNegation(function) ? Operation.NOT.of(test) : test;
+    }
+
+    private RowExpr test(Expr operand, TextSearch search) {
+        if (!search.lowers()) {
+            return text(operand).orElseThrow().test(TextRelation.LIKE, search.patterns());
+        }
+        return testLowered(
+                searchedField(operand).orElseThrow(), TextRelation.LIKE, search.patterns());
+    }
+
+    private Optional<Column> searchedField(Expr operand) {
+        return textField(operand).or(() -> loweredField(operand));
+    }
+
+    private TextSearch search(Expr call) {
         var arguments = call.arguments();
         String function = call.function();
-        boolean hasEscape = function.endsWith("like_escape");
         unless(
-                arguments.size() == (hasEscape ? 3 : 2) && text(arguments.getFirst()).isPresent(),
+                arguments.size() > 1 && text(arguments.getFirst()).isPresent(),
                 "the scan computes %s only of a column".formatted(function));
-        var tested = text(arguments.getFirst()).orElseThrow();
-        String text = constantText(arguments.get(1));
-        if (function.equals("matches_term")) {
-            return tested.test(TextRelation.HAS_TERM, List.of(text));
+        boolean isOfField = searchedField(arguments.getFirst()).isPresent();
+        return TextSearch.of(function, arguments.stream().skip(1).map(this::constantText).toList())
+                .filter(found -> isOfField || !(found.lowers() || function.startsWith("regexp_")))
+                .orElseThrow(
+                        () -> new OtherQueryException("the scan does not compute " + function));
+    }
+
+    /// A test of texts that all rows pass in which a search, or one of several, finds something.
+    RowExpr implied(Expr condition) {
+        if (condition.isForm("CONJUNCTION_OR")) {
+            return join(Operation.OR, condition.operands().stream().map(this::implied));
         }
-        // DuckDB refuses a pattern that ends with its escape.
         unless(
-                !hasEscape || (constantText(arguments.get(2)).equals("\\") && !text.endsWith("\\")),
-                "LIKE has an unusual escape");
-        String literal = text.replaceAll("[\\\\%_]", "\\\\$0");
-        String pattern =
-                switch (function) {
-                    case "starts_with", "prefix", "^@" -> literal + "%";
-                    case "ends_with", "suffix" -> "%" + literal;
-                    case "contains" -> "%" + literal + "%";
-                    default -> hasEscape ? text : text.replace("\\", "\\\\");
-                };
-        var test = tested.test(TextRelation.LIKE, List.of(pattern));
-        return function.equals("!~~") || function.startsWith("not_")
-                ? Operation.NOT.of(test)
-                : test;
+                condition.is(Kind.FUNCTION)
+                        && TextSearch.isFunction(condition.function())
+                        && !TextSearch.isNegation(condition.function())
+                        && !condition.hasNamedArgument()
+                        && !relation.hasForeignName(condition),
+                "it is no search");
+        var search = search(condition);
+        unless(search.isSelective(), "most texts would pass");
+        return test(condition.argument(0), search);
     }
 }

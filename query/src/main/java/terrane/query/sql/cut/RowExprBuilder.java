@@ -70,6 +70,11 @@ final class RowExprBuilder {
         }
     }
 
+    /// For a condition that the scan does not compute: one that leaves fewer rows to test.
+    Optional<RowExpr> implied(Expr condition) {
+        return attempt(() -> conditions.implied(condition), _ -> {});
+    }
+
     /// The type that DuckDB gives to a resolved expression.
     SqlType sqlType(Expr expression) {
         var stored = relation.stored(expression);
@@ -189,6 +194,11 @@ final class RowExprBuilder {
             case "greatest:" ->
                     fold(arguments, type, (a, b) -> extreme(Operation.LESS.of(b, a), a, b));
             case "isnan:1", "isinf:1", "isfinite:1", "sign:1" -> classified(call);
+            case "length:1", "len:1", "char_length:1", "character_length:1" -> {
+                var field = conditions.textField(arguments.getFirst());
+                unless(field.isPresent(), "the scan does not compute " + call.function());
+                yield new RowExpr.TextLength(field.orElseThrow().id());
+            }
             case "if:3" ->
                     Operation.IF.of(
                             build(arguments.get(0), ScanType.BOOLEAN),

@@ -153,7 +153,11 @@ final class RowsCut {
         if (!isEachKept(conditions)
                 && ofTags.isEmpty()
                 && count.orElseThrow() <= TopGuess.NEEDED_MAX) {
-            guess = guess(keys, count.orElseThrow().intValue());
+            boolean isNarrowed =
+                    isEachKept(List.of())
+                            && conditions.stream()
+                                    .allMatch(each -> builder.implied(each).isPresent());
+            guess = guess(keys, count.orElseThrow().intValue(), isNarrowed);
         }
         var groups = Stream.concat(deciding(conditions).stream(), ofTags.stream()).toList();
         return ofGroups(groups, keys, count.orElseThrow(), Ties.ANY);
@@ -172,7 +176,7 @@ final class RowsCut {
     }
 
     /// @return empty if a key has a constant that would be computed twice
-    private Optional<TopGuess> guess(List<SortKey> keys, int needed) {
+    private Optional<TopGuess> guess(List<SortKey> keys, int needed, boolean isNarrowed) {
         var orders = new ArrayList<JsonNode>();
         for (var modifier : Trees.modifier(select, "ORDER_MODIFIER").stream().toList()) {
             for (var order : modifier.path("orders")) {
@@ -183,7 +187,7 @@ final class RowsCut {
                 orders.add(((ObjectNode) order.deepCopy()).set("expression", value.node()));
             }
         }
-        return Optional.of(new TopGuess(select, keys, orders, needed));
+        return Optional.of(new TopGuess(select, keys, orders, needed, isNarrowed));
     }
 
     /// Whether each row that the scan lets pass is in the result.

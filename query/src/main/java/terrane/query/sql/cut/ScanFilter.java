@@ -88,6 +88,7 @@ final class ScanFilter {
                         }
                     });
         }
+        others().forEach(other -> builder.implied(other).ifPresent(filters::add));
     }
 
     /// Whether the scan can test a resolved condition, so that DuckDB need not.

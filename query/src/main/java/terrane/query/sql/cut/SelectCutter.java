@@ -14,6 +14,7 @@ import terrane.query.sql.cut.join.JoinFilters;
 import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.cut.subquery.GroupConditions;
 import terrane.query.sql.cut.subquery.InnerConditions;
@@ -46,7 +47,7 @@ public final class SelectCutter {
     private final Binder binder;
     private final QueryDescriber describer;
     private final Instant now;
-    private final boolean mayHaveWindows;
+    private final ScanAbility ability;
     private final Map<String, TableScan> scans;
     private final CutParts parts = new CutParts();
 
@@ -54,15 +55,14 @@ public final class SelectCutter {
     private Set<String> readOnce = Set.of();
 
     /// @param scans all that the SELECT reads
-    /// @param mayHaveWindows whether the scans may compute window functions
     public SelectCutter(
             DuckSession session,
             Binder binder,
             KnownTrees trees,
             List<TableScan> scans,
             Instant now,
-            boolean mayHaveWindows) {
-        this.mayHaveWindows = mayHaveWindows;
+            ScanAbility ability) {
+        this.ability = ability;
         this.now = now;
         this.binder = binder;
         this.scans =
@@ -91,12 +91,7 @@ public final class SelectCutter {
         cutQuery(
                 root,
                 new CutScope(
-                        binder,
-                        CommonTables.NONE,
-                        this::typeAlone,
-                        now,
-                        mayHaveWindows,
-                        new HashMap<>()));
+                        binder, CommonTables.NONE, this::typeAlone, now, ability, new HashMap<>()));
         return parts.assemble(root, binder, describer::print);
     }
 

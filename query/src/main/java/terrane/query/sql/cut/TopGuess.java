@@ -19,7 +19,15 @@ import java.util.Optional;
 ///
 /// @param orders those of the keys, over the table's columns behind [FlatRelation#OWN]
 /// @param needed by LIMIT and OFFSET
-record TopGuess(QueryNode select, List<SortKey> keys, List<JsonNode> orders, int needed) {
+/// @param isNarrowed whether the scan leaves out most rows that DuckDB would drop. Each further row
+///   then costs a longer search
+record TopGuess(
+        QueryNode select,
+        List<SortKey> keys,
+        List<JsonNode> orders,
+        int needed,
+        boolean isNarrowed) {
+    private static final int NARROWED_ROWS_MIN = 1 << 8;
     private static final int ROWS_MIN = 1 << 11;
     private static final int ROWS_MAX = 1 << 15;
 
@@ -27,7 +35,11 @@ record TopGuess(QueryNode select, List<SortKey> keys, List<JsonNode> orders, int
     static final int NEEDED_MAX = ROWS_MAX / 2;
 
     Shape.Top shape() {
-        return new Shape.Top(keys, Math.clamp(8L * needed, ROWS_MIN, ROWS_MAX));
+        return new Shape.Top(
+                keys,
+                isNarrowed
+                        ? Math.max(2 * needed, NARROWED_ROWS_MIN)
+                        : Math.clamp(8L * needed, ROWS_MIN, ROWS_MAX));
     }
 
     /// A query of whether the rows of the piece were enough. Beyond its count the piece has gaps,

@@ -19,19 +19,22 @@ import java.util.Optional;
 ///
 /// @param subqueries says what DuckDB makes of a query that stands alone
 /// @param now not later than the statement will run
-/// @param mayHaveWindows whether scans may compute window functions, labels and percentiles, and
-///   keep the ties of ranks
 /// @param windowedScans by their relations; all scopes of a statement share them
 public record CutScope(
         Binder binder,
         CommonTables commonTables,
         Subqueries subqueries,
         Instant now,
-        boolean mayHaveWindows,
+        ScanAbility ability,
         Map<String, WindowedScan> windowedScans) {
     public interface Subqueries {
         /// @return the type of its first column; empty if it needs a query around it
         Optional<SqlType> type(QueryNode query);
+    }
+
+    /// See [ScanAbility#WINDOWS].
+    public boolean mayHaveWindows() {
+        return ability != ScanAbility.BASIC;
     }
 
     public FunctionKinds functions() {
@@ -44,12 +47,7 @@ public record CutScope(
 
     public CutScope with(JsonNode commonTable) {
         return new CutScope(
-                binder,
-                commonTables.with(commonTable),
-                subqueries,
-                now,
-                mayHaveWindows,
-                windowedScans);
+                binder, commonTables.with(commonTable), subqueries, now, ability, windowedScans);
     }
 
     /// The type of a subquery's first column, if it uses no column of a query around it.

@@ -1,0 +1,208 @@
+package terrane.cli.cases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Random searches in fields of text find in the scan what they find in DuckDB, from files and then
+/// from the cache.
+@ExtendWith(CaseCluster.Shared.class)
+class TextSearchPropertyTest {
+    private static final int QUERIES = 60;
+    private static final int ROWS = 70_000;
+
+    /// Among them the letters that are lowered or folded into ASCII, and signs that differ from
+    /// others as capitals do from small letters.
+    private static final List<String> WORDS =
+            List.of(
+                    "error", "Error", "disk", "DISK", "dİsk", "diſk", "disK", "ok", "öl", "ÖL",
+                    "😀", " ", "\n", "50%", "a_b", "\\", "@", "`", ".", "42");
+
+    private final Dice dice = new Dice();
+
+    @Test
+    void scanFindsWhatDuckDbFinds(CaseCluster cluster) throws IOException, InterruptedException {
+        int inScans = 0;
+        try (var session = cluster.open("text_search")) {
+            create(session);
+            for (int round = 0; round < Dice.rounds(QUERIES); round++) {
+                String query = query();
+
+                var expected = session.runOnce("SET direct_scan = false; " + query);
+
+                assertThat(expected.error()).as(query).isEmpty();
+                assertThat(session.runOnce(query))
+                        .as("with %s: %s", dice, query)
+                        .isEqualTo(expected);
+                assertThat(session.runOnce(query))
+                        .as("again, with %s: %s", dice, query)
+                        .isEqualTo(expected);
+                inScans +=
+                        session.runOnce("EXPLAIN " + query).rows().toString().contains("LOWER_LIKE")
+                                ? 1
+                                : 0;
+            }
+        }
+        assertThat(inScans).isGreaterThan(Dice.rounds(QUERIES) / 10);
+    }
+
+    @Test
+    void scanKnowsAllLettersThatDuckDbTakesForAscii(CaseCluster cluster)
+            throws IOException, InterruptedException {
+        String query =
+                "SELECT i FROM range(128, 131072) r(i) WHERE CASE WHEN i NOT BETWEEN 55296 AND"
+                    + " 57343 THEN %s END ORDER BY i";
+        try (var session = cluster.open("text_letters")) {
+            var lowered = "unicode(lower(chr(i::INT))) < 128 OR length(lower(chr(i::INT))) <> 1";
+            assertThat(session.runOnce(query.formatted(lowered)).rows())
+                    .containsExactly("| 304 |", "| 8490 |");
+            var folded = "regexp_matches(chr(i::INT), '(?i)[ -~]')";
+            assertThat(session.runOnce(query.formatted(folded)).rows())
+                    .containsExactly("| 383 |", "| 8490 |");
+        }
+    }
+
+    /// `few` has a small dictionary, `many` a large one, and `line` none.
+    private void create(CaseSession session) throws IOException, InterruptedException {
+        session.execute(
+                """
+                CREATE TABLE t (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, n BIGINT,
+                few STRING, many STRING, line STRING %s) WITH (append_mode = '%s')
+                """
+                        .formatted(dice.pick("", "FULLTEXT INDEX"), dice.pick("true", "false")));
+        String insert =
+                """
+                INSERT INTO t SELECT 'h' || i %% 7, make_timestamp(i * 1000), i, %s, %s,
+                if(i %% 9 = 0, NULL, %s || repeat('-', i %% 4 * 20) || %s)
+                FROM range(%d) r(i), (SELECT ['%s', ''] AS words)
+                """
+                        .formatted(
+                                words(1, 0),
+                                words(3, 1),
+                                words(2, 4),
+                                words(3, 6),
+                                ROWS,
+                                String.join("', '", WORDS));
+        session.execute(insert + "WHERE i < 68000");
+        session.execute("ADMIN flush_table('t')");
+        session.execute(insert + "WHERE i >= 68000");
+    }
+
+    /// The place 0 in the list is null.
+    private static String words(int count, int salt) {
+        return IntStream.range(salt, salt + count)
+                .mapToObj(each ->
+                        "words[(hash(i * 10 + %d) %% %d)::INT]".formatted(each, WORDS.size() + 2))
+                .collect(Collectors.joining(" || "));
+    }
+
+    private String query() {
+        String search =
+                dice.below(3) > 0
+                        ? search()
+                        : search() + dice.pick(" AND ", " OR ", " AND NOT ") + search();
+        int from = dice.below(ROWS);
+        String times =
+                "ts BETWEEN '%s' AND '%s' AND "
+                        .formatted(
+                                Instant.ofEpochMilli(from),
+                                Instant.ofEpochMilli(from + dice.below(900)));
+        String rows =
+                "FROM t WHERE %s(%s)"
+                        .formatted(
+                                dice.pick(
+                                        "",
+                                        "",
+                                        "n % 3 = 1 AND ",
+                                        "n > 4321 AND ",
+                                        "host = 'h3' AND ",
+                                        times),
+                                search);
+        return switch (dice.below(6)) {
+            case 0 -> "SELECT * %s ORDER BY ts DESC LIMIT %d".formatted(rows, 1 + dice.below(300));
+            case 1 -> "SELECT * FROM t WHERE %s(%s) ORDER BY ts".formatted(times, search);
+            case 2 -> "SELECT * %s ORDER BY length(line) DESC, n LIMIT 9".formatted(rows);
+            case 3 ->
+                    "SELECT %s AS k, sum(n) %s GROUP BY k ORDER BY 2 DESC, k LIMIT 9"
+                            .formatted(field(), rows);
+            case 4 -> "SELECT %s AS k, sum(n) FROM t GROUP BY k ORDER BY k".formatted(search);
+            default -> "SELECT sum(n), count(line), sum(length(%s)) %s".formatted(field(), rows);
+        };
+    }
+
+    private String field() {
+        return dice.pick("few", "many", "line", "line");
+    }
+
+    private String search() {
+        String text = dice.below(4) == 0 ? "lower(%s)".formatted(field()) : field();
+        String word = dice.pick(WORDS);
+        return switch (dice.below(8)) {
+            case 0, 1, 2 ->
+                    "%s %s '%s'"
+                            .formatted(
+                                    text,
+                                    dice.pick("LIKE", "ILIKE", "ILIKE", "NOT ILIKE"),
+                                    pattern());
+            case 3 ->
+                    "%s(%s, '%s')"
+                            .formatted(
+                                    dice.pick(
+                                            "contains", "starts_with", "ends_with", "matches_term"),
+                                    text,
+                                    word);
+            case 4 ->
+                    "%s %s '%s'".formatted(text, dice.pick("=", "<>", "<", "<=", ">", ">="), word);
+            case 5 ->
+                    "%s %s '%s%s'"
+                            .formatted(
+                                    text,
+                                    dice.pick("~", "!~", "SIMILAR TO"),
+                                    dice.pick("", "(?i)"),
+                                    regex(2));
+            default ->
+                    "%s(%s, '%s'%s)"
+                            .formatted(
+                                    dice.pick("regexp_matches", "regexp_like"),
+                                    text,
+                                    regex(2),
+                                    dice.pick("", "", ", 'i'", ", 's'"));
+        };
+    }
+
+    private String pattern() {
+        var pattern = new StringBuilder(dice.pick("", "%", "%"));
+        for (int left = dice.below(2); left >= 0; left--) {
+            pattern.append(dice.pick(WORDS).replace("\\", "\\\\"))
+                    .append(dice.pick("", "%", "%", "_%", "\\%%"));
+        }
+        return pattern.toString();
+    }
+
+    private String regex(int depth) {
+        String word = dice.pick(WORDS).replaceAll("[.\\\\]", "\\\\$0");
+        return switch (depth == 0 ? 0 : dice.below(7)) {
+            case 0 -> word;
+            case 1 -> regex(depth - 1) + "|" + regex(depth - 1);
+            case 2 ->
+                    dice.pick("(", "(?:", "(?i:")
+                            + regex(depth - 1)
+                            + dice.pick(")", ")?", ")+", "|)")
+                            + word;
+            case 3 -> dice.pick("^", ".*", "\\b", "") + regex(depth - 1) + dice.pick("$", ".*", "");
+            case 4 -> word + dice.pick("?", "*", "+?", "{0,2}", "{x}") + regex(depth - 1);
+            default ->
+                    word
+                            + dice.pick(
+                                    "", ".", "\\d+", "[^a|)]", "[]e]", "[[:alpha:]]", "\\x20", "$")
+                            + regex(depth - 1);
+        };
+    }
+}

@@ -1,0 +1,12 @@
+package terrane.query.sql.cut.relation;
+
+/// What pieces may ask of scans. Each has all that those before it have.
+public enum ScanAbility {
+    BASIC,
+
+    /// Window functions, labels, percentiles, and the ties of ranks.
+    WINDOWS,
+
+    /// Texts in lower case, and their lengths.
+    TEXTS
+}
