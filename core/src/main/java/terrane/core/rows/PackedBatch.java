@@ -39,6 +39,11 @@ public final class PackedBatch {
 
     private static final int FIELD_BYTES_MIN = 3;
 
+    /// Fewer texts are passed over so fast that their [#fieldEnds] are not worth the memory.
+    private static final int MANY_TEXTS = 32;
+
+    private static final int[] UNKNOWN = new int[0];
+
     private final byte[] bytes;
     private final int end;
     private final int schemaVersion;
@@ -74,12 +79,13 @@ public final class PackedBatch {
             int storedCount,
             int encoding,
             int exponent,
-            int at) {}
+            int at,
+            int end) {}
 
     /// @throws TerraneException.Corrupt if the bytes are no batch. Codes are checked when a column
     ///   is decoded; whether values fit their types is not checked here
     public static PackedBatch read(byte[] bytes) {
-        var batch = new PackedBatch(bytes, -1);
+        var batch = new PackedBatch(bytes, -1, UNKNOWN);
         for (var field : batch.fields) {
             if (field.encoding() == SHORT_DOUBLES) {
                 throw corrupt("field encoding " + SHORT_DOUBLES);
@@ -90,7 +96,7 @@ public final class PackedBatch {
 
     /// As [#read], for the bytes of a batch [#withoutTags].
     static PackedBatch readWithoutTags(byte[] bytes) {
-        var batch = new PackedBatch(bytes, -1);
+        var batch = new PackedBatch(bytes, -1, UNKNOWN);
         if (batch.tagsEnd != batch.tagsAt + 1) {
             throw corrupt("tags beside the numbers of series");
         }
@@ -113,12 +119,19 @@ public final class PackedBatch {
     ///
     /// @param tagsTo the batch's [#tagsTo]
     public static PackedBatch readAgain(byte[] bytes, int tagsTo) {
-        return new PackedBatch(bytes, tagsTo);
+        return readAgain(bytes, tagsTo, UNKNOWN);
+    }
+
+    /// Also leaves out the texts of fields.
+    ///
+    /// @param fieldEnds the batch's [#fieldEnds]
+    public static PackedBatch readAgain(byte[] bytes, int tagsTo, int[] fieldEnds) {
+        return new PackedBatch(bytes, tagsTo, fieldEnds);
     }
 
     /// @param knownTagsEnd where the tags end in bytes that were read before; -1 to read and check
     ///   everything
-    private PackedBatch(byte[] bytes, int knownTagsEnd) {
+    private PackedBatch(byte[] bytes, int knownTagsEnd, int[] knownFieldEnds) {
         this.bytes = bytes;
         this.end = bytes.length - PackedIntegers.SPARE_BYTES;
         if (end < 0) {
@@ -161,7 +174,7 @@ public final class PackedBatch {
         }
         timeAt = in.position();
         skipPacked(in, rowCount);
-        fields = readFields(in);
+        fields = readFields(in, knownFieldEnds);
         in.end("row batch");
         if (knownTagsEnd < 0) {
             ids.add(timeId);
@@ -201,16 +214,17 @@ public final class PackedBatch {
         }
     }
 
-    private List<Field> readFields(ByteReader in) {
+    private List<Field> readFields(ByteReader in, int[] knownEnds) {
         int count = in.count(FIELD_BYTES_MIN);
         var read = new ArrayList<Field>(count);
         for (int i = 0; i < count; i++) {
-            read.add(readField(in));
+            read.add(readField(in, i < knownEnds.length ? knownEnds[i] : -1));
         }
         return List.copyOf(read);
     }
 
-    private Field readField(ByteReader in) {
+    /// @param knownEnd -1 if it must be found
+    private Field readField(ByteReader in, int knownEnd) {
         int id = in.varint32();
         var type = type(in);
         int flagged = in.u8();
@@ -230,6 +244,18 @@ public final class PackedBatch {
         }
         int exponent = encoding == DECIMALS ? in.u8() : 0;
         int at = in.position();
+        if (knownEnd < 0) {
+            skipValues(in, encoding, stored);
+        } else {
+            in.skip(knownEnd - at);
+        }
+        if (!fits(type, encoding) || exponent > Decimals.EXPONENT_MAX) {
+            throw in.corrupt("%s in encoding %d, exponent=%d".formatted(type, encoding, exponent));
+        }
+        return new Field(id, type, validity, stored, encoding, exponent, at, in.position());
+    }
+
+    private void skipValues(ByteReader in, int encoding, int stored) {
         switch (encoding) {
             case INTEGERS, DECIMALS -> skipPacked(in, stored);
             case DOUBLES -> in.skip(8 * stored);
@@ -241,10 +267,6 @@ public final class PackedBatch {
             }
             default -> throw in.corrupt("field encoding " + encoding);
         }
-        if (!fits(type, encoding) || exponent > Decimals.EXPONENT_MAX) {
-            throw in.corrupt("%s in encoding %d, exponent=%d".formatted(type, encoding, exponent));
-        }
-        return new Field(id, type, validity, stored, encoding, exponent, at);
     }
 
     private static boolean fits(ColumnType type, int encoding) {
@@ -325,6 +347,16 @@ public final class PackedBatch {
     /// The position behind the tag sets.
     public int tagsTo() {
         return tagsEnd;
+    }
+
+    /// The position behind each field; none unless one has many texts.
+    public int[] fieldEnds() {
+        for (var field : fields) {
+            if (field.encoding() == TEXTS && field.storedCount() >= MANY_TEXTS) {
+                return fields.stream().mapToInt(Field::end).toArray();
+            }
+        }
+        return UNKNOWN;
     }
 
     /// The same rows for a reader that knows their series by other means: without tag columns, and
@@ -461,7 +493,31 @@ public final class PackedBatch {
             return Optional.of(
                     new ColumnValues.Doubles(field.columnId(), type, Optional.empty(), values));
         }
-        return Optional.empty();
+        return field.encoding() == TEXTS ? Optional.of(texts(field, rows)) : Optional.empty();
+    }
+
+    private ColumnValues texts(Field field, int[] rows) {
+        var in = new ByteReader(bytes, field.at(), end - field.at());
+        int[] starts = new int[in.count(1)];
+        for (int code = 0; code < starts.length; code++) {
+            starts[code] = in.position();
+            in.skip(in.count(1));
+        }
+        long[] read = new long[rows.length];
+        PackedIntegers.read(bytes, in.position(), end, rowCount, rows, read);
+        int[] codes = codes(read, rows.length, 0, starts.length - 1);
+        byte[][] all = new byte[starts.length][];
+        byte[][] values = new byte[rows.length][];
+        for (int i = 0; i < codes.length; i++) {
+            int code = codes[i];
+            if (all[code] == null) {
+                all[code] = new ByteReader(bytes, starts[code], end - starts[code]).bytes();
+            }
+            values[i] = all[code];
+            codes[i] = i;
+        }
+        return new ColumnValues.Bytes(
+                field.columnId(), field.type(), Optional.empty(), values, codes);
     }
 
     private int headsAt(Field field) {

@@ -197,7 +197,7 @@ public final class RegionAggregation {
             return;
         }
         var groups = groups(memtable.series());
-        if (!memtable.isUnique()) {
+        if (!memtable.needsNoMerge()) {
             addUnsorted(memtable, times, groups);
             return;
         }

@@ -90,6 +90,7 @@ public final class Memtable {
             byte[] bytes,
             int rowCount,
             int tagsTo,
+            int[] fieldEnds,
             boolean isDelete,
             BatchSeries series,
             TimeRange times,
@@ -107,6 +108,7 @@ public final class Memtable {
                     rows.bytes(),
                     rows.rowCount(),
                     rows.tagsTo(),
+                    rows.fieldEnds(),
                     rows.isDelete(),
                     new BatchSeries(series),
                     times,
@@ -115,11 +117,11 @@ public final class Memtable {
         }
 
         PackedBatch packed() {
-            return PackedBatch.readAgain(bytes, tagsTo);
+            return PackedBatch.readAgain(bytes, tagsTo, fieldEnds);
         }
 
         private long sizeBytes() {
-            return BATCH_BYTES + bytes.length + series.sizeBytes();
+            return BATCH_BYTES + bytes.length + 4L * fieldEnds.length + series.sizeBytes();
         }
     }
 

@@ -6,6 +6,7 @@ import terrane.core.table.ColumnType.Physical;
 
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// The rows of some records, by series and time, as a data file has them: a query of few series
 /// finds its rows without a look at the others. Immutable, for many threads.
@@ -18,9 +19,9 @@ public final class MemtableBlock {
     /// For each row, in the order of the log, its place in this block.
     private final int[] places;
 
-    /// @param records whose times ascend within each series
+    /// @param records that [need no merge][MemtableSnapshot#needsNoMerge]
     public MemtableBlock(MemtableSnapshot records) {
-        Invariant.check(records.isUnique(), "a block of rows whose times do not ascend");
+        Invariant.check(records.needsNoMerge(), "a block of rows that must be merged");
         int[] next = new int[records.series().count() + 1];
         places = new int[Math.toIntExact(records.rowCount())];
         int at = 0;
@@ -39,6 +40,25 @@ public final class MemtableBlock {
             places[row] = next[places[row]]++;
         }
         ends = next;
+        if (!records.isUnique()) {
+            sortByTime(times(records));
+        }
+    }
+
+    /// Rows with equal times stay in the order of the log.
+    ///
+    /// @param times by the places so far
+    private void sortByTime(long[] times) {
+        int[] order = IntStream.range(0, places.length).toArray();
+        var sort = new TimeSort(order, times);
+        for (int series = 0; series < ends.length; series++) {
+            sort.sort(firstRow(series), endRow(series));
+        }
+        int[] moved = new int[order.length];
+        for (int place = 0; place < order.length; place++) {
+            moved[order[place]] = place;
+        }
+        Arrays.setAll(places, row -> moved[places[row]]);
     }
 
     public int rowCount() {

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.WalOffset;
 import terrane.core.scan.TimeRange;
+import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 
 import java.util.ArrayList;
@@ -70,6 +71,11 @@ public final class MemtableSnapshot {
     /// delete counts as a second row: readers of unique rows take each as it is.
     public boolean isUnique() {
         return ascends && !hasDeletes;
+    }
+
+    /// Whether each row counts as it is: they are unique, or the table keeps them all.
+    public boolean needsNoMerge() {
+        return !hasDeletes && (ascends || schema.mergeMode() == MergeMode.APPEND);
     }
 
     /// Whether some rows delete what has their tags and time.

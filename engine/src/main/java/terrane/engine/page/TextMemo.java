@@ -10,7 +10,7 @@ import java.util.function.ToLongFunction;
 /// thread-safe.
 public final class TextMemo {
     /// A larger dictionary mostly has each text for one row.
-    private static final int TEXTS_MAX = 1 << 12;
+    private static final int TEXTS_MAX = 1 << 15;
 
     private final ToLongFunction<byte[]> function;
 

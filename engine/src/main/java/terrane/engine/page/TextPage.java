@@ -19,7 +19,6 @@ public final class TextPage implements ScanCache.Entry {
     public static final int OVERHEAD_BYTES = 24;
 
     private final int firstRow;
-    private final int endRow;
 
     /// Has the validity and the dictionary, but no codes.
     private final ColumnValues.Bytes texts;
@@ -31,7 +30,7 @@ public final class TextPage implements ScanCache.Entry {
 
     private TextPage(int firstRow, int endRow, ColumnValues.Bytes values) {
         this.firstRow = firstRow;
-        this.endRow = endRow;
+
         this.texts =
                 new ColumnValues.Bytes(
                         values.columnId(),
@@ -45,6 +44,16 @@ public final class TextPage implements ScanCache.Entry {
                         values.codes(),
                         values.dictionary().length > 1 << Byte.SIZE ? lowBytes.length : 0,
                         Byte.SIZE);
+    }
+
+    private TextPage(TextPage page, byte[][] dictionary) {
+        var own = page.texts;
+        this.firstRow = page.firstRow;
+        this.texts =
+                new ColumnValues.Bytes(
+                        own.columnId(), own.type(), own.validity(), dictionary, own.codes());
+        this.lowBytes = page.lowBytes;
+        this.highBytes = page.highBytes;
     }
 
     private static byte[] bytes(int[] codes, int count, int shift) {
@@ -62,6 +71,20 @@ public final class TextPage implements ScanCache.Entry {
                         && sizeBytes(values.dictionary()) <= TEXT_BYTES_MAX
                 ? Optional.of(new TextPage(firstRow, endRow, values))
                 : Optional.empty();
+    }
+
+    /// For a large dictionary, which is kept apart. It is read [#with] that.
+    ///
+    /// @return empty if two bytes are too few for a code
+    public static Optional<TextPage> ofCodes(int firstRow, int endRow, ColumnValues.Bytes values) {
+        return values.dictionary().length <= 1 << Short.SIZE
+                ? Optional.of(new TextPage(firstRow, endRow, values).with(new byte[0][]))
+                : Optional.empty();
+    }
+
+    /// Shares the codes.
+    public TextPage with(byte[][] dictionary) {
+        return new TextPage(this, dictionary);
     }
 
     /// As [#of], from row 0 on, for a dictionary that may have a text many times.
@@ -85,7 +108,7 @@ public final class TextPage implements ScanCache.Entry {
 
     public byte @Nullable [] text(int row) {
         int place = row - firstRow;
-        int high = highBytes.length > 0 ? highBytes[place] << Byte.SIZE : 0;
+        int high = highBytes.length > 0 ? (highBytes[place] & 0xFF) << Byte.SIZE : 0;
         return texts.isNull(place) ? null : texts.dictionary()[high | (lowBytes[place] & 0xFF)];
     }
 
@@ -98,7 +121,7 @@ public final class TextPage implements ScanCache.Entry {
         }
         if (highBytes.length > 0) {
             for (int i = 0; i < codes.length; i++) {
-                codes[i] |= highBytes[first + i] << Byte.SIZE;
+                codes[i] |= (highBytes[first + i] & 0xFF) << Byte.SIZE;
             }
         }
         return part(texts, first, codes);
@@ -121,7 +144,7 @@ public final class TextPage implements ScanCache.Entry {
                 all.columnId(), all.type(), validity, all.dictionary(), codes);
     }
 
-    private static long sizeBytes(byte[][] dictionary) {
+    public static long sizeBytes(byte[][] dictionary) {
         long bytes = 0;
         for (byte[] text : dictionary) {
             bytes += OVERHEAD_BYTES + text.length;

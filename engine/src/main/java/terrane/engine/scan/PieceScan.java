@@ -286,7 +286,7 @@ final class PieceScan {
                 || (hasTexts() && SeriesFilter.hasLabels(region.schema()))
                 || hasRecords
                 || part.hasDeletes(region.memtables())
-                || !memtables.stream().allMatch(MemtableSnapshot::isUnique)) {
+                || !memtables.stream().allMatch(MemtableSnapshot::needsNoMerge)) {
             return false;
         }
         for (var file : part.files()) {

@@ -229,8 +229,8 @@ public final class RowScanner implements AutoCloseable {
         // The blocks of metrics would take ten times the memory of their records.
         boolean hasBlocks =
                 memtables.stream()
-                        .allMatch(
-                                rows -> rows.isUnique() && !SeriesFilter.hasLabels(rows.schema()));
+                        .allMatch(rows ->
+                                rows.needsNoMerge() && !SeriesFilter.hasLabels(rows.schema()));
         return new SeriesSlice(part.times(), files, memtables, hasBlocks);
     }
 

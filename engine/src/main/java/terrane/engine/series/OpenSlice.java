@@ -140,7 +140,7 @@ final class OpenSlice implements Closeable {
         var times = slice.times();
         boolean hasBlocks =
                 slice.hasBlocks()
-                        && memtable.isUnique()
+                        && memtable.needsNoMerge()
                         && memtable.rowCount() >= BLOCK_ROWS_MIN * memtable.series().count();
         if (!hasBlocks) {
             add(memtable, times, selection.get(), chosen);
@@ -198,7 +198,7 @@ final class OpenSlice implements Closeable {
                 return;
             }
         }
-        if (!slice.hasBlocks() || !memtable.isUnique()) {
+        if (!slice.hasBlocks() || !memtable.needsNoMerge()) {
             wanted.add(chosen);
             sources.add(
                     new MemtableSource(

@@ -22,7 +22,7 @@ import java.util.Optional;
 ///
 /// - the codes, if the page has a small dictionary;
 /// - else the *stretches* of rows that were read, if these are few;
-/// - else the whole page if it is plain, and the cache [admits][ScanCache#admits] it.
+/// - else the whole page, if the cache [admits][ScanCache#admits] it.
 public final class FileTexts implements AutoCloseable {
     private static final int STRETCH_ROWS = 16;
 
@@ -70,6 +70,13 @@ public final class FileTexts implements AutoCloseable {
             implements ScanCache.Entry {}
 
     private record PlainPage(PlainTexts texts, long sizeBytes) implements ScanCache.Entry {}
+
+    /// A page of a row group whose dictionary is large.
+    private record CodedPage(TextPage codes, long sizeBytes) implements ScanCache.Entry {}
+
+    private record DictionaryOf(int columnId) {}
+
+    private record LargeDictionary(byte[][] texts, long sizeBytes) implements ScanCache.Entry {}
 
     /// @param name of the data file, which has the column
     public FileTexts(
@@ -171,6 +178,10 @@ public final class FileTexts implements AutoCloseable {
         endRow = footer.pageEnd(column.id(), row);
         var known = cache.find(pageKey());
         coded = known instanceof TextPage page ? page : null;
+        if (known instanceof CodedPage page
+                && cache.find(dictionaryKey()) instanceof LargeDictionary all) {
+            coded = page.codes().with(all.texts());
+        }
         plain = known instanceof PlainPage page ? page.texts() : null;
         decoded = null;
     }
@@ -217,9 +228,26 @@ public final class FileTexts implements AutoCloseable {
             used.stream().forEach(number -> keepStretch(firstRow + number * STRETCH_ROWS));
         } else if (plain != null && cache.admits(pageKey(), plain.sizeBytes())) {
             cache.putPassing(pageKey(), new PlainPage(plain.copy(), plain.sizeBytes()));
+        } else if (decoded != null) {
+            keepCodes(decoded);
         }
         isOwn = false;
         used.clear();
+    }
+
+    private void keepCodes(ColumnPage page) {
+        if (cache.find(dictionaryKey()) == null) {
+            long bytes = TextPage.sizeBytes(page.dictionary());
+            // The page asks, because the next one would count as a repetition for the dictionary.
+            if (!cache.admits(pageKey(), bytes)) {
+                return;
+            }
+            cache.putPassing(dictionaryKey(), new LargeDictionary(page.dictionary(), bytes));
+        }
+        TextPage.ofCodes(firstRow, endRow, values(column, page))
+                .filter(codes -> cache.admits(pageKey(), codes.sizeBytes()))
+                .ifPresent(codes ->
+                        cache.putPassing(pageKey(), new CodedPage(codes, codes.sizeBytes())));
     }
 
     private void keepStretch(int first) {
@@ -235,6 +263,10 @@ public final class FileTexts implements AutoCloseable {
 
     private ScanCache.Key pageKey() {
         return new ScanCache.Key(name, column.id(), firstRow);
+    }
+
+    private ScanCache.Key dictionaryKey() {
+        return new ScanCache.Key(name, new DictionaryOf(column.id()), footer.groupOf(firstRow));
     }
 
     private ScanCache.Key stretchKey(int first) {
