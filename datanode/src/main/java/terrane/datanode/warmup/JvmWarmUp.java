@@ -7,7 +7,9 @@ import static terrane.datanode.warmup.ImaginaryRegion.NODE;
 import static terrane.datanode.warmup.ImaginaryRegion.transfer;
 
 import terrane.core.Epoch;
+import terrane.core.ErrorCode;
 import terrane.core.Randomness;
+import terrane.core.TerraneException;
 import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowBatch;
@@ -55,6 +57,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /// sixty-four that a failover brings, would wait for that, and so would the first dashboard. Uses a
 /// folder and memory of its own. One object for all datanodes of a process.
 public final class JvmWarmUp {
+    private static final System.Logger LOG = System.getLogger(JvmWarmUp.class.getName());
+
     /// The JVM's first compiler compiles a method after 200 calls.
     private static final int ROUNDS_MAX = 400;
 
@@ -117,6 +121,14 @@ public final class JvmWarmUp {
                 queries(scratch, clock.nanosAfter(TIMEOUT));
                 isDone = true;
             }
+        } catch (TerraneException e) {
+            if (e.code() != ErrorCode.TIMED_OUT) {
+                throw e;
+            }
+            isDone = true;
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the machine is too busy to prepare for the first requests");
         } finally {
             lock.unlock();
         }

@@ -6,7 +6,9 @@ import org.apache.arrow.vector.dictionary.DictionaryProvider.MapDictionaryProvid
 import org.apache.arrow.vector.ipc.ArrowStreamWriter;
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.ErrorCode;
 import terrane.core.TableId;
+import terrane.core.TerraneException;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.partition.PartitionRule;
 import terrane.core.scan.AggregateGroups;
@@ -45,6 +47,7 @@ import java.util.TreeMap;
 /// loads and compiles the code. Otherwise the first dashboard would wait for that. The table does
 /// not exist, and no datanode is asked.
 public final class QueryWarmUp {
+    private static final System.Logger LOG = System.getLogger(QueryWarmUp.class.getName());
     private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final int ROUNDS_MAX = 50;
 
@@ -110,8 +113,17 @@ public final class QueryWarmUp {
             }
         }
         // Last, because the first plan takes as long as many of these rounds.
-        for (int i = 0; i < PLANS_MAX; i++) {
-            planner.plan(OTHER, "public", TABLES);
+        try {
+            for (int i = 0; i < PLANS_MAX; i++) {
+                planner.plan(OTHER, "public", TABLES);
+            }
+        } catch (TerraneException e) {
+            if (e.code() != ErrorCode.TIMED_OUT) {
+                throw e;
+            }
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the machine is too busy to prepare for the first queries");
         }
     }
 
