@@ -26,7 +26,8 @@ public record Release(int format, String commit) {
                     new Release(9, "67f2fbc5"),
                     new Release(10, "cd5e7e46"),
                     new Release(11, "2dee01dd"),
-                    new Release(12, "7d1544c3"));
+                    new Release(12, "7d1544c3"),
+                    new Release(13, "905f2171"));
 
     private static final Path ROOT = Path.of(System.getProperty("terrane.root", "../.."));
 
