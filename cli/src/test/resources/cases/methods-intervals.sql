@@ -7,19 +7,19 @@ ADMIN flush_table('t');
 
 INSERT INTO t SELECT 'h' || (i % 50), to_timestamp(i / 50 - 1000), i, CASE WHEN i % 30000 = 7 THEN 'Disk FULL' ELSE 'ok' END FROM range(100000, 150000) AS r(i);
 
-SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 4;
+SELECT n FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 4;
 methods: INTERVALS
 | 120007 |
 | 90007 |
 | 60007 |
 | 30007 |
 
-SELECT ts AS moment, host, upper(msg) FROM t WHERE msg ~ 'FULL$' ORDER BY 1 LIMIT 9 OFFSET 3;
+SELECT ts AS moment, host, upper(msg) FROM t WHERE trim(msg) ~ 'FULL$' ORDER BY 1 LIMIT 9 OFFSET 3;
 methods: INTERVALS
 | 1970-01-01T00:13:20Z | h7 | DISK FULL |
 | 1970-01-01T00:23:20Z | h7 | DISK FULL |
 
-SELECT * FROM t WHERE msg ILIKE '%nothing%' ORDER BY ts DESC LIMIT 4;
+SELECT * FROM t WHERE trim(msg) ILIKE '%nothing%' ORDER BY ts DESC LIMIT 4;
 methods: INTERVALS
 columns: host | ts | n | msg
 
@@ -42,7 +42,7 @@ SELECT n FROM t ORDER BY ts DESC LIMIT 2 OFFSET 149998;
 methods: INTERVALS
 
 -- Through a view, with conditions on the time on both sides of it.
-CREATE VIEW recent AS SELECT ts AS moment, n * 2 AS twice, lower(msg) AS text FROM t WHERE ts < '1970-01-01T00:20:00Z';
+CREATE VIEW recent AS SELECT ts AS moment, n * 2 AS twice, lower(trim(msg)) AS text FROM t WHERE ts < '1970-01-01T00:20:00Z';
 
 SELECT twice FROM recent WHERE text LIKE 'disk%' AND moment > '1969-12-31T23:50:00Z' ORDER BY moment DESC LIMIT 5;
 methods: INTERVALS
@@ -51,17 +51,17 @@ methods: INTERVALS
 | 60014 |
 
 -- An alias hides the time index, and windows and DISTINCT see all times.
-SELECT -n AS ts FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 2;
+SELECT -n AS ts FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 2;
 | -7 |
 | -30007 |
 
-SELECT n, count(*) OVER () FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 1;
+SELECT n, count(*) OVER () FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 1;
 | 120007 | 5 |
 
-SELECT DISTINCT ON (host) n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 2;
+SELECT DISTINCT ON (host) n FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 2;
 | 120007 |
 
-SELECT n FROM t WHERE msg ILIKE '%full%' AND n <= (SELECT min(n) + 10 FROM t) ORDER BY ts DESC LIMIT 2;
+SELECT n FROM t WHERE trim(msg) ILIKE '%full%' AND n <= (SELECT min(n) + 10 FROM t) ORDER BY ts DESC LIMIT 2;
 | 7 |
 
 -- A logical table, in milliseconds.
@@ -85,11 +85,11 @@ INSERT INTO days SELECT to_timestamp(86400 * 300 + i), 'm' || i FROM range(7000)
 
 ADMIN flush_table('days');
 
-SELECT msg FROM days WHERE msg ILIKE 'M1_' ORDER BY ts DESC LIMIT 1;
+SELECT msg FROM days WHERE trim(msg) ILIKE 'M1_' ORDER BY ts DESC LIMIT 1;
 methods: INTERVALS
 | m19 |
 
-EXPLAIN ANALYZE SELECT msg FROM days WHERE msg ILIKE 'M1_' ORDER BY ts DESC LIMIT 1;
+EXPLAIN ANALYZE SELECT msg FROM days WHERE trim(msg) ILIKE 'M1_' ORDER BY ts DESC LIMIT 1;
 contains: | DATANODE | 1 | 3 | 7000 | 3 |
 
 -- Groups by buckets of time. Each is whole, and totals or what DISTINCT hides need all times.
@@ -101,10 +101,10 @@ methods: INTERVALS
 SELECT date_trunc('minute', ts) AS m, count(n + 1) FROM t GROUP BY ROLLUP (m) ORDER BY m DESC NULLS FIRST LIMIT 1;
 | NULL | 149998 |
 
-SELECT DISTINCT host FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 3;
+SELECT DISTINCT host FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 3;
 | h7 |
 
-WITH a AS (SELECT ts, lower(msg) AS text, n FROM t), b AS (SELECT * FROM a WHERE text LIKE 'disk%')
+WITH a AS (SELECT ts, lower(trim(msg)) AS text, n FROM t), b AS (SELECT * FROM a WHERE text LIKE 'disk%')
 SELECT epoch_ms(ts) AS time, n FROM b ORDER BY time DESC LIMIT 2;
 methods: INTERVALS
 | 1400000 | 120007 |
@@ -119,25 +119,25 @@ CREATE TABLE bursts (ts TIMESTAMP TIME INDEX, msg STRING);
 
 INSERT INTO bursts SELECT i + i / 5000 * 86400000, 'm' || i FROM range(15000) AS r(i);
 
-SELECT max(ts) FROM bursts WHERE msg ILIKE 'M700_';
+SELECT max(ts) FROM bursts WHERE trim(msg) ILIKE 'M700_';
 methods: INTERVALS
 | 1970-01-02T00:00:07.009Z |
 
-SELECT min(ts) FROM bursts WHERE msg ILIKE 'M1400_';
+SELECT min(ts) FROM bursts WHERE trim(msg) ILIKE 'M1400_';
 methods: INTERVALS
 | 1970-01-03T00:00:14Z |
 
-SELECT max(ts) FROM bursts WHERE msg ILIKE 'nothing';
+SELECT max(ts) FROM bursts WHERE trim(msg) ILIKE 'nothing';
 methods: INTERVALS
 | NULL |
 
-SELECT max(ts), count(*) FROM bursts WHERE msg ILIKE 'M%77';
+SELECT max(ts), count(*) FROM bursts WHERE trim(msg) ILIKE 'M%77';
 | 1970-01-03T00:00:14.977Z | 150 |
 
-SELECT max(ts) FILTER (WHERE msg = 'm77') FROM bursts WHERE msg ILIKE 'M%77';
+SELECT max(ts) FILTER (WHERE msg = 'm77') FROM bursts WHERE trim(msg) ILIKE 'M%77';
 | 1970-01-01T00:00:00.077Z |
 
-SELECT max(ts) FROM bursts WHERE msg ILIKE 'M%77' LIMIT 0;
+SELECT max(ts) FROM bursts WHERE trim(msg) ILIKE 'M%77' LIMIT 0;
 
 SELECT EXISTS (SELECT * FROM t WHERE n + 1 > 7), NOT EXISTS (SELECT 1 FROM t WHERE n + 1 < 0);
 methods: PUSHDOWN
@@ -151,23 +151,23 @@ CREATE TABLE own (ts TIMESTAMP TIME INDEX, msg STRING);
 
 INSERT INTO own SELECT i + i / 30000 * 86400000, 'm' FROM range(40000) AS r(i);
 
-INSERT INTO own SELECT ts + INTERVAL '1 hour', msg FROM own WHERE msg ILIKE 'M' ORDER BY ts LIMIT 1000000;
+INSERT INTO own SELECT ts + INTERVAL '1 hour', msg FROM own WHERE trim(msg) ILIKE 'M' ORDER BY ts LIMIT 1000000;
 affected: 40000
 
 -- Tools for charts wrap a statement. What does more than choose columns needs all of its rows.
-SELECT m + 1 FROM (SELECT * FROM (SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 4 OFFSET 1) AS a(m)) AS b LIMIT 3;
+SELECT m + 1 FROM (SELECT * FROM (SELECT n FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 4 OFFSET 1) AS a(m)) AS b LIMIT 3;
 methods: INTERVALS
 | 90008 |
 | 60008 |
 | 30008 |
 
-SELECT count(*) FROM (SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 9);
+SELECT count(*) FROM (SELECT n FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 9);
 | 5 |
 
-SELECT * FROM (SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 5) LIMIT 1 OFFSET 4;
+SELECT * FROM (SELECT n FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 5) LIMIT 1 OFFSET 4;
 | 7 |
 
-SELECT * FROM (SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 5) WHERE n < 9;
+SELECT * FROM (SELECT n FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 5) WHERE n < 9;
 | 7 |
 
 -- A key that can be null lies in no interval.

@@ -58,7 +58,7 @@ SELECT n FROM t ORDER BY (CASE WHEN n < 20000 THEN 'a' ELSE 'B' END) COLLATE NOC
 SELECT n FROM t ORDER BY chr(0) || host, n LIMIT 1 OFFSET 35000;
 | 20003 |
 
-SELECT n FROM t WHERE msg ILIKE 'OK' ORDER BY CAST(replace(msg, 'ok', '1') AS INT) * n LIMIT 1 OFFSET 30000;
+SELECT n FROM t WHERE trim(msg) ILIKE 'OK' ORDER BY CAST(replace(msg, 'ok', '1') AS INT) * n LIMIT 1 OFFSET 30000;
 | 30003 |
 
 SELECT nope FROM t ORDER BY v LIMIT 1 OFFSET 30000;
@@ -113,45 +113,45 @@ EXPLAIN SELECT * FROM (SELECT *, row_number() OVER (PARTITION BY host ORDER BY v
 contains: first 3
 
 -- A search within a statement runs first.
-SELECT n FROM (SELECT * FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 2) ORDER BY ts;
+SELECT n FROM (SELECT * FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 2) ORDER BY ts;
 methods: STAGES
 | 20007 |
 | 30007 |
 
-WITH found AS (SELECT * FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 2) SELECT n, team, (SELECT count(*) FROM found) FROM found JOIN hosts USING (host);
+WITH found AS (SELECT * FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 2) SELECT n, team, (SELECT count(*) FROM found) FROM found JOIN hosts USING (host);
 methods: STAGES
 | 20007 | red | 2 |
 | 30007 | red | 2 |
 
-(SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 1) UNION ALL (SELECT n FROM t WHERE msg ILIKE '%full%' ORDER BY ts LIMIT 1);
+(SELECT n FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 1) UNION ALL (SELECT n FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts LIMIT 1);
 methods: STAGES
 | 30007 |
 | 7 |
 
-SELECT (SELECT ts FROM t WHERE msg ILIKE '%nothing%' ORDER BY ts DESC LIMIT 1);
+SELECT (SELECT ts FROM t WHERE trim(msg) ILIKE '%nothing%' ORDER BY ts DESC LIMIT 1);
 methods: STAGES
 | NULL |
 
-SELECT n FROM t WHERE ts > (SELECT ts FROM t WHERE msg ILIKE '%full%' ORDER BY ts DESC LIMIT 1) ORDER BY ts LIMIT 1;
+SELECT n FROM t WHERE ts > (SELECT ts FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 1) ORDER BY ts LIMIT 1;
 methods: STAGES
 | 30008 |
 
-SELECT length(x), n FROM (SELECT chr(0) || '''); --"temp".main.__piece_0' AS x, n FROM t WHERE msg ILIKE '%full%' ORDER BY ts LIMIT 1) ORDER BY n;
+SELECT length(x), n FROM (SELECT chr(0) || '''); --"temp".main.__piece_0' AS x, n FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts LIMIT 1) ORDER BY n;
 methods: STAGES
 | 28 | 7 |
 
 -- Not one that needs the row around it, or whose rows are large.
-SELECT (SELECT n FROM t WHERE t.host = hosts.host AND msg ILIKE '%full%' ORDER BY ts DESC LIMIT 1) FROM hosts;
+SELECT (SELECT n FROM t WHERE t.host = hosts.host AND trim(msg) ILIKE '%full%' ORDER BY ts DESC LIMIT 1) FROM hosts;
 | 30007 |
 
-SELECT sum(length(x)) FROM (SELECT repeat(msg, 100000) AS x FROM t WHERE msg ILIKE '%full%' ORDER BY ts LIMIT 4);
+SELECT sum(length(x)) FROM (SELECT repeat(msg, 100000) AS x FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts LIMIT 4);
 | 3600000 |
 
-EXPLAIN ANALYZE SELECT sum(length(x)) FROM (SELECT repeat(msg, 100000) AS x FROM t WHERE msg ILIKE '%full%' ORDER BY ts LIMIT 4);
+EXPLAIN ANALYZE SELECT sum(length(x)) FROM (SELECT repeat(msg, 100000) AS x FROM t WHERE trim(msg) ILIKE '%full%' ORDER BY ts LIMIT 4);
 contains: STAGES is not possible: the rows of a subquery have more
 
 -- Its own alias, not the column of the query around it.
-SELECT (SELECT msg AS team FROM t WHERE team ILIKE '%full%' ORDER BY ts DESC LIMIT 1) FROM hosts;
+SELECT (SELECT msg AS team FROM t WHERE trim(team) ILIKE '%full%' ORDER BY ts DESC LIMIT 1) FROM hosts;
 | Disk FULL |
 
 -- Logical tables.
