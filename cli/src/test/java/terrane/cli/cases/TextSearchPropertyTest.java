@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -15,7 +19,7 @@ import java.util.stream.IntStream;
 /// from the cache.
 @ExtendWith(CaseCluster.Shared.class)
 class TextSearchPropertyTest {
-    private static final int QUERIES = 60;
+    private static final int QUERIES = 40;
     private static final int ROWS = 70_000;
 
     /// Among them the letters that are lowered or folded into ASCII, and signs that differ from
@@ -27,11 +31,13 @@ class TextSearchPropertyTest {
 
     private final Dice dice = new Dice();
 
-    @Test
-    void scanFindsWhatDuckDbFinds(CaseCluster cluster) throws IOException, InterruptedException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void scanFindsWhatDuckDbFinds(boolean isAppend, CaseCluster cluster)
+            throws IOException, InterruptedException {
         int inScans = 0;
-        try (var session = cluster.open("text_search")) {
-            create(session);
+        try (var session = cluster.open("text_search_" + isAppend)) {
+            create(session, isAppend);
             for (int round = 0; round < Dice.rounds(QUERIES); round++) {
                 String query = query();
 
@@ -50,7 +56,62 @@ class TextSearchPropertyTest {
                                 : 0;
             }
         }
-        assertThat(inScans).isGreaterThan(Dice.rounds(QUERIES) / 10);
+        assertThat(inScans).isGreaterThan(Dice.rounds(QUERIES) / 20);
+    }
+
+    @Test
+    void eachPartOfATextIsFoundHoweverItIsWritten(CaseCluster cluster)
+            throws IOException, InterruptedException {
+        var values =
+                List.of(
+                        "\"abc\"",
+                        "\"\\u0061bc\"",
+                        "\"/a\\/b\"",
+                        "\"x\\\"y\\\\z\"",
+                        "\"50%_\"",
+                        "\"ölé\"",
+                        "\"a\\tb\"",
+                        "500",
+                        "5e2",
+                        "1.50",
+                        "1e30",
+                        "-0.00",
+                        "123456789012345678901234",
+                        "true",
+                        "[1, 2]",
+                        "{ \"b\": 1}");
+        var parts =
+                List.of("j->>'k'", "json_get_string(j, 'k')", "s->>'$.k'", "split_part(s, ' ', 2)");
+        try (var session = cluster.open("text_parts")) {
+            session.execute("CREATE TABLE t (ts TIMESTAMP TIME INDEX, j JSON, s STRING)");
+            for (int i = 0; i < values.size(); i++) {
+                session.execute(
+                        "INSERT INTO t VALUES (%1$d, '%2$s', '%2$s')"
+                                .formatted(i, "{\"k\": " + values.get(i) + "}"));
+            }
+            for (String part : parts) {
+                String count = "SELECT count(*) FROM t WHERE (%s) = '%s'";
+                assertThat(session.runOnce("EXPLAIN " + count.formatted(part, "abc")).rows())
+                        .anyMatch(row -> row.contains("LIKE '%abc%'"));
+                var groups =
+                        session.runOnce(
+                                "SELECT hex(%s) AS k, count(*) FROM t GROUP BY k HAVING k > ''"
+                                        .formatted(part));
+                assertThat(groups.rows()).hasSizeGreaterThan(10);
+                for (String row : groups.rows()) {
+                    String[] cells = row.split(" ", -1);
+                    String query =
+                            count.formatted(
+                                    part,
+                                    new String(
+                                            HexFormat.of().parseHex(cells[1]),
+                                            StandardCharsets.UTF_8));
+                    assertThat(session.runOnce(query).rows())
+                            .as(query)
+                            .containsExactly("| %s |".formatted(cells[3]));
+                }
+            }
+        }
     }
 
     @Test
@@ -58,7 +119,7 @@ class TextSearchPropertyTest {
             throws IOException, InterruptedException {
         String query =
                 "SELECT i FROM range(128, 131072) r(i) WHERE CASE WHEN i NOT BETWEEN 55296 AND"
-                    + " 57343 THEN %s END ORDER BY i";
+                        + " 57343 THEN %s END ORDER BY i";
         try (var session = cluster.open("text_letters")) {
             var lowered = "unicode(lower(chr(i::INT))) < 128 OR length(lower(chr(i::INT))) <> 1";
             assertThat(session.runOnce(query.formatted(lowered)).rows())
@@ -70,13 +131,14 @@ class TextSearchPropertyTest {
     }
 
     /// `few` has a small dictionary, `many` a large one, and `line` none.
-    private void create(CaseSession session) throws IOException, InterruptedException {
+    private void create(CaseSession session, boolean isAppend)
+            throws IOException, InterruptedException {
         session.execute(
                 """
                 CREATE TABLE t (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, n BIGINT,
                 few STRING, many STRING, line STRING %s) WITH (append_mode = '%s')
                 """
-                        .formatted(dice.pick("", "FULLTEXT INDEX"), dice.pick("true", "false")));
+                        .formatted(dice.pick("", "FULLTEXT INDEX"), isAppend));
         String insert =
                 """
                 INSERT INTO t SELECT 'h' || i %% 7, make_timestamp(i * 1000), i, %s, %s,
@@ -92,7 +154,10 @@ class TextSearchPropertyTest {
                                 String.join("', '", WORDS));
         session.execute(insert + "WHERE i < 68000");
         session.execute("ADMIN flush_table('t')");
-        session.execute(insert + "WHERE i >= 68000");
+        for (int record = 0; record < 30; record++) { // in no order of time, and most rows twice
+            session.execute(
+                    insert + "WHERE i >= 68000 AND i %% 30 - %d IN (0, 1)".formatted(record));
+        }
     }
 
     /// The place 0 in the list is null.
@@ -108,7 +173,7 @@ class TextSearchPropertyTest {
                 dice.below(3) > 0
                         ? search()
                         : search() + dice.pick(" AND ", " OR ", " AND NOT ") + search();
-        int from = dice.below(ROWS);
+        int from = ROWS - dice.below(dice.below(2) == 0 ? ROWS : 3_000);
         String times =
                 "ts BETWEEN '%s' AND '%s' AND "
                         .formatted(

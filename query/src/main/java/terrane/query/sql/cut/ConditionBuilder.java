@@ -15,6 +15,7 @@ import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.text.TextParts;
 import terrane.query.sql.cut.text.TextSearch;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -293,15 +294,53 @@ final class ConditionBuilder {
         if (condition.isForm("CONJUNCTION_OR")) {
             return join(Operation.OR, condition.operands().stream().map(this::implied));
         }
+        unless(!relation.hasForeignName(condition), "it reads another relation");
+        if (condition.isForm("COMPARE_IN")
+                || (condition.is(Kind.COMPARISON) && condition.isForm("COMPARE_EQUAL"))) {
+            return impliedByPart(condition);
+        }
         unless(
                 condition.is(Kind.FUNCTION)
                         && TextSearch.isFunction(condition.function())
                         && !TextSearch.isNegation(condition.function())
-                        && !condition.hasNamedArgument()
-                        && !relation.hasForeignName(condition),
+                        && !condition.hasNamedArgument(),
                 "it is no search");
         var search = search(condition);
         unless(search.isSelective(), "most texts would pass");
         return test(condition.argument(0), search);
+    }
+
+    /// For a part of a field, such as a value in its JSON, that equals one of some literals.
+    private RowExpr impliedByPart(Expr comparison) {
+        var written = comparison.operands();
+        var operands =
+                written.size() == 2 && written.getFirst().text().isPresent()
+                        ? written.reversed()
+                        : written;
+        var part = operands.getFirst();
+        var literals = operands.stream().skip(1).flatMap(each -> each.text().stream()).toList();
+        unless(
+                part.is(Kind.FUNCTION)
+                        && TextParts.isFunction(part.function())
+                        && part.arguments().size() > 1
+                        && !part.hasNamedArgument()
+                        && part.arguments().stream()
+                                .skip(1)
+                                .allMatch(each -> each.is(Kind.CONSTANT))
+                        && literals.size() == operands.size() - 1,
+                "no part of a text is compared with literals");
+        var field =
+                relation.stored(part.argument(0))
+                        .filter(column ->
+                                column.semantic() == Column.Semantic.FIELD
+                                        && column.type().isText());
+        var patterns = TextParts.patterns(part.function(), literals);
+        unless(
+                field.isPresent()
+                        && patterns.isPresent()
+                        && values.sqlType(part).equals(SqlType.TEXT),
+                "any text could pass");
+        return new RowExpr.TextTest(
+                field.orElseThrow().id(), TextRelation.LIKE, patterns.orElseThrow());
     }
 }

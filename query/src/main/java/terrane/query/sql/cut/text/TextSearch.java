@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /// What a function searches in the text of its first argument.
 ///
@@ -33,8 +32,8 @@ public record TextSearch(List<String> patterns, boolean lowers, boolean isExact)
     private static final Set<String> NEGATIONS =
             Set.of("!~~", "!~~*", "not_like_escape", "not_ilike_escape");
 
-    /// Most texts have any shorter part.
-    private static final Pattern SELECTIVE = Pattern.compile("[^%_]{3}");
+    /// Many texts match a pattern with fewer letters and digits.
+    private static final int LETTERS_MIN = 4;
 
     public static boolean isFunction(String name) {
         return FUNCTIONS.contains(name) || isNegation(name);
@@ -88,6 +87,9 @@ public record TextSearch(List<String> patterns, boolean lowers, boolean isExact)
 
     /// Whether its patterns are worth a test before the function itself.
     public boolean isSelective() {
-        return patterns.stream().allMatch(SELECTIVE.asPredicate());
+        return patterns.stream()
+                .allMatch(each ->
+                        each.codePoints().filter(Character::isLetterOrDigit).count()
+                                >= LETTERS_MIN);
     }
 }
