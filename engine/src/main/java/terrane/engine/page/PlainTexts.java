@@ -1,13 +1,19 @@
-package terrane.engine.parquet;
+package terrane.engine.page;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// A page of texts without a dictionary, unpacked. They are read where they lie, because an array
 /// for each would cost more than the unpacking. Only a [#copy] outlasts the next page that the
 /// reader unpacks of the column.
 public final class PlainTexts {
+    private static final VarHandle LENGTH =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
     private static final int NULL = -1;
 
     private final int firstRow;
@@ -18,23 +24,17 @@ public final class PlainTexts {
     /// For each row where its text begins, behind its length; or [#NULL].
     private final int[] starts;
 
-    /// @param bytes the page is in the first `length`
+    /// @param bytes have each text behind its length, from `from` to before `to`
+    /// @param validity null if no row is null
     /// @throws IndexOutOfBoundsException if they are no such page
-    PlainTexts(FileColumn column, byte[] bytes, int length, int firstRow, int endRow) {
+    public PlainTexts(
+            int firstRow, int endRow, long @Nullable [] validity, byte[] bytes, int from, int to) {
         this.firstRow = firstRow;
         this.bytes = bytes;
         this.starts = new int[endRow - firstRow];
-        int at = 0;
-        long[] validity = null;
-        if (column.nullable()) {
-            at = Integer.BYTES + PageBuffer.getInt(bytes, 0);
-            long[] bits = new long[(starts.length >>> 6) + 1];
-            int present = PageValidity.decode(bytes, Integer.BYTES, starts.length, bits);
-            validity = present < starts.length ? bits : null;
-        }
-        this.byteCount = length;
+        this.byteCount = to;
         this.hasNulls = validity != null;
-        findStarts(at, length, validity);
+        findStarts(from, to, validity);
     }
 
     private PlainTexts(PlainTexts page) {
@@ -48,11 +48,11 @@ public final class PlainTexts {
     private void findStarts(int from, int end, long @Nullable [] validity) {
         int at = from;
         for (int row = 0; row < starts.length; row++) {
-            if (validity != null && PageValidity.bit(validity, row) == 0) {
+            if (validity != null && (validity[row >> 6] & (1L << row)) == 0) {
                 starts[row] = NULL;
                 continue;
             }
-            int length = PageBuffer.getInt(bytes, at);
+            int length = (int) LENGTH.get(bytes, at);
             at += Integer.BYTES;
             if (length < 0 || length > end - at) {
                 throw new IndexOutOfBoundsException("text longer than its page");
@@ -86,7 +86,7 @@ public final class PlainTexts {
 
     /// The place behind the text that has this [#start].
     public int end(int start) {
-        return start + PageBuffer.getInt(bytes, start - Integer.BYTES);
+        return start + (int) LENGTH.get(bytes, start - Integer.BYTES);
     }
 
     /// A copy.

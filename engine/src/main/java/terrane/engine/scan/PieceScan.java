@@ -32,9 +32,9 @@ import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
 import terrane.engine.series.SliceReader;
 import terrane.engine.series.WantedSeries;
-import terrane.engine.series.WordSearch;
 import terrane.engine.statistics.ExprRanges;
 import terrane.engine.statistics.RowGroup;
+import terrane.engine.text.WordSearch;
 import terrane.engine.window.WindowStage;
 
 import java.io.IOException;

@@ -18,7 +18,7 @@ import terrane.engine.series.FileCaches;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
-import terrane.engine.series.WordSearch;
+import terrane.engine.text.WordSearch;
 
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package terrane.engine.series;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.RangeReader;
 import terrane.engine.parquet.WordFilters;
+import terrane.engine.text.WordSearch;
 
 import java.io.IOException;
 import java.util.ArrayList;

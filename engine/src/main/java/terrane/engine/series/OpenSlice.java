@@ -18,6 +18,8 @@ import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.RangeReader;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
+import terrane.engine.text.MemtableWords;
+import terrane.engine.text.WordSearch;
 
 import java.io.Closeable;
 import java.io.IOException;

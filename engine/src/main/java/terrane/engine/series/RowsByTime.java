@@ -4,6 +4,7 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.engine.memtable.TimeSort;
+import terrane.engine.text.WordSearch;
 
 import java.io.IOException;
 import java.util.ArrayDeque;

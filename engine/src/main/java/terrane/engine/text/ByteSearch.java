@@ -1,6 +1,6 @@
 package terrane.engine.text;
 
-import terrane.engine.parquet.PlainTexts;
+import terrane.engine.page.PlainTexts;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

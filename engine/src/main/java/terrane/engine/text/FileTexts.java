@@ -5,12 +5,12 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.rows.ColumnValues;
 import terrane.core.table.Column;
 import terrane.engine.mask.Masks;
+import terrane.engine.page.PlainTexts;
 import terrane.engine.page.ScanCache;
 import terrane.engine.page.TextPage;
 import terrane.engine.parquet.ColumnPage;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.ParquetReader;
-import terrane.engine.parquet.PlainTexts;
 
 import java.io.IOException;
 import java.util.BitSet;

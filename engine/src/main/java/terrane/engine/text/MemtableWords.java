@@ -1,4 +1,4 @@
-package terrane.engine.series;
+package terrane.engine.text;
 
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.TimeRange;
@@ -18,7 +18,7 @@ import java.util.Optional;
 /// each record, and leaves it in the cache.
 ///
 /// @param searches all of which a row must meet
-record MemtableWords(List<WordSearch> searches, TableSchema schema, ScanCache cache) {
+public record MemtableWords(List<WordSearch> searches, TableSchema schema, ScanCache cache) {
     /// A smaller record is read as fast as its filter is found.
     private static final int ROWS_MIN = 32;
 
@@ -30,7 +30,8 @@ record MemtableWords(List<WordSearch> searches, TableSchema schema, ScanCache ca
     }
 
     /// @return empty if more than half of the rows are left. Then sorted blocks are faster
-    Optional<List<BatchColumns>> find(MemtableSnapshot memtable, TimeRange times, BitSet series) {
+    public Optional<List<BatchColumns>> find(
+            MemtableSnapshot memtable, TimeRange times, BitSet series) {
         var found = new ArrayList<BatchColumns>();
         long keptRows = 0;
         long rows = 0;

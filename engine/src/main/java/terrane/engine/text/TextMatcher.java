@@ -4,7 +4,7 @@ import terrane.core.rows.Dictionary;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.Words;
 import terrane.core.table.MetricTables;
-import terrane.engine.parquet.PlainTexts;
+import terrane.engine.page.PlainTexts;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

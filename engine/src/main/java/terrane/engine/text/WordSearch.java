@@ -1,4 +1,4 @@
-package terrane.engine.series;
+package terrane.engine.text;
 
 import terrane.core.scan.Predicate;
 import terrane.core.table.TableSchema;
@@ -44,7 +44,7 @@ public record WordSearch(int columnId, List<long[]> choices, List<long[]> wholeC
         return choices.stream().anyMatch(hashes -> WordFilters.mayHave(filter, hashes));
     }
 
-    boolean mayMatch(RangeReader file, ParquetFooter footer, int filter) throws IOException {
+    public boolean mayMatch(RangeReader file, ParquetFooter footer, int filter) throws IOException {
         var words = footer.words(columnId);
         if (words.isEmpty()) {
             return true;

@@ -1,4 +1,4 @@
-/// Fields of text, such as the messages of logs: how scans read, cache and test them. No text is
-/// copied unless it becomes a part of a result or of the cache.
+/// Fields of text, such as the messages of logs: how scans skip, test and cache them. Texts in
+/// pages are tested where they lie, and copied for results.
 @org.jspecify.annotations.NullMarked
 package terrane.engine.text;

@@ -15,6 +15,7 @@ import terrane.engine.parquet.PageLayout;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.ParquetWriter;
 import terrane.engine.parquet.RangeReader;
+import terrane.engine.text.WordSearch;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
