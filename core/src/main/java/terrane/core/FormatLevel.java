@@ -56,7 +56,7 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets scans count the values of percentiles in buckets.
     public static final FormatLevel RANKS = NUMBERED_WRITES;
 
-    /// Lets scans match texts in lower case, and count their characters.
+    /// Lets scans lower and measure texts, and find the first rows for each value of a field.
     public static final FormatLevel TEXTS = new FormatLevel(14);
 
     /// The highest level that this program knows.

@@ -190,7 +190,13 @@ class TextSearchPropertyTest {
                                         "host = 'h3' AND ",
                                         times),
                                 search);
-        return switch (dice.below(6)) {
+        return switch (dice.below(8)) {
+            case 6 ->
+                    "SELECT sum(n), count(*) FROM (SELECT DISTINCT ON (%s) n %s ORDER BY ts %s)"
+                            .formatted(partition(), rows, dice.pick("ASC", "DESC"));
+            case 7 ->
+                    "SELECT sum(n), count(*) FROM (SELECT n %s QUALIFY %s <= 2)"
+                            .formatted(rows, rank());
             case 0 -> "SELECT * %s ORDER BY ts DESC LIMIT %d".formatted(rows, 1 + dice.below(300));
             case 1 -> "SELECT * FROM t WHERE %s(%s) ORDER BY ts".formatted(times, search);
             case 2 -> "SELECT * %s ORDER BY length(line) DESC, n LIMIT 9".formatted(rows);
@@ -200,6 +206,19 @@ class TextSearchPropertyTest {
             case 4 -> "SELECT %s AS k, sum(n) FROM t GROUP BY k ORDER BY k".formatted(search);
             default -> "SELECT sum(n), count(line), sum(length(%s)) %s".formatted(field(), rows);
         };
+    }
+
+    private String partition() {
+        return dice.pick("few", "few", "many", "upper(few)")
+                + dice.pick("", ", host", ", date_trunc('second', ts)");
+    }
+
+    private String rank() {
+        return "%s() OVER (PARTITION BY %s ORDER BY %s)"
+                .formatted(
+                        dice.pick("rank", "dense_rank"),
+                        partition(),
+                        dice.pick("ts DESC", "length(line) NULLS FIRST", "line DESC"));
     }
 
     private String field() {

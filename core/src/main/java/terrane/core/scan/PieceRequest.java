@@ -49,6 +49,15 @@ public record PieceRequest(
                 || allParts().anyMatch(RowExpr.Label.class::isInstance);
     }
 
+    /// Whether it asks for anything else than all rows of a table.
+    public boolean isSelective() {
+        return !(shape instanceof Shape.Filtered)
+                || !filters.isEmpty()
+                || windows.isPresent()
+                || !rows.predicates().isEmpty()
+                || !rows.times().equals(TimeRange.ALL);
+    }
+
     /// Whether it lowers or measures texts.
     public boolean hasTextFunctions() {
         return allParts()
@@ -125,29 +134,30 @@ public record PieceRequest(
 
         /// At least the first so many rows of each group.
         ///
-        /// @param tagIds have one value in a group
+        /// @param columnIds tags, and from format level 14 on also fields, that have one value in a
+        ///   group
         /// @param spans a group lies within one of them. From format level 11 on
         /// @param labels have one value in a group, as the tags do. From format level 12 on
         record TopOfGroups(
-                List<Integer> tagIds, Optional<TimeSpans> spans, Top top, List<String> labels)
+                List<Integer> columnIds, Optional<TimeSpans> spans, Top top, List<String> labels)
                 implements Shape {
             public TopOfGroups {
-                tagIds = List.copyOf(tagIds);
+                columnIds = List.copyOf(columnIds);
                 labels = List.copyOf(labels);
             }
 
-            public TopOfGroups(List<Integer> tagIds, Optional<TimeSpans> spans, Top top) {
-                this(tagIds, spans, top, List.of());
+            public TopOfGroups(List<Integer> columnIds, Optional<TimeSpans> spans, Top top) {
+                this(columnIds, spans, top, List.of());
             }
 
-            public TopOfGroups(List<Integer> tagIds, Top top) {
-                this(tagIds, Optional.empty(), top);
+            public TopOfGroups(List<Integer> columnIds, Top top) {
+                this(columnIds, Optional.empty(), top);
             }
 
-            /// The tags and the labels.
+            /// The columns and the labels.
             public Stream<RowExpr> keys() {
                 return Stream.concat(
-                        tagIds.stream().map(RowExpr.Stored::new),
+                        columnIds.stream().map(RowExpr.Stored::new),
                         labels.stream().map(RowExpr.Label::new));
             }
         }
@@ -293,8 +303,8 @@ public record PieceRequest(
                                                             p.reduction(), all.apply(p.operands())))
                                             .toList());
                     case Shape.Top top -> top.with(values);
-                    case Shape.TopOfGroups(var tagIds, var spans, var top, var labels) ->
-                            new Shape.TopOfGroups(tagIds, spans, top.with(values), labels);
+                    case Shape.TopOfGroups(var columnIds, var spans, var top, var labels) ->
+                            new Shape.TopOfGroups(columnIds, spans, top.with(values), labels);
                     case Shape.Filtered filtered -> filtered;
                 };
         var given =

@@ -15,9 +15,6 @@ final class TagGroups {
     /// A bit for each null, then the values.
     private final long[] tags;
 
-    private final long[] part = new long[2];
-    private final KeyTable parts = new KeyTable(part.length);
-
     /// @param keys read only tags
     TagGroups(List<? extends RowExpr> keys, ExprCompiler compiler, long groupsMax) {
         ExprCompiler.check(
@@ -39,17 +36,7 @@ final class TagGroups {
             tags[0] |= tag.isNull(0) ? 1L << i : 0;
             tags[1 + i] = tag.isNull(0) ? 0 : tag.bits(0);
         }
-        return checked(groups.number(tags));
-    }
-
-    /// Numbers the parts of all groups from 0, each of which has the rows of one span of time.
-    int part(int group, long span) {
-        part[0] = group;
-        part[1] = span;
-        return checked(parts.number(part));
-    }
-
-    private int checked(int group) {
+        int group = groups.number(tags);
         if (group >= groupsMax) {
             throw PieceWorker.tooLarge("groups");
         }

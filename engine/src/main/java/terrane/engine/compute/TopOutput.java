@@ -20,9 +20,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 
-/// Keeps the first rows of an order, of each group of series and times. The last of them is a
-/// threshold: a block whose bounds cannot beat it is not read, and the other columns are read only
-/// for rows that have beaten it.
+/// Keeps the first rows of an order, of each group of series, times and values of fields. The last
+/// of them is a threshold: a block whose bounds cannot beat it is not read, and the other columns
+/// are read only for rows that have beaten it.
 final class TopOutput implements PieceOutput {
     private static final byte[] NO_TEXT = new byte[0];
 
@@ -51,6 +51,10 @@ final class TopOutput implements PieceOutput {
     private final RowGroupMemo<ValueRange> ranges;
 
     private final TagGroups groups;
+    private final GroupParts parts;
+
+    /// Whether a series may have rows in several groups.
+    private final boolean hasParts;
 
     /// Null if a group has all times of its series.
     private final PieceRequest.@Nullable TimeSpans spans;
@@ -139,7 +143,17 @@ final class TopOutput implements PieceOutput {
         long groupsMax =
                 PieceWorker.BYTES_MAX
                         / ((2L * rowBytes + CANDIDATE_BYTES) * Math.max(1, shape.count()));
-        this.groups = new TagGroups(grouped.keys().toList(), compiler, groupsMax);
+        this.groups =
+                new TagGroups(
+                        grouped.keys().filter(compiler::readsOnlyTags).toList(),
+                        compiler,
+                        groupsMax);
+        this.parts =
+                new GroupParts(
+                        grouped.keys().filter(key -> !compiler.readsOnlyTags(key)).toList(),
+                        compiler,
+                        groupsMax);
+        this.hasParts = grouped.spans().isPresent() || parts.hasFields();
         this.spans = grouped.spans().orElse(null);
         ExprCompiler.check(spans == null || spans.length() > 0, grouped);
         this.keys = shape.keys().stream().map(key -> key(key, compiler)).toList();
@@ -193,7 +207,7 @@ final class TopOutput implements PieceOutput {
     @Override
     public boolean wants(RowBlock series) throws IOException {
         tagGroup = groups.of(series);
-        if (spans != null) {
+        if (hasParts) {
             return limit > 0;
         }
         moveTo(tagGroup);
@@ -223,7 +237,7 @@ final class TopOutput implements PieceOutput {
 
     @Override
     public boolean wants(TimeRange times) {
-        if (!isFull() || groups.hasKeys() || spans != null) {
+        if (!isFull() || groups.hasKeys() || hasParts) {
             return true;
         }
         return limit > 0
@@ -233,7 +247,7 @@ final class TopOutput implements PieceOutput {
 
     @Override
     public boolean wants(RowGroup group) {
-        if (spans != null
+        if (hasParts
                 || limit == 0
                 || !isFull()
                 || keys.isEmpty()
@@ -254,7 +268,7 @@ final class TopOutput implements PieceOutput {
 
     @Override
     public long oldestWanted() {
-        return wantsNewestFirst() ? ~threshold() : Long.MIN_VALUE;
+        return wantsNewestFirst() && !hasParts ? ~threshold() : Long.MIN_VALUE;
     }
 
     /// The directed value of the first key that a row needs at least.
@@ -274,35 +288,69 @@ final class TopOutput implements PieceOutput {
 
     @Override
     public void add(RowBlock block, @Nullable RowVector condition) throws IOException {
-        if (spans == null) {
-            add(block, condition, 0, block.count());
-        } else {
-            for (int from = 0; from < block.count(); ) {
-                long time = block.time(from);
-                int to = block.firstAfter(from, spans.last(time));
-                moveTo(groups.part(tagGroup, spans.of(time)));
-                add(block, condition, from, to);
-                from = to;
+        for (int from = 0; from < block.count(); ) {
+            int to =
+                    spans == null
+                            ? block.count()
+                            : block.firstAfter(from, spans.last(block.time(from)));
+            if (hasParts) {
+                parts.moveTo(block, tagGroup, spans == null ? 0 : spans.of(block.time(from)));
             }
+            if (parts.hasFields()) {
+                addEach(block, condition, from, to);
+            } else {
+                moveTo(hasParts ? parts.of(from) : tagGroup);
+                add(block, condition, from, to);
+            }
+            from = to;
         }
         collect(block);
     }
 
-    /// Offers some rows of a block to the group at hand.
-    private void add(RowBlock block, @Nullable RowVector condition, int from, int to)
+    /// Offers each of some rows to its own group.
+    private void addEach(RowBlock block, @Nullable RowVector condition, int from, int to)
             throws IOException {
-        var first = keys.isEmpty() ? Optional.<CompiledExpr>empty() : keys.getFirst().numbers();
-        var leading = first.isPresent() ? first.get().of(block) : null;
-        if (leading != null
-                && leading.validity() == null
-                && !canEnter(leading.least(), leading.most())) {
-            return;
+        var leading = leading(block);
+        var values = values(block, leading);
+        long[] passed = condition == null ? null : condition.longs();
+        for (int i = 0; i < to - from; i++) {
+            int row = isBackward ? to - 1 - i : from + i;
+            if (passed == null || passed[row] == 1) {
+                moveTo(parts.of(row));
+                if (skip(leading, row, 1, row + 1) == row) {
+                    var _ = offer(block, values, row);
+                }
+            }
         }
+    }
+
+    /// The first key, if it is a number.
+    private @Nullable RowVector leading(RowBlock block) throws IOException {
+        var first = keys.isEmpty() ? Optional.<CompiledExpr>empty() : keys.getFirst().numbers();
+        return first.isPresent() ? first.get().of(block) : null;
+    }
+
+    /// Of the keys that are numbers.
+    private @Nullable RowVector[] values(RowBlock block, @Nullable RowVector leading)
+            throws IOException {
         var values = new RowVector[keys.size()];
         for (int i = 0; i < values.length; i++) {
             var numbers = keys.get(i).numbers();
             values[i] = i == 0 || numbers.isEmpty() ? leading : numbers.get().of(block);
         }
+        return values;
+    }
+
+    /// Offers some rows of a block to the group at hand.
+    private void add(RowBlock block, @Nullable RowVector condition, int from, int to)
+            throws IOException {
+        var leading = leading(block);
+        if (leading != null
+                && leading.validity() == null
+                && !canEnter(leading.least(), leading.most())) {
+            return;
+        }
+        var values = values(block, leading);
         if (isBeaten(values)) {
             return;
         }

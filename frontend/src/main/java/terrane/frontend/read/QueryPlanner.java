@@ -505,7 +505,7 @@ public final class QueryPlanner {
     private ParsedQuery<CutSelect> cut(AnalyzedSelect select, boolean mayHaveWindows)
             throws InterruptedException {
         var cut = planner.cut(select, mayHaveWindows);
-        if (cut.query().filter(CutSelect::hasTextFunctions).isPresent()
+        if (cut.query().filter(CutSelect::needsTextLevel).isPresent()
                 && !cache.level().hasIfAvailable(FormatLevel.TEXTS)) {
             cut = planner.cut(select, ScanAbility.WINDOWS);
         }

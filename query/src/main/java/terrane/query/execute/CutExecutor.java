@@ -160,7 +160,12 @@ public final class CutExecutor {
             load(session, pieces, source, relations);
         } catch (TerraneException.Rejected e) {
             var unlimited = pieces.stream().map(CutSelect.Piece::withAllRows).toList();
-            if (e.code() != ErrorCode.UNSUPPORTED || unlimited.equals(pieces)) {
+            // A field with too many values is of a large table, which DuckDB reads faster itself.
+            boolean isFutile =
+                    pieces.size() == 1
+                            && pieces.getFirst().hasTopOfFields()
+                            && !unlimited.getFirst().request().isSelective();
+            if (e.code() != ErrorCode.UNSUPPORTED || unlimited.equals(pieces) || isFutile) {
                 throw e;
             }
             load(session, unlimited, source, relations);

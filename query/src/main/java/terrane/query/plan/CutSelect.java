@@ -32,8 +32,10 @@ public record CutSelect(
         return pieces.stream().anyMatch(piece -> piece.request().readsLabels());
     }
 
-    public boolean hasTextFunctions() {
-        return pieces.stream().anyMatch(piece -> piece.request().hasTextFunctions());
+    /// See [terrane.core.FormatLevel#TEXTS].
+    public boolean needsTextLevel() {
+        return pieces.stream()
+                .anyMatch(piece -> piece.request().hasTextFunctions() || piece.hasTopOfFields());
     }
 
     public boolean hasRanks() {
@@ -135,6 +137,13 @@ public record CutSelect(
         public Piece {
             partTypes = List.copyOf(partTypes);
             givens = List.copyOf(givens);
+        }
+
+        /// Whether it asks for the first rows for each value of a field.
+        public boolean hasTopOfFields() {
+            return request.shape() instanceof Shape.TopOfGroups groups
+                    && table.schema().fields().stream()
+                            .anyMatch(field -> groups.columnIds().contains(field.id()));
         }
 
         /// Itself, unless it asks for first rows.

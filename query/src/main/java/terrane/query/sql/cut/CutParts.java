@@ -2,9 +2,7 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
-import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
-import terrane.core.scan.TimeRange;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.CutSelect.ConstantQuery;
 import terrane.query.sql.analyze.Binder;
@@ -77,7 +75,7 @@ final class CutParts {
         Function<QueryNode, CutSelect.Query> printer = query -> printed(query, print);
         boolean isSelective =
                 !filters.isEmpty()
-                        || found.stream().anyMatch(each -> isSelective(each.cut().request()));
+                        || found.stream().anyMatch(each -> each.cut().request().isSelective());
         // A try would fetch the other tables whole.
         var guess =
                 isSelective || found.size() == 1
@@ -124,14 +122,6 @@ final class CutParts {
                 || (root.kind() == QueryNode.Kind.SELECT_NODE
                         && root.from().kind() == RelationNode.Kind.SUBQUERY
                         && isOutermost(select, root.from().query()));
-    }
-
-    private static boolean isSelective(PieceRequest request) {
-        return !(request.shape() instanceof PieceRequest.Shape.Filtered)
-                || !request.filters().isEmpty()
-                || request.windows().isPresent()
-                || !request.rows().predicates().isEmpty()
-                || !request.rows().times().equals(TimeRange.ALL);
     }
 
     private CutSelect.Query printed(QueryNode query, Function<QueryNode, String> print) {

@@ -4,10 +4,12 @@ import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
+import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -127,21 +129,30 @@ final class GroupKeys {
         return grain.map(each -> each.spans(type));
     }
 
-    /// @return empty if a key is something else than a tag or one of the [#labels]
-    Optional<List<Integer>> tagIds() {
-        var tagIds = relation.scan().table().schema().tags().stream().map(Column::id).toList();
-        boolean areTags =
+    /// The keys of groups of first rows, besides the [#labels].
+    ///
+    /// @return empty if a key is computed, or is a field and the scan takes only tags
+    Optional<List<Integer>> keyColumnIds() {
+        boolean areColumns =
                 keys.stream()
                         .allMatch(key ->
                                 key instanceof RowExpr.Label
                                         || (key instanceof RowExpr.Stored(int id)
-                                                && tagIds.contains(id)));
+                                                && canPartition(id)));
         return Optional.of(
                         keys.stream()
                                 .filter(RowExpr.Stored.class::isInstance)
                                 .flatMap(RowExpr::columnIds)
                                 .toList())
-                .filter(_ -> areTags);
+                .filter(_ -> areColumns);
+    }
+
+    private boolean canPartition(int columnId) {
+        return switch (relation.scan().table().schema().column(columnId).orElseThrow().semantic()) {
+            case TAG -> true;
+            case FIELD -> scope.ability() == ScanAbility.TEXTS && !Windows.isFunction(columnId);
+            case TIMESTAMP -> false;
+        };
     }
 
     List<String> labels() {

@@ -262,10 +262,10 @@ final class RowsCut {
         var groupKeys = new GroupKeys(source.relation(), scope, builder);
         groups.forEach(groupKeys::require);
         unless(
-                groupKeys.tagIds().isPresent(),
+                groupKeys.keyColumnIds().isPresent(),
                 "it keeps the first rows for each value of a field or of a number");
-        var ids = groupKeys.tagIds().orElseThrow();
-        // A tag has one value in a group, and the first key should decide about most rows.
+        var ids = groupKeys.keyColumnIds().orElseThrow();
+        // These have one value in a group, and the first key should decide about most rows.
         var top =
                 new Shape.Top(
                         keys.stream()

@@ -7,6 +7,6 @@ public enum ScanAbility {
     /// Window functions, labels, percentiles, and the ties of ranks.
     WINDOWS,
 
-    /// Texts in lower case, and their lengths.
+    /// Texts in lower case, their lengths, and the first rows for each value of a field.
     TEXTS
 }
