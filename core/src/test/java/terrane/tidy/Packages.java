@@ -21,7 +21,7 @@ final class Packages implements Rule {
                     "terrane.cli.bench",
                     40,
                     "terrane.engine.series",
-                    34,
+                    35,
                     "terrane.engine.parquet",
                     28);
 

@@ -152,8 +152,10 @@ class TextSearchPropertyTest {
                                 words(3, 6),
                                 ROWS,
                                 String.join("', '", WORDS));
-        session.execute(insert + "WHERE i < 68000");
-        session.execute("ADMIN flush_table('t')");
+        for (String rows : List.of("i % 50 > 0", "i % 25 = 0")) { // two files that overlap
+            session.execute(insert + "WHERE i < 68000 AND " + rows);
+            session.execute("ADMIN flush_table('t')");
+        }
         for (int record = 0; record < 30; record++) { // in no order of time, and most rows twice
             session.execute(
                     insert + "WHERE i >= 68000 AND i %% 30 - %d IN (0, 1)".formatted(record));

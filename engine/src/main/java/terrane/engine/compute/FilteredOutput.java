@@ -72,7 +72,7 @@ final class FilteredOutput implements PieceOutput {
         if (kept == 0) {
             return;
         }
-        if (rows.count() > 0 && rows.count() + kept > heldMax) {
+        if (rows.count() > 0 && (rows.count() + kept > heldMax || rows.hasMuchText())) {
             spilled += rows.count();
             if (spill.take(result()) > PieceWorker.BYTES_MAX) {
                 throw PieceWorker.tooLarge("rows");

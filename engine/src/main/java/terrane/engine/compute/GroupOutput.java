@@ -136,6 +136,9 @@ final class GroupOutput implements PieceOutput {
         if (firstCount > 0) {
             rows.add(block.run(), firsts, firstCount);
             firstCount = 0;
+            if (rows.textBytes() > PieceWorker.TEXT_BYTES_MAX) {
+                throw PieceWorker.tooLarge("long texts");
+            }
         }
     }
 

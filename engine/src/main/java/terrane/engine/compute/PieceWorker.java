@@ -35,6 +35,10 @@ public final class PieceWorker {
     public static final long BYTES_MAX =
             HeapLimit.of(64L << 20, 8 * Runtime.getRuntime().availableProcessors());
 
+    /// Of the fields in groups and first rows. They take as much again while they are sent.
+    static final long TEXT_BYTES_MAX =
+            HeapLimit.of(Long.MAX_VALUE, 8 * Runtime.getRuntime().availableProcessors());
+
     /// The first stretch of a series that is read from its end.
     private static final int NEWEST_ROWS = 256;
 

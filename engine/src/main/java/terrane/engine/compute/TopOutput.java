@@ -499,8 +499,12 @@ final class TopOutput implements PieceOutput {
         if (count > 0) {
             rows.add(block.run(), places, count);
         }
-        if (rows.count() > 2 * keptCount + RowBlock.ROWS_MAX) {
+        if (rows.count() > 2 * keptCount + RowBlock.ROWS_MAX
+                || rows.textBytes() > PieceWorker.TEXT_BYTES_MAX * 5 / 4) {
             forgetBeaten();
+            if (rows.textBytes() > PieceWorker.TEXT_BYTES_MAX) {
+                throw PieceWorker.tooLarge("long texts");
+            }
         }
     }
 

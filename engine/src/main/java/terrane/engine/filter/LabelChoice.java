@@ -3,6 +3,7 @@ package terrane.engine.filter;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.SeriesChoice;
+import terrane.engine.text.TextMatcher;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -322,7 +322,9 @@ public final class RowScanner implements AutoCloseable {
                 open = new SeriesScan(series, slices(request, region, MEMTABLE_ROWS), files);
                 scan = open;
             }
-            while (rows.count() < Math.min(left, PART_ROWS) && !isCancelled) {
+            while (rows.count() < Math.min(left, PART_ROWS)
+                    && !rows.hasMuchText()
+                    && !isCancelled) {
                 var run = open.next();
                 if (run.isEmpty()) {
                     isEnded = true;

@@ -80,7 +80,7 @@ final class SeriesStream extends ArrowReader {
     private boolean collect() throws IOException {
         rows.clear();
         sent = 0;
-        while (rows.count() < BATCH_ROWS) {
+        while (rows.count() < BATCH_ROWS && !rows.hasMuchText()) {
             var run = scan.next();
             if (run.isEmpty()) {
                 break;

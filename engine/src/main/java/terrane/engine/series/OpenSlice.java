@@ -464,6 +464,10 @@ final class OpenSlice implements Closeable {
         return spans.stream().map(Span::rows).toList();
     }
 
+    boolean hasTexts() {
+        return SeriesRequest.textIds(request.columns()).length > 0;
+    }
+
     MergedRun merged(List<SourceRows> rows) throws IOException {
         return new MergedRun(rows, request.columns(), request.schema().mergeMode());
     }

@@ -2,6 +2,7 @@ package terrane.engine.series;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.HeapLimit;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
@@ -17,6 +18,9 @@ import java.util.WeakHashMap;
 
 /// Collects rows of runs, column by column.
 public final class RowCollector {
+    /// See [#hasMuchText].
+    private static final long PART_TEXT_BYTES = HeapLimit.of(8L << 20, 256);
+
     private final List<Column> columns;
 
     /// For each column its place in the request, or -1 for a tag.
@@ -92,10 +96,12 @@ public final class RowCollector {
             tagsOfRun.add(tagsOfSource.computeIfAbsent(run.series(), this::tags));
         }
         for (int i = 0; i < places.length; i++) {
+            long ofOthers = textBytes() - values[i].textBytes();
             for (int number = 0; number < runs.size(); number++) {
                 var run = narrowed.get(number);
                 if (places[i] >= 0) {
                     values[i].add(run.values(places[i]), run.to() - 1);
+                    ValueCollector.checkLastTexts(ofOthers + values[i].textBytes());
                 } else {
                     addTag(values[i], tagsOfRun.get(number)[i], run.number(), 1);
                 }
@@ -148,6 +154,20 @@ public final class RowCollector {
 
     public int count() {
         return count;
+    }
+
+    /// Of the fields.
+    public long textBytes() {
+        long bytes = 0;
+        for (var column : values) {
+            bytes += column.textBytes();
+        }
+        return bytes;
+    }
+
+    /// Whether the rows should be passed on, however few they are.
+    public boolean hasMuchText() {
+        return textBytes() > PART_TEXT_BYTES;
     }
 
     /// The rows so far, column by column; they change with the next row.

@@ -1,5 +1,8 @@
 package terrane.engine.series;
 
+import terrane.core.ErrorCode;
+import terrane.core.HeapLimit;
+import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
@@ -19,6 +22,9 @@ import java.util.stream.IntStream;
 public final class RowsByTime {
     /// Sorted at once. If a slice has more, it is divided.
     private static final int ROWS_MAX = 1 << 17;
+
+    /// The same for the texts of their fields.
+    private static final long TEXT_BYTES_MAX = HeapLimit.of(256L << 20, 16);
 
     /// So few rows are the newest ones of a dashboard, which asks for them again.
     private static final int FEW_ROWS = 1_024;
@@ -99,6 +105,9 @@ public final class RowsByTime {
                     }
                     wanted = keepFirst(rows, wanted);
                 }
+                if (rows.textBytes() > TEXT_BYTES_MAX && divideForTexts(slice, rows)) {
+                    return new Part(List.of(), 0, rowsRead);
+                }
             }
         }
         var _ = keepFirst(rows, wanted);
@@ -166,6 +175,21 @@ public final class RowsByTime {
         }
         putBackParts(slice, middle);
         return true;
+    }
+
+    /// Rows that have one time cannot be divided, and may have twice as much text.
+    private boolean divideForTexts(SeriesSlice slice, RowCollector rows) {
+        if (divide(slice, rows)) {
+            return true;
+        }
+        if (rows.textBytes() > 2 * TEXT_BYTES_MAX) {
+            throw TerraneException.rejected(
+                    ErrorCode.TOO_LARGE,
+                    "rows with one time have too much text to be sorted; leave out ORDER BY, or"
+                            + " give the datanode more heap: limit_bytes=%d",
+                    2 * TEXT_BYTES_MAX);
+        }
+        return false;
     }
 
     /// Sorts the rows and keeps as many as are wanted.

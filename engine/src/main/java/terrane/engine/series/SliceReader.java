@@ -9,6 +9,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -23,6 +24,9 @@ public final class SliceReader implements Closeable {
     private final SeriesSlice slice;
     private final OpenSlice open;
     private final Deque<SourceRows> waiting = new ArrayDeque<>();
+
+    /// The rest of a series that is merged, behind the waiting rows.
+    private final MergeStretches stretches = new MergeStretches();
 
     /// Null if all row groups are read.
     private @Nullable Predicate<RowGroup> isWanted;
@@ -103,6 +107,7 @@ public final class SliceReader implements Closeable {
     /// Goes to the first series of a part. Then [#next] yields only those of the part.
     public void select(Part part) {
         waiting.clear();
+        stretches.clear();
         nextSeries = open.nextSeries(part.from());
         endSeries = part.to();
     }
@@ -131,10 +136,9 @@ public final class SliceReader implements Closeable {
     /// As [#next(SeriesTest)], but it offers rows that need no merge to a taker first, each in its
     /// turn.
     Optional<SeriesRun> next(SeriesTest test, RowTaker taker) throws IOException {
-        while (!waiting.isEmpty() || nextSeries < endSeries) {
+        while (!waiting.isEmpty() || stretches.hasNext() || nextSeries < endSeries) {
             if (waiting.isEmpty()) {
-                var merged = beginSeries(nextSeries, test);
-                nextSeries = open.nextSeries(nextSeries + 1);
+                var merged = stretches.hasNext() ? nextStretch() : beginSeries(test);
                 if (merged.isPresent()) {
                     return merged;
                 }
@@ -172,13 +176,29 @@ public final class SliceReader implements Closeable {
         return block.run();
     }
 
-    private Optional<SeriesRun> beginSeries(int series, SeriesTest test) throws IOException {
-        var rows = open.rows(series);
+    private Optional<SeriesRun> beginSeries(SeriesTest test) throws IOException {
+        var rows = open.rows(nextSeries);
+        nextSeries = open.nextSeries(nextSeries + 1);
         if (rows.isEmpty()
                 || !test.passes(rows.getFirst().source().series(), rows.getFirst().number())) {
             return Optional.empty();
         }
         var consecutive = open.consecutive(rows);
+        if (consecutive.isEmpty() && open.hasTexts()) {
+            stretches.begin(rows);
+            return Optional.empty();
+        }
+        return mergeUnless(consecutive, rows);
+    }
+
+    private Optional<SeriesRun> nextStretch() throws IOException {
+        var rows = stretches.next();
+        return mergeUnless(open.consecutive(rows), rows);
+    }
+
+    /// @param consecutive the same rows if they need no merge, and otherwise none
+    private Optional<SeriesRun> mergeUnless(List<SourceRows> consecutive, List<SourceRows> rows)
+            throws IOException {
         waiting.addAll(consecutive);
         return consecutive.isEmpty()
                 ? Optional.<SeriesRun>of(open.merged(rows)).filter(run -> run.to() > 0)

@@ -1,5 +1,8 @@
 package terrane.engine.series;
 
+import terrane.core.ErrorCode;
+import terrane.core.HeapLimit;
+import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.ColumnValues.Bytes;
 import terrane.core.rows.ColumnValues.Doubles;
@@ -17,6 +20,8 @@ import java.util.Optional;
 final class ValueCollector {
     private static final int ROWS_MIN = 64;
     private static final byte[] NOTHING = new byte[0];
+
+    private static final long LAST_TEXT_BYTES_MAX = HeapLimit.of(Long.MAX_VALUE, 8);
 
     private final Column column;
     private final Physical physical;
@@ -36,6 +41,7 @@ final class ValueCollector {
     private int capacity;
     private int count;
     private boolean hasNulls;
+    private long textBytes;
 
     ValueCollector(Column column) {
         this.column = column;
@@ -45,6 +51,21 @@ final class ValueCollector {
 
     int count() {
         return count;
+    }
+
+    /// Of a field. A text counts for each of its rows, as it does when they are sent.
+    long textBytes() {
+        return textBytes;
+    }
+
+    /// For the last rows of all series, which cannot be sent in parts.
+    static void checkLastTexts(long bytes) {
+        if (bytes > LAST_TEXT_BYTES_MAX) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED,
+                    "the last rows have too much text: limit_bytes=%d",
+                    LAST_TEXT_BYTES_MAX);
+        }
     }
 
     private void reserve(int more) {
@@ -87,6 +108,7 @@ final class ValueCollector {
                         codes[count + i] = dictionary.code(text, 0, text.length);
                     } else {
                         texts[count + i] = text;
+                        textBytes += text.length;
                     }
                 }
             }
@@ -109,6 +131,7 @@ final class ValueCollector {
         for (int i = 0; i < rowCount; i++, count++) {
             byte[] text = from.text(firstRow + rows[i]);
             texts[count] = text == null ? NOTHING : text;
+            textBytes += texts[count].length;
             if (text == null) {
                 setNull(count);
             }
@@ -155,7 +178,10 @@ final class ValueCollector {
                 byte[] text = text(from, row);
                 Arrays.fill(codes, count, end, dictionary.code(text, 0, text.length));
             }
-            case Bytes from -> Arrays.fill(texts, count, end, text(from, row));
+            case Bytes from -> {
+                Arrays.fill(texts, count, end, text(from, row));
+                textBytes += (long) rowCount * text(from, row).length;
+            }
         }
         count = end;
     }
@@ -225,6 +251,7 @@ final class ValueCollector {
         Arrays.fill(texts, NOTHING);
         dictionary = new Dictionary();
         hasNulls = false;
+        textBytes = 0;
         count = 0;
     }
 }
