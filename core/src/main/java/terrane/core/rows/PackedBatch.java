@@ -498,11 +498,7 @@ public final class PackedBatch {
 
     private ColumnValues texts(Field field, int[] rows) {
         var in = new ByteReader(bytes, field.at(), end - field.at());
-        int[] starts = new int[in.count(1)];
-        for (int code = 0; code < starts.length; code++) {
-            starts[code] = in.position();
-            in.skip(in.count(1));
-        }
+        int[] starts = findTexts(in);
         long[] read = new long[rows.length];
         PackedIntegers.read(bytes, in.position(), end, rowCount, rows, read);
         int[] codes = codes(read, rows.length, 0, starts.length - 1);
@@ -511,13 +507,45 @@ public final class PackedBatch {
         for (int i = 0; i < codes.length; i++) {
             int code = codes[i];
             if (all[code] == null) {
-                all[code] = new ByteReader(bytes, starts[code], end - starts[code]).bytes();
+                all[code] = textAt(bytes, starts[code]);
             }
             values[i] = all[code];
             codes[i] = i;
         }
         return new ColumnValues.Bytes(
                 field.columnId(), field.type(), Optional.empty(), values, codes);
+    }
+
+    /// The place of each text of a dictionary.
+    private static int[] findTexts(ByteReader in) {
+        int[] starts = new int[in.count(1)];
+        for (int code = 0; code < starts.length; code++) {
+            starts[code] = in.position();
+            in.skip(in.count(1));
+        }
+        return starts;
+    }
+
+    /// For each row the place of its text for [#textAt]; 0 for null.
+    public int[] textPlaces(Field field) {
+        var in = new ByteReader(bytes, field.at(), end - field.at());
+        int[] starts = findTexts(in);
+        long[] read = new long[field.storedCount()];
+        PackedIntegers.read(bytes, in.position(), end, read, 0, read.length);
+        int[] codes = codes(read, read.length, 0, starts.length - 1);
+        long[] validity = field.validity().orElse(null);
+        int[] places = new int[rowCount];
+        for (int row = 0, next = 0; row < rowCount; row++) {
+            if (validity == null || (validity[row >> 6] & (1L << row)) != 0) {
+                places[row] = starts[codes[next++]];
+            }
+        }
+        return places;
+    }
+
+    /// Copies a text out of the [#bytes] of a batch.
+    public static byte[] textAt(byte[] bytes, int place) {
+        return new ByteReader(bytes, place, bytes.length - place).bytes();
     }
 
     private int headsAt(Field field) {

@@ -13,6 +13,10 @@ import java.util.stream.IntStream;
 public final class MemtableBlock {
     private static final byte[] NOTHING = new byte[0];
 
+    private static final long PAGE_BYTES = 1 << 20;
+
+    private final int textPageRows;
+
     /// Where the rows of each series end; the series by their numbers in the memtable.
     private final int[] ends;
 
@@ -40,6 +44,10 @@ public final class MemtableBlock {
             places[row] = next[places[row]]++;
         }
         ends = next;
+        long bytes = records.batches().stream().mapToLong(batch -> batch.bytes().length).sum();
+        textPageRows =
+                Integer.highestOneBit(
+                        Math.clamp(PAGE_BYTES * places.length / Math.max(1, bytes), 1, 1 << 20));
         if (!records.isUnique()) {
             sortByTime(times(records));
         }
@@ -89,6 +97,17 @@ public final class MemtableBlock {
             }
         }
         return times;
+    }
+
+    /// So many rows have about a megabyte. A scan copies no more of their texts at a time.
+    public int textPageRows() {
+        return textPageRows;
+    }
+
+    /// @param records those of the block
+    /// @return empty if the field is read as a [#column]
+    public Optional<TextPlaces> longTexts(MemtableSnapshot records, StoredColumn column) {
+        return TextPlaces.of(records, column, places);
     }
 
     /// The values of a field, one for each row; empty if all are null.

@@ -152,6 +152,12 @@ public final class MemtableSnapshot {
         return batches.size();
     }
 
+    /// The bytes of a record that has many texts; 0 for another one.
+    public int bytesIfManyTexts(int place) {
+        var batch = batches.get(place);
+        return batch.fieldEnds().length == 0 ? 0 : batch.bytes().length;
+    }
+
     /// Only some records, by their places.
     public MemtableSnapshot part(int from, int to) {
         var some = batches.subList(from, to);

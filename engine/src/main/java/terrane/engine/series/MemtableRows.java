@@ -10,6 +10,7 @@ import terrane.engine.memtable.MemtableBlock;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.memtable.StoredColumn;
+import terrane.engine.memtable.TextPlaces;
 import terrane.engine.page.ScanCache;
 import terrane.engine.page.TextPage;
 import terrane.engine.page.TimePage;
@@ -28,6 +29,9 @@ public final class MemtableRows implements SortedSource {
 
     /// A larger block would take too long, and too much memory while it is sorted.
     private static final int ROWS_MAX = 1 << 19;
+
+    /// Each query would copy the texts of a record that is no block.
+    private static final int COPIED_BYTES_MAX = 64 << 10;
 
     private final MemtableSnapshot records;
     private final int place;
@@ -78,7 +82,9 @@ public final class MemtableRows implements SortedSource {
         }
     }
 
-    /// A column of many different texts.
+    private record LongTexts(TextPlaces places, long sizeBytes) implements ScanCache.Entry {}
+
+    /// A column of many different short texts.
     private record Texts(ColumnValues.Bytes values, long sizeBytes) implements ScanCache.Entry {
         static Texts of(ColumnValues.Bytes values) {
             long bytes = 0;
@@ -106,7 +112,10 @@ public final class MemtableRows implements SortedSource {
                 count *= FACTOR;
                 part = larger;
             }
-            boolean isBlock = count > 1 || part.rowCount() >= ROWS_MAX / FACTOR;
+            boolean isBlock =
+                    count > 1
+                            || part.rowCount() >= ROWS_MAX / FACTOR
+                            || memtable.bytesIfManyTexts(from) > COPIED_BYTES_MAX;
             if (!isBlock) { // the last records
                 count = Math.min(FACTOR - from % FACTOR, memtable.batchCount() - from);
                 part = memtable.part(from, from + count);
@@ -179,8 +188,21 @@ public final class MemtableRows implements SortedSource {
     }
 
     @Override
+    public int textsStart(int columnId, int row) {
+        return row - row % block.textPageRows();
+    }
+
+    @Override
+    public int textsEnd(int columnId, int row) {
+        return Math.min(block.rowCount(), textsStart(columnId, row) + block.textPageRows());
+    }
+
+    @Override
     public ColumnValues.Bytes texts(Column column, int from, int to) {
         var all = texts.computeIfAbsent(column.id(), this::column);
+        if (all instanceof LongTexts found) {
+            return found.places().read(records, column, from, to);
+        }
         return all instanceof TextPage page
                 ? page.read(from, to)
                 : TextPage.part(((Texts) all).values(), from, to);
@@ -193,8 +215,11 @@ public final class MemtableRows implements SortedSource {
             return known;
         }
         var column = StoredColumn.of(schema.column(columnId).orElseThrow());
-        var read = block.column(records, column);
-        var entry = read.map(this::entry).orElseGet(NoValues::new);
+        var entry =
+                block.longTexts(records, column)
+                        .<ScanCache.Entry>map(places -> new LongTexts(places, places.sizeBytes()))
+                        .or(() -> block.column(records, column).map(this::entry))
+                        .orElseGet(NoValues::new);
         cache.put(key, entry);
         return entry;
     }

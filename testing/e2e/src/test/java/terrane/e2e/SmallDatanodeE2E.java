@@ -84,6 +84,48 @@ class SmallDatanodeE2E {
         }
     }
 
+    /// One series has more text than the heap, in files that overlap.
+    @Test
+    void longTextsEndNoDatanode() throws Exception {
+        var plan =
+                ClusterPlan.usual("long-texts", new StorageChoice.LocalFolder())
+                        .with("datanode", SETTINGS)
+                        .withHeap("datanode", HEAP_MEGABYTES);
+        try (var cluster = TestCluster.start(plan)) {
+            cluster.sql("CREATE TABLE t (ts TIMESTAMP TIME INDEX, n INT, line STRING)");
+            String insert =
+                    "INSERT INTO t SELECT make_timestamp(i * 1000), i, repeat(md5(i::STRING), 300)"
+                            + " FROM range(%d, 30000, 40) r(i)";
+            for (int first = 0; first < 40; first++) {
+                cluster.sql(insert.formatted(first));
+            }
+            cluster.sql("ADMIN flush_table('t')");
+            var body = folder.resolve("reply");
+            for (var rest : List.of("", "ORDER BY ts DESC", "LIMIT 29000")) {
+                assertThat(download(cluster, "SELECT * FROM t " + rest, body))
+                        .as(rest)
+                        .isEqualTo(200);
+                assertThat(Files.size(body)).as(rest).isGreaterThan(29_000L * 9_600);
+            }
+            // DuckDB takes these over, and may refuse them for its memory.
+            for (var rest : List.of("WHERE line LIKE '%a%'", "ORDER BY n LIMIT 29000")) {
+                assertThat(download(cluster, "SELECT md5(line) FROM t " + rest, body))
+                        .as(rest)
+                        .isIn(200, 400, 413, 503);
+            }
+            assertThat(IntStream.range(0, TestCluster.DATANODES).mapToObj(cluster::datanode))
+                    .allMatch(Child::isRunning);
+        }
+    }
+
+    private static int download(TestCluster cluster, String sql, Path body)
+            throws IOException, InterruptedException {
+        var url = "http://" + cluster.frontendHttp() + "/v1/sql";
+        return Curl.request(
+                        url, "-m", "120", "-o", body.toString(), "--data-urlencode", "sql=" + sql)
+                .status();
+    }
+
     private static String write(TestCluster cluster, String order)
             throws IOException, InterruptedException {
         return Cli.run(
