@@ -216,6 +216,8 @@ public final class JvmWarmUp {
     }
 
     private void withEngine(Path scratch, EngineUser user) throws InterruptedException {
+        delete(scratch); // a killed process leaves its files
+
         try (var allocator = platform.allocator();
                 var engine = platform.engine(duckSettings(scratch), allocator)) {
             user.use(engine);
@@ -306,6 +308,7 @@ public final class JvmWarmUp {
     }
 
     private void claims(Path scratch, long deadline) throws InterruptedException {
+        delete(scratch);
         try (var store = new LocalObjectStore(scratch, randomness)) {
             var objects = new RegionPaths(ID);
             var manifests = new ManifestStore(store, CLUSTER, objects, clock, randomness, TIMEOUT);
@@ -320,7 +323,7 @@ public final class JvmWarmUp {
 
     private static void delete(Path folder) {
         if (!Files.exists(folder)) {
-            return; // the claim that failed to create it has thrown an exception
+            return;
         }
         try (var all = Files.walk(folder)) {
             for (var each : all.sorted(Comparator.reverseOrder()).toList()) {

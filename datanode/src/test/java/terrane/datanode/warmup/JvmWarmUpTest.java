@@ -11,6 +11,8 @@ import terrane.core.Randomness;
 import terrane.core.time.SystemClock;
 import terrane.datanode.HostPlatform;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -22,6 +24,17 @@ class JvmWarmUpTest {
         var warmUp = new JvmWarmUp(HostPlatform.system(clock), clock, Randomness.system());
 
         assertThatNoException().isThrownBy(() -> warmUp.perform(folder.resolve("scratch")));
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void theFilesOfAKilledProcessDoNotEndTheNextOne(@TempDir Path folder)
+            throws IOException, InterruptedException {
+        var scratch = Files.createDirectory(folder.resolve("scratch"));
+        Files.writeString(scratch.resolve("rows"), "half a file");
+
+        warmUp().repeatSmallQueries(scratch, 1);
+
         assertThat(folder).isEmptyDirectory();
     }
 
