@@ -259,6 +259,11 @@ public final class JsonBuffer {
         }
     }
 
+    /// Frees the room behind the text.
+    public void trim() {
+        bytes = Arrays.copyOf(bytes, size);
+    }
+
     private void ensure(int more) {
         if (bytes.length - size < more) {
             bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, more), 2 * bytes.length));

@@ -145,6 +145,7 @@ final class SqlResponse implements ResultSink {
             if (out.size() > 0) {
                 send();
             }
+            out.trim(); // a slow client would keep megabytes for minutes
             send(rows.array(), from, rows.remaining());
         }
         hasText = true;
