@@ -93,11 +93,13 @@ class SmallDatanodeE2E {
                         .withHeap("datanode", HEAP_MEGABYTES);
         try (var cluster = TestCluster.start(plan)) {
             cluster.sql("CREATE TABLE t (ts TIMESTAMP TIME INDEX, n INT, line STRING)");
-            String insert =
-                    "INSERT INTO t SELECT make_timestamp(i * 1000), i, repeat(md5(i::STRING), 300)"
-                            + " FROM range(%d, 30000, 40) r(i)";
             for (int first = 0; first < 40; first++) {
-                cluster.sql(insert.formatted(first));
+                cluster.sql(
+                        """
+                        INSERT INTO t SELECT make_timestamp(i * 1000), i,
+                        repeat(md5(i::STRING), 300) FROM range(%d, 30000, 40) r(i)
+                        """
+                                .formatted(first));
             }
             cluster.sql("ADMIN flush_table('t')");
             var body = folder.resolve("reply");
