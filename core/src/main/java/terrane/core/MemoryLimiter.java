@@ -62,6 +62,11 @@ public final class MemoryLimiter {
         }
     }
 
+    /// As [#acquire], whatever the limit.
+    public void force(long bytes) {
+        used.addAndGet(bytes);
+    }
+
     public void release(long bytes) {
         used.addAndGet(-bytes);
         // A request says that it waits before it looks at `used` again, so one of both sees the
@@ -106,7 +111,7 @@ public final class MemoryLimiter {
             long deadlineNanos = clock.nanosAfter(timeout);
             while (!waiting.getFirst().equals(turn) || !reservation.tryGrow(bytes)) {
                 if (clock.passed(deadlineNanos)) {
-                    throw refusal(used.get());
+                    throw refusal();
                 }
                 var _ = clock.await(turn, clock.until(deadlineNanos));
             }
@@ -128,9 +133,10 @@ public final class MemoryLimiter {
         return reservation;
     }
 
-    private TerraneException.Unavailable refusal(long usedBytes) {
+    /// For a client whose request finds no room.
+    public TerraneException.Unavailable refusal() {
         return new TerraneException.Unavailable(
-                ErrorCode.OVERLOADED, full(usedBytes), CLIENT_RETRY_DELAY, null);
+                ErrorCode.OVERLOADED, full(used.get()), CLIENT_RETRY_DELAY, null);
     }
 
     private String full(long usedBytes) {
@@ -148,7 +154,7 @@ public final class MemoryLimiter {
         ///   keeps what it had
         public void grow(long bytes) {
             if (!tryGrow(bytes)) {
-                throw refusal(used.get());
+                throw refusal();
             }
         }
 

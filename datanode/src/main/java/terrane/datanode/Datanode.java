@@ -10,6 +10,7 @@ import terrane.core.Node;
 import terrane.core.Readiness;
 import terrane.core.TerraneException;
 import terrane.core.lease.LeaseTerms;
+import terrane.core.memory.ReadGate;
 import terrane.core.table.AppendSwitch;
 import terrane.core.table.TableSchema;
 import terrane.datanode.heartbeat.DatanodeHeartbeat;
@@ -229,6 +230,10 @@ public final class Datanode implements AutoCloseable {
     public Address httpAddress() {
         return withPort(
                 new Address(config.rpcAdvertised().host(), config.httpBind().port()), http.port());
+    }
+
+    public ReadGate readGate() {
+        return Objects.requireNonNull(regionServer).readGate();
     }
 
     public Node node() {

@@ -13,6 +13,7 @@ import terrane.core.Randomness;
 import terrane.core.access.Access;
 import terrane.core.access.Authenticator;
 import terrane.core.access.Protection;
+import terrane.core.memory.ReadGate;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.duckdb.DuckDatabase;
@@ -409,6 +410,10 @@ public final class FrontendServer implements AutoCloseable {
     }
 
     /// Refuses new requests, waits for those that are being answered, and ends.
+    public ReadGate readGate() {
+        return processes.readGate();
+    }
+
     @Override
     public void close() {
         schedulers.forEach(Thread::interrupt);

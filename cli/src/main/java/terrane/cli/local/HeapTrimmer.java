@@ -2,10 +2,10 @@ package terrane.cli.local;
 
 import com.sun.management.ThreadMXBean;
 
+import terrane.cli.process.JavaHeap;
 import terrane.core.time.Clock;
 
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryType;
 import java.time.Duration;
 
 /// Returns the heap of an idle process to the system. The JVM does so only after a collection of
@@ -37,17 +37,11 @@ final class HeapTrimmer {
     /// @param oldBytes of objects that have survived a collection
     record Heap(long allocatedBytes, long heapBytes, long oldBytes) {
         static Heap now() {
-            long old =
-                    ManagementFactory.getMemoryPoolMXBeans().stream()
-                            .filter(pool -> pool.getType() == MemoryType.HEAP)
-                            .filter(pool -> !pool.getName().contains("Eden"))
-                            .mapToLong(pool -> pool.getUsage().getUsed())
-                            .sum();
             var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
             return new Heap(
                     threads.getTotalThreadAllocatedBytes(),
                     Runtime.getRuntime().totalMemory(),
-                    old);
+                    JavaHeap.ofThisProcess().oldBytes());
         }
     }
 

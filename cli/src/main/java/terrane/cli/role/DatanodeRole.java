@@ -54,6 +54,7 @@ public record DatanodeRole(
                             shared.randomness(),
                             HostPlatform.system(shared.clock()));
             var datanode = Datanode.start(config(shared.settings(), datanodes), dependencies);
+            shared.heapGuard().add(datanode.readGate());
             var storage =
                     new DependencyCheck(
                             DependencyCheck.Dependency.STORAGE,

@@ -47,6 +47,7 @@ public record FrontendRole(FrontendServer server, Duration drain) implements Ser
                         shared.transport(),
                         shared.clock(),
                         shared.randomness());
+        shared.heapGuard().add(server.readGate());
         boolean ready = false;
         try {
             server.warmUp();

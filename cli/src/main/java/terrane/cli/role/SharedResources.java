@@ -2,6 +2,8 @@ package terrane.cli.role;
 
 import terrane.cli.config.SettingKey;
 import terrane.cli.config.Settings;
+import terrane.cli.process.HeapGuard;
+import terrane.cli.process.JavaHeap;
 import terrane.core.ErrorCode;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
@@ -9,6 +11,7 @@ import terrane.core.time.Clock;
 import terrane.core.time.SystemClock;
 import terrane.datanode.HostPlatform;
 import terrane.datanode.warmup.JvmWarmUp;
+import terrane.engine.series.FileCaches;
 import terrane.engine.storage.ObjectStore;
 import terrane.engine.storage.S3Encryption;
 import terrane.engine.storage.StorageConfig;
@@ -23,8 +26,8 @@ import terrane.wire.Transport;
 
 import java.util.function.UnaryOperator;
 
-/// What all roles in one process share: the clock, the connections to other nodes, and compiled
-/// code.
+/// What all roles in one process share: the clock, the connections to other nodes, compiled code
+/// and the heap.
 ///
 /// @param storeWrapper lets a benchmark slow the shared storage down
 public record SharedResources(
@@ -33,6 +36,7 @@ public record SharedResources(
         Randomness randomness,
         Transport transport,
         JvmWarmUp warmUp,
+        HeapGuard heapGuard,
         LocalMembers metasrvs,
         RaftPace raftPace,
         UnaryOperator<ObjectStore> storeWrapper)
@@ -43,12 +47,19 @@ public record SharedResources(
                 new LocalTransport(new TcpTransport(clock, settings.clusterTls(clock)), clock);
         var randomness = Randomness.system();
         var warmUp = new JvmWarmUp(HostPlatform.system(clock), clock, randomness);
+        var heapGuard =
+                new HeapGuard(
+                        JavaHeap.ofThisProcess(),
+                        () -> FileCaches.ofThisProcess().clearPages(),
+                        clock);
+        heapGuard.start();
         return new SharedResources(
                 settings,
                 clock,
                 randomness,
                 transport,
                 warmUp,
+                heapGuard,
                 new LocalMembers(),
                 RaftPace.SEPARATE_PROCESSES,
                 store -> store);
@@ -57,12 +68,28 @@ public record SharedResources(
     /// Returns the same resources for a role with other settings.
     public SharedResources with(Settings other) {
         return new SharedResources(
-                other, clock, randomness, transport, warmUp, metasrvs, raftPace, storeWrapper);
+                other,
+                clock,
+                randomness,
+                transport,
+                warmUp,
+                heapGuard,
+                metasrvs,
+                raftPace,
+                storeWrapper);
     }
 
     public SharedResources withStoreWrapper(UnaryOperator<ObjectStore> wrapper) {
         return new SharedResources(
-                settings, clock, randomness, transport, warmUp, metasrvs, raftPace, wrapper);
+                settings,
+                clock,
+                randomness,
+                transport,
+                warmUp,
+                heapGuard,
+                metasrvs,
+                raftPace,
+                wrapper);
     }
 
     /// For a process that runs all metasrvs of its cluster.
@@ -73,6 +100,7 @@ public record SharedResources(
                 randomness,
                 transport,
                 warmUp,
+                heapGuard,
                 metasrvs,
                 RaftPace.ONE_PROCESS,
                 storeWrapper);
@@ -140,6 +168,7 @@ public record SharedResources(
 
     @Override
     public void close() {
+        heapGuard.close();
         transport.close();
     }
 }

@@ -8,6 +8,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import terrane.core.MemoryLimiter;
+import terrane.core.memory.ReadGate;
 import terrane.core.table.ThinningOptions;
 import terrane.datanode.maintenance.CompactionScheduler;
 import terrane.datanode.maintenance.FlushScheduler;
@@ -211,6 +212,11 @@ final class DatanodeMetrics
                         "terrane_datanode_running_compactions",
                         scheduler,
                         running -> running.unpublished().isEmpty() ? 0 : 1)
+                .register(registry);
+    }
+
+    void watch(ReadGate reads) {
+        FunctionCounter.builder("terrane_datanode_shed_reads", reads, gate -> gate.counts().shed())
                 .register(registry);
     }
 

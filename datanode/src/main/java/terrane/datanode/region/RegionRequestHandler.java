@@ -8,6 +8,8 @@ import terrane.core.Node;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
+import terrane.core.memory.MemoryTurns;
+import terrane.core.memory.ReadGate;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
@@ -77,7 +79,14 @@ public final class RegionRequestHandler implements RequestHandler {
     /// writes always find room.
     private static final int READS_MAX = 512;
 
+    /// After a refusal for a full heap. Each attempt plans its query again.
+    private static final Duration READ_RETRY_DELAY = Duration.ofMillis(250);
+
+    /// For the memory of PromQL. Then the frontend asks again.
+    private static final Duration TURN_TIMEOUT = Duration.ofSeconds(20);
+
     private final Semaphore reads = new Semaphore(READS_MAX);
+    private final ReadGate readGate = new ReadGate("datanode", READ_RETRY_DELAY);
     private final Node node;
     private final RegionMap regionMap;
     private final WriteBufferManager writeBuffers;
@@ -89,6 +98,7 @@ public final class RegionRequestHandler implements RequestHandler {
     private final FollowerViews followers;
     private final Load load;
     private final MemoryLimiter promqlMemory = QueryMemory.newLimiter();
+    private final MemoryTurns promqlTurns;
     private final Clock clock;
 
     /// Counts requests.
@@ -125,6 +135,7 @@ public final class RegionRequestHandler implements RequestHandler {
         this.series = new SeriesLimiter(engine, fetcher, clock);
         this.followers = new FollowerViews(regionMap, manifests, clock);
         this.load = load;
+        this.promqlTurns = new MemoryTurns(promqlMemory, clock);
         this.clock = clock;
     }
 
@@ -255,7 +266,8 @@ public final class RegionRequestHandler implements RequestHandler {
                     "too many queries at once on this datanode, try again in a moment: max=%d",
                     READS_MAX);
         }
-        try (var retained = writeBuffers.retained().begin(parts)) {
+        try (var _ = readGate.enter(parts::abort);
+                var retained = writeBuffers.retained().begin(parts)) {
             Views counted =
                     (region, epoch, leader) -> {
                         var source = views.of(region, epoch, leader);
@@ -316,8 +328,11 @@ public final class RegionRequestHandler implements RequestHandler {
             switch (read.request()) {
                 case RegionRequest.Evaluate evaluate -> {
                     try (var memory = new QueryMemory(promqlMemory)) {
+                        QueryMemory.Work<List<RawSeries>> work =
+                                () -> evaluate(evaluate, region, memory);
                         FragmentCodec.send(
-                                parts.runWhileOpen(() -> evaluate(evaluate, region, memory)),
+                                parts.runWhileOpen(
+                                        () -> memory.inTurn(promqlTurns, TURN_TIMEOUT, work)),
                                 part -> parts.send(new RegionRequest.ScanChunk(0, part)));
                     }
                 }
@@ -600,6 +615,10 @@ public final class RegionRequestHandler implements RequestHandler {
                 return;
             }
         }
+    }
+
+    ReadGate readGate() {
+        return readGate;
     }
 
     FileFetcher fetcher() {

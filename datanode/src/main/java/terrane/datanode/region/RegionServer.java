@@ -11,6 +11,7 @@ import terrane.core.Node;
 import terrane.core.ProcedureId;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
+import terrane.core.memory.ReadGate;
 import terrane.core.table.TableSchema;
 import terrane.core.time.Threads;
 import terrane.datanode.AckMode;
@@ -219,6 +220,7 @@ public final class RegionServer
         followerManager = createFollowerManager(config, regionOpener);
         filePrefetcher = new FilePrefetcher(regionMap, engine.cache(), engine.engine());
         requestHandler = createRequestHandler();
+        metrics.watch(requestHandler.readGate());
         instructionHandler = createInstructionHandler(regionOpener, config);
         bundleUnpacker = new BundleUnpacker(regionOpener.bundles(), dependencies.clock());
         housekeeping = createHousekeeping(config.cleanup());
@@ -400,6 +402,10 @@ public final class RegionServer
         var retained = writeBuffers.retained();
         return new DatanodeMetrics(
                 regionMap, stalledWrites, retained, unreadableRecords, engine.engine());
+    }
+
+    public ReadGate readGate() {
+        return requestHandler.readGate();
     }
 
     private RegionRequestHandler createRequestHandler() {

@@ -10,24 +10,34 @@ public final class SelectionMemory {
     /// To match the series of several sources takes as much again.
     public static final long BYTES_MAX = HeapLimit.of(64L << 30, 8);
 
-    /// A scan that needs no more takes nothing, and so never waits.
-    private static final long FREE_BYTES = BYTES_MAX / 16;
+    /// A scan that needs no more takes nothing, and so never waits. There are 64 at most.
+    private static final long FREE_BYTES = BYTES_MAX / 128;
 
-    private final Semaphore kibibytes = new Semaphore(permits(BYTES_MAX), true);
+    /// Scans that need no more have memory of their own, and do not wait for larger ones.
+    private static final long MEDIUM_BYTES = BYTES_MAX / 16;
+
+    /// In kibibytes.
+    private final Semaphore large = new Semaphore(permits(BYTES_MAX), true);
+
+    private final Semaphore medium = new Semaphore(permits(BYTES_MAX / 2), true);
 
     /// @return false if the caller must wait
     public boolean tryTake(long bytes) {
         return permits(bytes) == 0
-                || (!kibibytes.hasQueuedThreads() && kibibytes.tryAcquire(permits(bytes)));
+                || (!pool(bytes).hasQueuedThreads() && pool(bytes).tryAcquire(permits(bytes)));
     }
 
     /// Blocks until earlier scans have left room. One that needs more than there is runs alone.
     public void take(long bytes) throws InterruptedException {
-        kibibytes.acquire(permits(bytes));
+        pool(bytes).acquire(permits(bytes));
     }
 
     public void give(long bytes) {
-        kibibytes.release(permits(bytes));
+        pool(bytes).release(permits(bytes));
+    }
+
+    private Semaphore pool(long bytes) {
+        return bytes <= MEDIUM_BYTES ? medium : large;
     }
 
     private static int permits(long bytes) {

@@ -78,9 +78,13 @@ public final class ScanCache {
 
     /// Whether so many more bytes would replace nothing, and still leave a tenth for queries.
     public boolean hasRoom(long bytes) {
+        return sizeBytes() + bytes <= bytesMax - bytesMax / 10;
+    }
+
+    public long sizeBytes() {
         lock.lock();
         try {
-            return entries.sizeBytes() + bytes <= bytesMax - bytesMax / 10;
+            return entries.sizeBytes();
         } finally {
             lock.unlock();
         }

@@ -111,7 +111,7 @@ public final class AggregateScanner implements AutoCloseable {
                             ? pools.runLong(query::begin)
                             : pools.runShort(query::begin);
             if (shares.isEmpty()) {
-                query.awaitMemory();
+                awaitMemory(query);
                 shares = pools.runLong(query::begin);
             }
             var workers = query.workers(shares.orElseThrow(), sinks);
@@ -120,6 +120,16 @@ public final class AggregateScanner implements AutoCloseable {
             }
         } finally {
             places.release();
+        }
+    }
+
+    /// Leaves the scan's place to small ones meanwhile.
+    private void awaitMemory(SampleQuery query) throws InterruptedException {
+        places.release();
+        try {
+            query.awaitMemory();
+        } finally {
+            places.acquireUninterruptibly();
         }
     }
 

@@ -58,6 +58,13 @@ public final class FileCaches {
         answers.clear();
     }
 
+    /// @return how many bytes they had
+    public long clearPages() {
+        long bytes = pages.sizeBytes();
+        pages.clear();
+        return bytes;
+    }
+
     public DataFileIndexCache indexes() {
         return indexes;
     }

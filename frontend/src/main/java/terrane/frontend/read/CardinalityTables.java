@@ -85,7 +85,12 @@ final class CardinalityTables {
         try (var memory = runner.newPromqlMemory()) {
             for (var database : databases) {
                 var selector = List.of(LabelMatcher.equal("__database__", database));
-                all.put(database, store.count(selector, period, length, memory));
+                all.put(
+                        database,
+                        runner.inTurn(
+                                memory,
+                                session,
+                                () -> store.count(selector, period, length, memory)));
             }
         }
         counted = all;

@@ -28,6 +28,7 @@ import terrane.query.result.RowSink;
 import terrane.query.sql.SelectPlanner;
 import terrane.query.sql.dialect.SqlParameters;
 import terrane.query.sql.parse.Statement;
+import terrane.query.sql.parse.StatementParser;
 import terrane.query.sql.system.InformationSchemaSource;
 import terrane.query.value.SqlValue;
 import terrane.wire.message.RegionRequest;
@@ -92,8 +93,18 @@ public final class QueryService {
     /// Runs a task as a query that is in the list of processes, has a time limit and can be killed.
     public void asProcess(String sql, Session session, ClientTask query)
             throws InterruptedException {
+        track(sql, session, false, query);
+    }
+
+    /// As [#asProcess], for a task that changes nothing, and so gives way when the heap is full.
+    public void asRead(String sql, Session session, ClientTask query) throws InterruptedException {
+        track(sql, session, true, query);
+    }
+
+    private void track(String sql, Session session, boolean givesWay, ClientTask query)
+            throws InterruptedException {
         try (var process = processes.start(session, sql)) {
-            try {
+            try (var _ = givesWay ? process.admit() : null) {
                 query.run();
             } catch (InterruptedException | RuntimeException e) {
                 process.checkEnded(e);
@@ -105,7 +116,9 @@ public final class QueryService {
     /// Runs a query as a process.
     public void select(Statement.Select select, Session session, RowSink sink)
             throws InterruptedException {
-        asProcess(select.sql(), session, () -> read(select, session, sink));
+        // An operator needs the list most when other queries wait.
+        boolean givesWay = !StatementParser.listsProcesses(select);
+        track(select.sql(), session, givesWay, () -> read(select, session, sink));
     }
 
     /// Reads from the replicas that the session prefers.
@@ -140,27 +153,31 @@ public final class QueryService {
     /// Runs PromQL as a query that has a time limit and can be killed.
     ///
     /// @param text for the list of processes
+    /// @param query may begin again, as [QueryMemory#inTurn] says
     public void queryMetrics(String text, Session session, MetricQuery query)
             throws InterruptedException {
-        queryMetrics(preferred(session), text, session, query);
+        try (var memory = selects.newPromqlMemory()) {
+            var store = preferred(session).metrics(session);
+            QueryMemory.Work<Boolean> work =
+                    () -> {
+                        query.run(store, memory);
+                        return true;
+                    };
+            asRead(text, session, () -> selects.inTurn(memory, session, work));
+        }
     }
 
     /// As [#queryMetrics], for series on which a write depends.
     public void queryMetricsOfLeaders(String text, Session session, MetricQuery query)
             throws InterruptedException {
-        queryMetrics(selects, text, session, query);
-    }
-
-    private void queryMetrics(SelectRunner runner, String text, Session session, MetricQuery query)
-            throws InterruptedException {
-        try (var memory = runner.newPromqlMemory()) {
-            asProcess(text, session, () -> query.run(runner.metrics(session), memory));
+        try (var memory = selects.newPromqlMemory()) {
+            asProcess(text, session, () -> query.run(selects.metrics(session), memory));
         }
     }
 
     public void explain(Statement.Explain explain, Session session, RowSink sink)
             throws InterruptedException {
-        asProcess(
+        asRead(
                 "EXPLAIN " + explain.select().sql(),
                 session,
                 () -> pass(preferred(session).explainExecutor().run(explain, session), sink));

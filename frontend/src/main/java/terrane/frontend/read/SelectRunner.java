@@ -3,7 +3,6 @@ package terrane.frontend.read;
 import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
 import terrane.core.LeaderHint;
-import terrane.core.MemoryLimiter;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.TerraneException.NotLeader;
@@ -12,6 +11,7 @@ import terrane.core.TerraneException.Unavailable;
 import terrane.core.TerraneException.Uncertain;
 import terrane.core.WalOffset;
 import terrane.core.catalog.CatalogObject.SourceOffset;
+import terrane.core.memory.MemoryTurns;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Table;
@@ -83,10 +83,10 @@ final class SelectRunner {
     private final Clock clock;
     private final RowExecutor rows;
     private final RemoteQueryExecutor remote;
-    private final MemoryLimiter promqlMemory;
+    private final MemoryTurns promqlMemory;
 
     SelectRunner(QueryPlanner planner, SelectExecutor executor, Sources sources, Clock clock) {
-        this(planner, executor, sources, clock, QueryMemory.newLimiter());
+        this(planner, executor, sources, clock, new MemoryTurns(QueryMemory.newLimiter(), clock));
     }
 
     private SelectRunner(
@@ -94,7 +94,7 @@ final class SelectRunner {
             SelectExecutor executor,
             Sources sources,
             Clock clock,
-            MemoryLimiter promqlMemory) {
+            MemoryTurns promqlMemory) {
         this.promqlMemory = promqlMemory;
         this.planner = planner;
         this.executor = executor;
@@ -509,8 +509,14 @@ final class SelectRunner {
         return new RegionMetricStore(this, sources, session);
     }
 
+    /// See [QueryMemory#inTurn].
+    <T> T inTurn(QueryMemory memory, Session session, QueryMemory.Work<T> work)
+            throws InterruptedException {
+        return memory.inTurn(promqlMemory, session.timeout(), work);
+    }
+
     QueryMemory newPromqlMemory() {
-        return new QueryMemory(promqlMemory, new TimeSlice(clock)::pauseIfOver);
+        return new QueryMemory(promqlMemory.limiter(), new TimeSlice(clock)::pauseIfOver);
     }
 
     private void onFrontend(SelectPlan query, Session session, Duration atMost, RowSink sink)

@@ -47,6 +47,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -69,10 +70,7 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
     /// @param stored has the tables
     TableSource source(SelectPlan plan, TableSource stored, BufferAllocator allocator)
             throws InterruptedException {
-        var results = new HashMap<TqlRelation, Result>();
-        for (var scan : plan.tql()) {
-            results.put(scan.source(), evaluate(scan.source().query(), selects.metrics(session)));
-        }
+        var results = selects.inTurn(memory, session, () -> evaluate(plan));
         return new TableSource() {
             @Override
             public ChunkStream scan(Table table, ScanRequest spec) throws InterruptedException {
@@ -85,6 +83,14 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
                         Objects.requireNonNull(results.get(tql)), tql.columns(), allocator);
             }
         };
+    }
+
+    private Map<TqlRelation, Result> evaluate(SelectPlan plan) throws InterruptedException {
+        var results = new HashMap<TqlRelation, Result>();
+        for (var scan : plan.tql()) {
+            results.put(scan.source(), evaluate(scan.source().query(), selects.metrics(session)));
+        }
+        return results;
     }
 
     private Result evaluate(TqlQuery query, MetricStore store) throws InterruptedException {

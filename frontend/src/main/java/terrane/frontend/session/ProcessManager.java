@@ -1,5 +1,7 @@
 package terrane.frontend.session;
 
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 
@@ -10,6 +12,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
+import terrane.core.memory.ReadGate;
 import terrane.core.time.Clock;
 import terrane.core.time.Durations;
 import terrane.core.time.InterruptedOutage;
@@ -41,6 +44,9 @@ public final class ProcessManager implements AutoCloseable {
 
     private static final int SLOW_QUERY_CHARS_MAX = 4_096;
 
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private final ReadGate readGate = new ReadGate("frontend", RETRY_DELAY);
     private final Supplier<Address> self;
     private final Duration slowThreshold;
     private final Timer queries;
@@ -65,6 +71,11 @@ public final class ProcessManager implements AutoCloseable {
                 Timer.builder("terrane_frontend_query")
                         .publishPercentileHistogram()
                         .register(registry);
+        FunctionCounter.builder(
+                        "terrane_frontend_shed_queries", readGate, gate -> gate.counts().shed())
+                .register(registry);
+        Gauge.builder("terrane_frontend_waiting_queries", readGate, gate -> gate.counts().waiting())
+                .register(registry);
         this.clock = clock;
         this.endedNanos = clock.nanos();
         this.watchdog = Threads.virtual("query-watchdog", this::watch);
@@ -77,9 +88,7 @@ public final class ProcessManager implements AutoCloseable {
                     starts.take();
                 }
                 clock.sleep(CHECK_INTERVAL);
-                running.values().stream()
-                        .filter(TrackedQuery::isTimeOver)
-                        .forEach(process -> process.end(process.tooSlow()));
+                running.values().forEach(TrackedQuery::check);
             }
         } catch (InterruptedException e) {
             // Only [#close] interrupts this thread, which ends here.
@@ -107,6 +116,7 @@ public final class ProcessManager implements AutoCloseable {
         private final Thread worker = Thread.currentThread();
         private @Nullable TerraneException reason;
         private boolean isClosed;
+        private volatile boolean isRead;
 
         private TrackedQuery(long id, Session session, String sql) {
             this.id = id;
@@ -114,6 +124,27 @@ public final class ProcessManager implements AutoCloseable {
             this.schema = session.schema();
             this.sql = sql;
             this.timeout = session.timeout();
+        }
+
+        /// For a query that changes nothing: waits while the heap is full, and lets the query be
+        /// ended if the heap fills up or its client leaves.
+        public ReadGate.Read admit() throws InterruptedException {
+            isRead = true;
+            return readGate.await(this::end);
+        }
+
+        private void check() {
+            if (isTimeOver()) {
+                end(tooSlow());
+            } else if (isRead
+                    && elapsed().compareTo(CHECK_INTERVAL) >= 0
+                    && client.hasLeft().getAsBoolean()) {
+                end(
+                        TerraneException.rejected(
+                                ErrorCode.CANCELLED,
+                                "the query was ended, because its client has closed the"
+                                        + " connection"));
+            }
         }
 
         private Duration elapsed() {
@@ -203,6 +234,10 @@ public final class ProcessManager implements AutoCloseable {
             }
             slow.addLast(new VirtualRow.SlowQuery(cost, slowThreshold, text, clock.now()));
         }
+    }
+
+    public ReadGate readGate() {
+        return readGate;
     }
 
     /// Whether no query has run since a moment.

@@ -18,6 +18,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -44,7 +45,13 @@ public final class Session {
     ///
     /// @param connection protocol and address, for example `http[127.0.0.1:51312]`
     /// @param access as it holds at the moment of a call, which may end the rights of a session
-    public record Client(Login login, String connection, Supplier<Access> access) {
+    /// @param hasLeft whether it is known to have closed its connection; for any thread
+    public record Client(
+            Login login, String connection, Supplier<Access> access, BooleanSupplier hasLeft) {
+        public Client(Login login, String connection, Supplier<Access> access) {
+            this(login, connection, access, () -> false);
+        }
+
         /// A task of the frontend that runs without a client.
         ///
         /// @param owner whose privileges it has; empty for all privileges

@@ -114,7 +114,7 @@ final class PrepareExecutor {
         var row = new ArrayList<SqlValue>();
         var result = new ComputedRows<>(rows -> ArrowValues.row(rows, 0), row::addAll);
         var select = (Statement.Select) parse(sql, session.schema(), session);
-        queries.asProcess(select.sql(), session, () -> queries.run(select, session, result));
+        queries.asRead(select.sql(), session, () -> queries.run(select, session, result));
         result.writeRest();
         String type = ((SqlValue.Text) row.getFirst()).value();
         if (type.equals("VARCHAR") || row.get(1) instanceof SqlValue.Null) {

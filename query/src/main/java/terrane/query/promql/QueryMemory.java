@@ -2,11 +2,15 @@ package terrane.query.promql;
 
 import static terrane.core.scan.SampleSink.ABSENT;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.MemoryLimiter;
 import terrane.core.TerraneException;
+import terrane.core.memory.MemoryTurns;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +30,16 @@ public final class QueryMemory implements AutoCloseable {
 
     private final AtomicLong textBytes = new AtomicLong();
 
+    /// Null if the query cannot begin again.
+    private volatile MemoryTurns.@Nullable Turn turn;
+
+    private volatile boolean hasGivenWay;
+
+    /// Can begin again for as long as it adds memory.
+    public interface Work<T> {
+        T run() throws InterruptedException;
+    }
+
     public QueryMemory(MemoryLimiter limiter) {
         this(limiter, () -> {});
     }
@@ -41,23 +55,68 @@ public final class QueryMemory implements AutoCloseable {
         return new MemoryLimiter("PromQL queries", HeapLimit.of(4L << 30, 6));
     }
 
+    /// Runs the query. If others leave it no room, it frees all that it holds, and begins again in
+    /// its turn.
+    ///
+    /// @param turns of the same limiter
+    /// @param timeout for each wait
+    /// @throws TerraneException.Unavailable if its turn does not come
+    public <T> T inTurn(MemoryTurns turns, Duration timeout, Work<T> work)
+            throws InterruptedException {
+        var own = turns.newTurn();
+        turn = own;
+        try {
+            while (true) {
+                hasGivenWay = false;
+                try {
+                    return work.run();
+                } catch (TerraneException.Rejected e) {
+                    if (e.code() != ErrorCode.OVERLOADED || !hasGivenWay) {
+                        throw e;
+                    }
+                }
+                close();
+                own.await(timeout);
+            }
+        } finally {
+            endTurn();
+        }
+    }
+
+    /// Call this before a result is sent, which may take long.
+    public void endTurn() {
+        var own = turn;
+        turn = null;
+        if (own != null) {
+            own.close();
+        }
+    }
+
     /// @param bytes negative to give them back
     public void add(long bytes) {
-        try {
-            if (bytes > 0) {
-                limiter.acquire(bytes);
-            } else if (bytes < 0) {
-                limiter.release(-bytes);
-            }
-        } catch (TerraneException e) {
-            throw new TerraneException.Rejected(
+        long held = heldBytes.addAndGet(bytes);
+        if (bytes <= 0) {
+            limiter.release(-bytes);
+            return;
+        }
+
+        var own = turn;
+        if ((own == null ? limiter.usedBytes() + bytes : held) > limitBytes()) {
+            heldBytes.addAndGet(-bytes);
+            throw TerraneException.rejected(
                     ErrorCode.OUT_OF_MEMORY,
                     "query processing would load too many samples into memory; select fewer series,"
-                            + " a shorter range or a longer step: held_bytes="
-                            + heldBytes,
-                    e);
+                            + " a shorter range or a longer step: held_bytes=%d",
+                    held - bytes);
         }
-        heldBytes.addAndGet(bytes);
+        limiter.force(bytes);
+        if (own != null && !own.mayHold(held)) {
+            add(-bytes);
+            hasGivenWay = true;
+            throw TerraneException.rejected(
+                    ErrorCode.OVERLOADED,
+                    "other PromQL queries have the memory; repeat this one later");
+        }
     }
 
     /// For all queries together.
@@ -105,5 +164,7 @@ public final class QueryMemory implements AutoCloseable {
     @Override
     public void close() {
         add(-heldBytes.get());
+        texts.clear();
+        textBytes.set(0);
     }
 }

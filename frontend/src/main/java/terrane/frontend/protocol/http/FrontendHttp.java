@@ -100,7 +100,7 @@ public final class FrontendHttp implements ClientPort {
                         .shutdownHook(false)
                         .useNio(false)
                         .protocolsDiscoverServices(false)
-                        .addConnectionSelector(new LargeReadSelector())
+                        .addConnectionSelector(new LargeReadSelector(endpoints.limits().clock()))
                         // Otherwise a response of some packets waits 40 ms for the client's
                         // acknowledgement of the first ones.
                         .connectionOptions(options -> options.tcpNoDelay(true))

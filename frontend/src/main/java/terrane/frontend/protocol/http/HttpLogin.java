@@ -57,7 +57,12 @@ public final class HttpLogin {
             audit.add(credentials.claimedUser(), connection, "LOGIN", Optional.of(e));
             throw e;
         }
-        var client = new Session.Client(login, connection, access);
+        var client =
+                new Session.Client(
+                        login,
+                        connection,
+                        access,
+                        () -> peer instanceof ClientReads.Peer own && own.reads().hasLeft());
         audience.privilege()
                 .ifPresent(privilege -> client.check(privilege, new AccessScope.Everything()));
         return client;

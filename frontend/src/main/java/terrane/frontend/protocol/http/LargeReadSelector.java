@@ -17,6 +17,8 @@ import io.helidon.webserver.spi.ServerConnectionSelector;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.time.Clock;
+
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +37,12 @@ final class LargeReadSelector implements ServerConnectionSelector {
                     .config(Http1Config.builder().validatePrologue(false).build())
                     .build();
 
+    private final Clock clock;
+
+    LargeReadSelector(Clock clock) {
+        this.clock = clock;
+    }
+
     @Override
     public int bytesToIdentifyConnection() {
         return http.bytesToIdentifyConnection();
@@ -52,8 +60,10 @@ final class LargeReadSelector implements ServerConnectionSelector {
 
     @Override
     public ServerConnection connection(ConnectionContext context) {
-        var reads = new SocketReads(context.dataReader(), context.serverSocket());
-        return http.connection(new Connection(context, DataReader.create(reads)));
+        var reads =
+                new ClientReads(
+                        new SocketReads(context.dataReader(), context.serverSocket()), clock);
+        return http.connection(new Connection(context, reads, DataReader.create(reads)));
     }
 
     /// Reads as much at once as the client seems to have sent. Used by one thread at a time.
@@ -108,7 +118,7 @@ final class LargeReadSelector implements ServerConnectionSelector {
         }
     }
 
-    private record Connection(ConnectionContext server, DataReader dataReader)
+    private record Connection(ConnectionContext server, ClientReads reads, DataReader dataReader)
             implements ConnectionContext {
         @Override
         public ListenerContext listenerContext() {
@@ -142,7 +152,7 @@ final class LargeReadSelector implements ServerConnectionSelector {
 
         @Override
         public PeerInfo remotePeer() {
-            return server.remotePeer();
+            return new ClientReads.Peer(server.remotePeer(), reads);
         }
 
         @Override

@@ -36,6 +36,9 @@ final class SqlResponse implements ResultSink {
     /// Until then a query can start again if a region moves, and an error has its own status.
     private static final int HELD_BYTES_MAX = 4 << 20;
 
+    /// The server copies each write twice, and keeps the copies until the client has read them.
+    private static final int WRITE_BYTES_MAX = 256 << 10;
+
     private final ServerResponse response;
     private final ResultFormat format;
     private final long rowsMax;
@@ -160,8 +163,12 @@ final class SqlResponse implements ResultSink {
 
     @Override
     public void flush() {
-        if (out.size() > HELD_BYTES_MAX) {
+        if (out.size() > (isPartlySent ? WRITE_BYTES_MAX : HELD_BYTES_MAX)) {
+            boolean wasHeld = !isPartlySent;
             send();
+            if (wasHeld) {
+                out.trim();
+            }
         }
     }
 
@@ -194,7 +201,9 @@ final class SqlResponse implements ResultSink {
                 open = response.outputStream();
                 stream = open;
             }
-            open.write(bytes, from, length);
+            for (int sent = 0; sent < length; sent += WRITE_BYTES_MAX) {
+                open.write(bytes, from + sent, Math.min(WRITE_BYTES_MAX, length - sent));
+            }
             isPartlySent = isOpen;
         } catch (IOException | RuntimeException e) {
             throw new CloseConnectionException("a client went away before its result was sent", e);

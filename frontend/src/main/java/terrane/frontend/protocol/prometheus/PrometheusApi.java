@@ -22,6 +22,7 @@ import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromExpr;
 import terrane.query.promql.PromValues;
+import terrane.query.promql.QueryMemory;
 import terrane.query.promql.RawSeries;
 import terrane.query.promql.Steps;
 import terrane.query.promql.histogram.PromAnnotations;
@@ -187,10 +188,12 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
                                 call,
                                 expression,
                                 new Evaluator(store, steps, lookback, memory),
-                                steps));
+                                steps,
+                                memory));
     }
 
-    private void answer(ApiCall call, PromExpr expression, Evaluator evaluator, Steps steps)
+    private void answer(
+            ApiCall call, PromExpr expression, Evaluator evaluator, Steps steps, QueryMemory memory)
             throws InterruptedException {
         boolean isRange = steps.interval() > 0;
         var annotations = evaluator.annotations();
@@ -211,6 +214,7 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
                         : evaluator.evaluate(expression).stream()
                                 .map(series -> series.at(times))
                                 .toList();
+        memory.endTurn();
         if (!isRange && expression.type() == PromExpr.ValueType.SCALAR) {
             result(
                     call,
@@ -229,6 +233,7 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
                     json.writeStartArray();
                     var out = new SeriesJson(json);
                     for (var series : all.subList(0, Math.min(all.size(), limit(call)))) {
+                        memory.checkpoint();
                         out.write(series, isRange || isRaw);
                     }
                     json.writeEndArray();
@@ -257,7 +262,7 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
 
     private void series(ApiCall call) throws InterruptedException {
         call.required("match[]");
-        list(call, "", true, found -> found.sorted().distinct().map(Labels::toMap));
+        list(call, "", true, found -> found.sorted().distinct());
     }
 
     private void labels(ApiCall call) throws InterruptedException {
@@ -358,6 +363,7 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
                     for (var selector : selectors) {
                         found.addAll(store.read(selector, task, memory));
                     }
+                    memory.endTurn();
                     send(call, result.apply(found.stream().map(RawSeries::labels)).toList());
                 });
     }
@@ -366,7 +372,14 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
         success(
                 call,
                 warnings(call, all.size()),
-                json -> json.writePOJO(all.subList(0, Math.min(all.size(), limit(call)))));
+                json -> {
+                    json.writeStartArray();
+                    for (var each : all.subList(0, Math.min(all.size(), limit(call)))) {
+                        // The maps of all series would take five times their memory.
+                        json.writePOJO(each instanceof Labels labels ? labels.toMap() : each);
+                    }
+                    json.writeEndArray();
+                });
     }
 
     private record Description(String type, String help, String unit) {}

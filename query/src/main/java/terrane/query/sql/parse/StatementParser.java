@@ -48,6 +48,11 @@ public final class StatementParser {
         this.cursor = cursor;
     }
 
+    /// Whether a query stands for `SHOW PROCESSLIST`.
+    public static boolean listsProcesses(Statement.Select select) {
+        return select.sql().equals(PROCESS_LIST) || select.sql().equals(FULL_PROCESS_LIST);
+    }
+
     /// Parses in the default schema.
     public static List<Statement> parse(String sql) {
         return parse(sql, TableName.SCHEMA);

@@ -1,0 +1,44 @@
+package terrane.cli.process;
+
+import java.lang.management.ManagementFactory;
+/// The Java heap, as a [HeapGuard] sees it.
+import java.lang.management.MemoryType;
+
+public interface JavaHeap {
+    long maxBytes();
+
+    /// Of the objects that have survived a collection. Some may be garbage by now.
+    long oldBytes();
+
+    /// Stops all threads, and leaves only what lives.
+    void collect();
+
+    static JavaHeap ofThisProcess() {
+        var pools =
+                ManagementFactory.getMemoryPoolMXBeans().stream()
+                        .filter(pool -> pool.getType() == MemoryType.HEAP)
+                        .toList();
+        return new JavaHeap() {
+            @Override
+            public long maxBytes() {
+                return Runtime.getRuntime().maxMemory();
+            }
+
+            @Override
+            public long oldBytes() {
+                long bytes = 0;
+                for (var pool : pools) {
+                    // The serial collector leaves in Eden what its old generation has no room for.
+                    boolean isNew = pool.getName().contains("Eden");
+                    bytes += (isNew ? pool.getCollectionUsage() : pool.getUsage()).getUsed();
+                }
+                return bytes;
+            }
+
+            @Override
+            public void collect() {
+                System.gc();
+            }
+        };
+    }
+}

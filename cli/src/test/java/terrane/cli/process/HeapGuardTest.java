@@ -1,0 +1,69 @@
+package terrane.cli.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import terrane.core.memory.ReadGate;
+import terrane.core.time.SystemClock;
+
+import java.time.Duration;
+
+class HeapGuardTest {
+    private final ReadGate gate = new ReadGate("datanode", Duration.ZERO);
+    private final FakeHeap heap = new FakeHeap();
+    private final HeapGuard guard = new HeapGuard(heap, () -> heap.cached, new SystemClock());
+
+    private static final class FakeHeap implements JavaHeap {
+        private long live;
+        private long garbage;
+        private long cached;
+        private int collections;
+
+        @Override
+        public long maxBytes() {
+            return 1_000;
+        }
+
+        @Override
+        public long oldBytes() {
+            return live + garbage;
+        }
+
+        @Override
+        public void collect() {
+            garbage = 0;
+            collections++;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "850, 0, 0, 40, 0, 40",
+        "950, 0, 0, 0, 0, 0",
+        "500, 400, 0, 40, 1, 40",
+        "850, 50, 0, 40, 1, 20",
+        "850, 50, 0, 4, 1, 4",
+        "950, 0, 0, 40, 1, 10",
+        "950, 0, 100, 1, 1, 1",
+        "950, 0, 0, 1, 1, 0"
+    })
+    void readsEndOnlyIfWhatLivesFillsTheHeap(
+            long live, long garbage, long cached, int reads, int collections, int left) {
+        heap.live = live;
+        heap.garbage = garbage;
+        heap.cached = cached;
+        guard.add(gate);
+        for (int i = 0; i < reads; i++) {
+            var _ = gate.enter(_ -> {});
+        }
+
+        // A heap that has not grown is not collected again.
+        var _ = guard.check();
+        var _ = guard.check();
+
+        assertThat(heap.collections).isEqualTo(collections);
+        assertThat(gate.counts().running()).isEqualTo(left);
+    }
+}
