@@ -1,12 +1,12 @@
 package terrane.engine.scan;
 
 import org.apache.arrow.vector.BigIntVector;
-import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.ipc.ArrowStreamWriter;
 import org.apache.arrow.vector.types.pojo.Field;
 
 import terrane.core.table.Column;
+import terrane.duckdb.ResultSlices;
 import terrane.engine.memtable.StoredColumn;
 
 import java.io.ByteArrayOutputStream;
@@ -83,7 +83,7 @@ final class ScanParts {
 
     private static void cut(VectorSchemaRoot rows, List<ScanPart> parts) throws IOException {
         int count = rows.getRowCount();
-        long size = rows.getFieldVectors().stream().mapToLong(FieldVector::getBufferSize).sum();
+        long size = ResultSlices.sizeBytes(rows);
         if (count > 1 && (size > PART_BYTES_MAX || count > PART_ROWS_MAX)) {
             int half = count / 2;
             try (var first = rows.slice(0, half)) {

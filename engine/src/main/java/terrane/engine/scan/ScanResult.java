@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.TerraneException;
 import terrane.duckdb.DuckErrors;
 import terrane.duckdb.DuckSession;
+import terrane.duckdb.ResultSlices;
 import terrane.engine.region.RegionEngine;
 
 import java.io.IOException;
@@ -37,6 +38,7 @@ public final class ScanResult implements RegionEngine.Rows {
     private @Nullable DuckDBResultSet result;
 
     private @Nullable ArrowReader reader;
+    private @Nullable ResultSlices slices;
     private boolean ended;
     private boolean closed;
 
@@ -85,20 +87,18 @@ public final class ScanResult implements RegionEngine.Rows {
     /// @return whether there may be more
     private boolean readOn() throws SQLException, IOException {
 
-        var batches = reader;
-        if (batches == null) {
-            batches = open(session.connection());
+        var open = slices;
+        if (open == null) {
+            var batches = open(session.connection());
             reader = batches;
+            open = new ResultSlices(batches);
+            slices = open;
             if (format.isStatement()) {
                 ready.add(ScanParts.columns(batches.getVectorSchemaRoot()));
                 return true;
             }
         }
-        if (!batches.loadNextBatch()) {
-            return false;
-        }
-        ready.addAll(format.cutter().cut(batches.getVectorSchemaRoot()));
-        return true;
+        return open.next(rows -> ready.addAll(format.cutter().cut(rows)));
     }
 
     private ArrowReader open(DuckDBConnection connection) throws SQLException {

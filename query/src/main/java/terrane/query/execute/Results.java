@@ -4,6 +4,7 @@ import org.apache.arrow.vector.ipc.ArrowReader;
 import org.duckdb.DuckDBResultSet;
 
 import terrane.duckdb.DuckSession;
+import terrane.duckdb.ResultSlices;
 import terrane.query.result.RowSink;
 
 import java.io.IOException;
@@ -16,14 +17,14 @@ import java.util.function.BooleanSupplier;
 final class Results {
     private static final long BATCH_ROWS = 8_192;
 
-    private final ArrowReader reader;
+    private final ResultSlices slices;
     private boolean isEnded;
 
     /// How many rows the last step has passed on.
     private long newRows;
 
     private Results(ArrowReader reader) {
-        this.reader = reader;
+        this.slices = new ResultSlices(reader);
     }
 
     static void read(DuckSession session, String sql, RowSink sink) throws InterruptedException {
@@ -62,13 +63,13 @@ final class Results {
     /// A batch that is not full is mostly the last, so a small result takes only one step.
     private Results readOn(RowSink sink) throws IOException {
         newRows = 0;
-        while (newRows < BATCH_ROWS && !isEnded) {
-            isEnded = !reader.loadNextBatch();
-            if (!isEnded) {
-                sink.add(reader.getVectorSchemaRoot());
-                newRows += reader.getVectorSchemaRoot().getRowCount();
-            }
-        }
+        do {
+            isEnded =
+                    !slices.next(rows -> {
+                        sink.add(rows);
+                        newRows += rows.getRowCount();
+                    });
+        } while (newRows < BATCH_ROWS && !isEnded && !slices.isWithinBatch());
         return this;
     }
 }

@@ -1,5 +1,9 @@
 package terrane.query.result;
 
+import terrane.core.ErrorCode;
+import terrane.core.HeapLimit;
+import terrane.core.TerraneException;
+
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -25,6 +29,12 @@ public final class JsonBuffer {
 
     /// The longest `long` with its sign, and a byte that [#digits] may write behind it.
     private static final int LONG_BYTES_MAX = 21;
+
+    /// Up to this length it is faster to make room for an escape of each byte than to count them.
+    private static final int SHORT_TEXT_BYTES = 1 << 18;
+
+    private static final long GROWTH_BYTES_MAX = 32 << 20;
+    private static final long BYTES_MAX = HeapLimit.of(Integer.MAX_VALUE - 2 * GROWTH_BYTES_MAX, 4);
 
     private byte[] bytes = new byte[1 << 12];
     private int size;
@@ -217,7 +227,7 @@ public final class JsonBuffer {
 
     /// Writes UTF-8 as a string with its quotes.
     public JsonBuffer text(byte[] utf8, int from, int length) {
-        ensure(6 * length + 2);
+        ensure(2 + (length <= SHORT_TEXT_BYTES ? 6L * length : escapedBytes(utf8, from, length)));
         bytes[size++] = '"';
         int plain = copyPlain(utf8, from, length, bytes, size);
         size += plain;
@@ -234,6 +244,16 @@ public final class JsonBuffer {
         }
         bytes[size++] = '"';
         return this;
+    }
+
+    /// At most.
+    private static long escapedBytes(byte[] utf8, int from, int length) {
+        long bytes = length;
+        for (int i = from; i < from + length; i++) {
+            int character = utf8[i] & 0xFF;
+            bytes += character < ' ' ? 5 : character == '"' || character == '\\' ? 1 : 0;
+        }
+        return bytes;
     }
 
     /// Copies bytes up to the first that needs an escape.
@@ -264,9 +284,21 @@ public final class JsonBuffer {
         bytes = Arrays.copyOf(bytes, size);
     }
 
-    private void ensure(int more) {
+    private void ensure(long more) {
         if (bytes.length - size < more) {
-            bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, more), 2 * bytes.length));
+            grow(size + more);
         }
+    }
+
+    private void grow(long needed) {
+        if (needed > BYTES_MAX) {
+            throw TerraneException.rejected(
+                    ErrorCode.TOO_LARGE,
+                    "too much text for one part of a result; select shorter values, or give the"
+                        + " process more heap: bytes=%d bytes_max=%d",
+                    needed,
+                    BYTES_MAX);
+        }
+        bytes = Arrays.copyOf(bytes, (int) (needed + Math.min(bytes.length, GROWTH_BYTES_MAX)));
     }
 }

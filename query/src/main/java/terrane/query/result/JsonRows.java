@@ -82,7 +82,7 @@ final class JsonRows {
         int from = texts.getStartOffset(row);
         int length = texts.getEndOffset(row) - from;
         if (length > text.length) {
-            text = new byte[2 * length];
+            text = new byte[Math.max(length, 2 * text.length)];
         }
         texts.getDataBuffer().getBytes(from, text, 0, length);
         out.text(text, 0, length);
