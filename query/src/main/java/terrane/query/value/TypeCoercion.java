@@ -231,10 +231,12 @@ public final class TypeCoercion {
                     type,
                     isFraction ? "write an integer, or round() it" : "write an integer");
         }
-        var min = minValue(type);
-        var max = maxValue(type);
-        if (whole.value().compareTo(min) < 0 || whole.value().compareTo(max) > 0) {
-            throw mismatch(value, type, "it must be from " + min + " to " + max);
+        int length = whole.value().bitLength();
+        if (isUnsigned(type)
+                ? whole.value().signum() < 0 || length > bits(type)
+                : length >= bits(type)) {
+            throw mismatch(
+                    value, type, "it must be from " + minValue(type) + " to " + maxValue(type));
         }
         return new TypedValue.Whole(whole.value().longValue());
     }

@@ -15,6 +15,9 @@ final class SqlValueParser {
     /// error about its range. The limit keeps parsing fast.
     private static final int DIGITS_MAX = 40;
 
+    /// So many always fit into a `long`.
+    private static final int LONG_DIGITS = 18;
+
     private SqlValueParser() {}
 
     /// Whether a constant begins here, which may be a part of a longer expression.
@@ -63,7 +66,7 @@ final class SqlValueParser {
     private static SqlValue number(Cursor cursor, boolean negative) {
         var token = cursor.advance();
         String text = negative ? "-" + token.text() : token.text();
-        boolean isWhole = text.chars().noneMatch(c -> c == '.' || c == 'e' || c == 'E');
+        boolean isWhole = text.indexOf('.') < 0 && text.indexOf('e') < 0 && text.indexOf('E') < 0;
         if (!isWhole) {
             return new SqlValue.Real(text);
         }
@@ -71,7 +74,10 @@ final class SqlValueParser {
             throw cursor.rejected(
                     token, "an integer has at most " + DIGITS_MAX + " digits; write 1e50");
         }
-        return new SqlValue.Whole(new BigInteger(text));
+        return new SqlValue.Whole(
+                text.length() <= LONG_DIGITS
+                        ? BigInteger.valueOf(Long.parseLong(text))
+                        : new BigInteger(text));
     }
 
     private static SqlValue hex(Cursor cursor) {
