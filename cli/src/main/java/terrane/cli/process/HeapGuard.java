@@ -110,7 +110,9 @@ public final class HeapGuard implements AutoCloseable {
         }
         LOG.log(
                 System.Logger.Level.WARNING,
-                "the heap is nearly full; run fewer large queries at a time, or give the process more heap: live_bytes=%d heap_bytes=%d cleared_cache_bytes=%d ended_reads=%d"
+                ("the heap is nearly full; run fewer large queries at a time, or give the process"
+                                + " more heap: live_bytes=%d heap_bytes=%d cleared_cache_bytes=%d"
+                                + " ended_reads=%d")
                         .formatted(liveBytes, heap.maxBytes(), cached, ended));
     }
 

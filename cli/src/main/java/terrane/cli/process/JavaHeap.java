@@ -29,8 +29,12 @@ public interface JavaHeap {
                 long bytes = 0;
                 for (var pool : pools) {
                     // The serial collector leaves in Eden what its old generation has no room for.
-                    boolean isNew = pool.getName().contains("Eden");
-                    bytes += (isNew ? pool.getCollectionUsage() : pool.getUsage()).getUsed();
+                    // From then on it could fill the rest between two collections, so all of that
+                    // counts.
+                    boolean isNew =
+                            pool.getName().contains("Eden")
+                                    && pool.getCollectionUsage().getUsed() == 0;
+                    bytes += isNew ? 0 : pool.getUsage().getUsed();
                 }
                 return bytes;
             }
