@@ -9,6 +9,7 @@ import terrane.frontend.catalog.MetasrvClient;
 import terrane.frontend.read.QueryService;
 import terrane.frontend.session.AuditLog;
 import terrane.frontend.session.ClientTask;
+import terrane.frontend.session.DecodedMemory;
 import terrane.frontend.session.ProcessManager;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.IdempotencyKeyFactory;
@@ -117,13 +118,25 @@ public final class StatementExecutor {
             Optional<String> key,
             ResultSink sink)
             throws InterruptedException {
+        var text = SqlParameters.bind(sql, parameters);
+        var memory = writes.decoded().reserve(DecodedMemory.bytesOfSql(text));
+        try {
+            var statements =
+                    StatementParser.parse(
+                            text, session.schema(), session.timeZone(), cache.dialect());
+            if (statements.stream().allMatch(Statement.Select.class::isInstance)) {
+                memory.close(); // a query stays text, and its client may read for long
+            }
+            runAll(statements, session, key, sink);
+        } finally {
+            memory.close();
+        }
+    }
+
+    private void runAll(
+            List<Statement> statements, Session session, Optional<String> key, ResultSink sink)
+            throws InterruptedException {
         int number = 0;
-        var statements =
-                StatementParser.parse(
-                        SqlParameters.bind(sql, parameters),
-                        session.schema(),
-                        session.timeZone(),
-                        cache.dialect());
         sink.expect(statements.size());
         for (var written : statements) {
             var statement = prepared.resolve(written, session);

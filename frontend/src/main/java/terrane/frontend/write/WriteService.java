@@ -12,6 +12,7 @@ import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.DdlClient;
 import terrane.frontend.session.AuditLog;
+import terrane.frontend.session.DecodedMemory;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.refused.RefusedRows;
 import terrane.wire.message.FrontendRequest;
@@ -50,6 +51,7 @@ public final class WriteService {
     private final AutoSchema tables;
     private final MetricWriter metrics;
     private final RefusedRows refused;
+    private final DecodedMemory decoded;
 
     public WriteService(
             CatalogCache cache,
@@ -64,8 +66,13 @@ public final class WriteService {
         this.inserter = inserter;
         this.keys = keys;
         this.refused = refused;
+        this.decoded = new DecodedMemory(clock);
         this.tables = new AutoSchema(cache, ddl);
         this.metrics = new MetricWriter(cache, ddl, inserter, keys, audit, refused, clock);
+    }
+
+    public DecodedMemory decoded() {
+        return decoded;
     }
 
     /// Where protocols note the rows that they refuse.

@@ -1,5 +1,7 @@
 package terrane.query.value;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
@@ -183,6 +185,8 @@ public final class InsertRows {
         private final long[] validity;
         private boolean hasNulls;
         private int row;
+        private byte @Nullable [] lastBytes;
+        private int lastCode;
 
         ColumnBuilder(Column column, int rows) {
             this.column = column;
@@ -213,7 +217,11 @@ public final class InsertRows {
         }
 
         private int code(byte[] bytes) {
-            return dictionary.code(bytes, 0, bytes.length);
+            if (bytes != lastBytes) {
+                lastBytes = bytes;
+                lastCode = dictionary.code(bytes, 0, bytes.length);
+            }
+            return lastCode;
         }
 
         ColumnValues build() {

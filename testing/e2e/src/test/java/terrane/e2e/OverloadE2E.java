@@ -19,15 +19,19 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 
-/// Clients ask for more than the heaps can hold, and read nothing. No process ends, writes go on,
-/// and queries work again once these clients have left.
+/// Clients send more, and ask for more, than a heap can hold. No process ends, no row is lost, and
+/// queries work again once these clients have left.
 class OverloadE2E {
     private static final int HEAP_MEGABYTES = 230;
     private static final int READERS = 60;
+    private static final int WRITTEN_ROWS = 30_000;
     private static final int ROWS = 6_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Pattern SHED = Pattern.compile("(?m)^terrane_\\w+_shed_\\w+ [1-9]");
@@ -35,50 +39,107 @@ class OverloadE2E {
     private final List<Socket> clients = new ArrayList<>();
 
     @Test
-    void stalledReadersEndNoDatanode() throws Exception {
-        overload("datanode");
+    @Tag("soak")
+    void aSmallDatanodeSurvives() throws Exception {
+        try (var cluster = start("datanode")) {
+            stallReaders(cluster);
+            checkProcesses(cluster);
+        }
     }
 
     @Test
-    @Tag("soak")
-    void stalledReadersEndNoFrontend() throws Exception {
-        overload("frontend");
+    void aSmallFrontendSurvives() throws Exception {
+        try (var cluster = start("frontend")) {
+            writeAtOnce(cluster);
+            askForTooMuch(cluster);
+            abandonQuery(cluster);
+            stallReaders(cluster);
+            checkProcesses(cluster);
+        }
     }
 
-    private void overload(String smallRole) throws Exception {
-        var plan =
+    private static TestCluster start(String smallRole) throws IOException, InterruptedException {
+        return TestCluster.start(
                 ClusterPlan.usual("overload-" + smallRole, new StorageChoice.LocalFolder())
                         .with("datanode", "datanode.memtable.size=20%")
                         .with("frontend", "frontend.query.timeout=10m")
                         .withHeap("datanode", smallRole.equals("datanode") ? HEAP_MEGABYTES : 2_048)
                         .withHeap(
-                                "frontend", smallRole.equals("frontend") ? HEAP_MEGABYTES : 2_048);
-        try (var cluster = TestCluster.start(plan)) {
-            fill(cluster);
-            for (int i = 0; i < READERS; i++) {
-                ask(
-                        cluster,
-                        "SELECT * FROM t "
-                                + List.of("", "ORDER BY ts DESC", "LIMIT 5900").get(i % 3));
-            }
-            await().atMost(TIMEOUT).until(() -> hasShed(cluster));
-            cluster.sql("INSERT INTO t VALUES (-1, 'during')");
-            leave(cluster);
+                                "frontend", smallRole.equals("frontend") ? HEAP_MEGABYTES : 2_048));
+    }
 
-            assertThat(cluster.sql("SELECT * FROM t ORDER BY ts").length())
-                    .isGreaterThan(ROWS * 9_600);
-            assertThat(cluster.sql("SELECT count(*) FROM t")).contains("[[" + (ROWS + 1) + "]]");
+    private static void checkProcesses(TestCluster cluster) throws IOException {
+        assertThat(cluster.children()).allMatch(Child::isRunning);
+        for (var child : cluster.children()) {
+            assertThat(child.output()).doesNotContain("OutOfMemoryError");
+        }
+    }
 
-            // This one sends nothing, so no failed write can end it.
-            ask(cluster, "SELECT max(md5(i::STRING)) FROM range(100000000000) r(i)");
-            await().atMost(TIMEOUT)
-                    .until(() -> list(cluster, "elapsed_time > 2000").contains("[[1]]"));
-            leave(cluster);
-            assertThat(cluster.children()).allMatch(Child::isRunning);
-            for (var child : cluster.children()) {
-                assertThat(child.output()).doesNotContain("OutOfMemoryError");
+    /// Short values take the most memory for their text.
+    private static void writeAtOnce(TestCluster cluster) throws Exception {
+        cluster.sql(
+                "CREATE TABLE w (ts TIMESTAMP TIME INDEX, a INT, b INT, c INT) WITH (append_mode ="
+                        + " 'true')");
+        var insert =
+                "INSERT INTO w VALUES "
+                        + String.join(",", Collections.nCopies(WRITTEN_ROWS, "(20,21,22,23)"));
+        var writes = new ArrayList<Callable<HttpCalls.Response>>();
+        for (int i = 0; i < 15; i++) {
+            writes.add(() -> cluster.calls().sql(cluster.frontendHttp(), insert, Map.of()));
+            writes.add(() -> ingest(cluster, WRITTEN_ROWS));
+        }
+        long written = 0;
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var reply : threads.invokeAll(writes)) {
+                assertThat(reply.get().status()).as(reply.get().body()).isIn(200, 503);
+                written += reply.get().isSuccess() ? WRITTEN_ROWS : 0;
             }
         }
+        assertThat(ingest(cluster, 800_000).body()).contains("TRN-005", "send several");
+        assertThat(written).isPositive();
+        assertThat(cluster.sql("SELECT count(*) FROM w")).contains("[[" + written + "]]");
+    }
+
+    private static HttpCalls.Response ingest(TestCluster cluster, int logs)
+            throws IOException, InterruptedException {
+        return cluster.calls()
+                .post(
+                        "http://" + cluster.frontendHttp() + "/v1/ingest?table=w",
+                        "{\"a\":1}\n".repeat(logs),
+                        Map.of("Content-Type", "application/json"));
+    }
+
+    private static void askForTooMuch(TestCluster cluster)
+            throws IOException, InterruptedException {
+        for (var value : List.of("repeat('x', 40000000)", "repeat(chr(1), 15000000)")) {
+            assertThat(
+                            cluster.calls()
+                                    .sql(cluster.frontendHttp(), "SELECT " + value, Map.of())
+                                    .body())
+                    .contains("TRN-005", "more heap");
+        }
+    }
+
+    /// The query sends nothing, so no failed write can end it.
+    private void abandonQuery(TestCluster cluster) throws IOException {
+        ask(cluster, "SELECT max(md5(i::STRING)) FROM range(100000000000) r(i)");
+        await().atMost(TIMEOUT).until(() -> list(cluster, "elapsed_time > 3000").contains("[[1]]"));
+        leave(cluster);
+    }
+
+    private void stallReaders(TestCluster cluster) throws IOException, InterruptedException {
+        fill(cluster);
+        for (int i = 0; i < READERS; i++) {
+            ask(
+                    cluster,
+                    "SELECT * FROM t " + List.of("", "ORDER BY ts DESC", "LIMIT 5900").get(i % 3));
+        }
+        await().atMost(TIMEOUT).until(() -> hasShed(cluster));
+        cluster.sql("INSERT INTO t VALUES (-1, 'during')");
+        leave(cluster);
+
+        assertThat(cluster.sql("SELECT * FROM t ORDER BY ts").length()).isGreaterThan(ROWS * 9_600);
+        assertThat(cluster.sql("SELECT count(*) FROM t")).contains("[[" + (ROWS + 1) + "]]");
     }
 
     /// Long texts of one series, in files that overlap.

@@ -13,6 +13,7 @@ import terrane.frontend.protocol.http.HttpError;
 import terrane.frontend.protocol.logs.LogBodies;
 import terrane.frontend.protocol.logs.LogText;
 import terrane.frontend.write.log.LogRow;
+import terrane.frontend.write.log.LogSizes;
 import terrane.frontend.write.log.LogValues;
 import terrane.frontend.write.log.LogWriter;
 import terrane.frontend.write.refused.RefusedRows;
@@ -126,7 +127,9 @@ public record ElasticsearchApi(PipelineStore pipelines, LogWriter writer) {
                         .or(() -> PipelineStore.requested(call::header))
                         .orElse(LogPipeline.IDENTITY);
         var run = pipelines.start(name, call.session());
-        var source = LogText.of(call.contentType(), call.textBody(), false);
+        byte[] body = call.textBody();
+        call.keep(writer.reserve(LogSizes.ofText(body)));
+        var source = LogText.of(call.contentType(), body, false);
         var actions = decode(source.text(), call.pathPart("name"));
         var field = call.parameter("msg_field");
         var request =

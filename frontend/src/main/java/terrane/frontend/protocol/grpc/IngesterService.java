@@ -87,9 +87,9 @@ final class IngesterService {
     }
 
     /// Reserves memory for what a message is decoded to.
-    static MemoryLimiter.Reservation reserve(PortContext context, int bytes)
+    static MemoryLimiter.Reservation reserve(PortContext context, long bytes)
             throws InterruptedException {
-        return context.budget().reserve(EXPANSION * bytes, context.clock(), MEMORY_TIMEOUT);
+        return context.budget().reserve(bytes, context.clock(), MEMORY_TIMEOUT);
     }
 
     private long handle(ProtoMessage request) throws IOException, InterruptedException {
@@ -140,7 +140,7 @@ final class IngesterService {
         var writes = context.writes();
         var deadline = writes.deadline();
         var bound = new ArrayList<TableRows>();
-        try (var _ = reserve(context, bytes)) {
+        try (var _ = reserve(context, EXPANSION * bytes)) {
             var tables = new ArrayList<IngesterRows>();
             for (var part : parts) {
                 tables.add(new IngesterRows(part));

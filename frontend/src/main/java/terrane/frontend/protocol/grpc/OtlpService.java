@@ -32,7 +32,8 @@ record OtlpService(PortContext context, OtlpWriter writer) {
             throws IOException, InterruptedException {
         var call = GrpcCall.current();
         var session = call.session(context);
-        try (var _ = IngesterService.reserve(context, request.length)) {
+        try (var _ =
+                IngesterService.reserve(context, (long) OtlpWriter.EXPANSION * request.length)) {
             return writer.write(signal.decode(request), session, call::header).toByteArray();
         }
     }

@@ -68,6 +68,8 @@ public final class ApiCall {
     private final long beganNanos;
     private final Map<String, List<String>> form = new HashMap<>();
     private MemoryLimiter.@Nullable Reservation held;
+    private MemoryLimiter.@Nullable Reservation kept;
+    private long expansion = EXPANSION;
     private boolean isSending;
 
     ApiCall(Session.Client client, ServerRequest request, ServerResponse response, Limits limits) {
@@ -247,6 +249,12 @@ public final class ApiCall {
         }
     }
 
+    /// As [#body], for one that takes so many times its size when it is decoded.
+    public byte[] expandingBody(int times) throws InterruptedException {
+        expansion = times;
+        return body(false);
+    }
+
     /// As [#body], for text, which may also be a packed file that no header announces.
     public byte[] textBody() throws InterruptedException {
         byte[] bytes = body(false);
@@ -311,10 +319,18 @@ public final class ApiCall {
                     "request is larger than %d bytes unpacked; send several smaller ones",
                     max);
         }
-        held = limits.budget().reserve(EXPANSION * bytes, limits.clock(), MEMORY_TIMEOUT);
+        held = limits.budget().reserve(expansion * bytes, limits.clock(), MEMORY_TIMEOUT);
+    }
+
+    /// Keeps memory until the request is answered. Call this once, after the body is read.
+    public void keep(MemoryLimiter.Reservation memory) {
+        kept = memory;
     }
 
     private void release() {
+        if (kept != null) {
+            kept.close();
+        }
         if (held != null) {
             held.close();
         }

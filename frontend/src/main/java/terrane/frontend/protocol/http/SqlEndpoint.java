@@ -56,7 +56,7 @@ public final class SqlEndpoint {
 
     private void run(SqlRequest sql, Session session, ServerRequest request, SqlResponse results)
             throws InterruptedException {
-        try {
+        try (var _ = budget.take(sql.sql().map(String::length).orElse(0))) {
             service.run(
                     sql.sql()
                             .orElseThrow(

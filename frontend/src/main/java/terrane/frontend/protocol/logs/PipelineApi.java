@@ -15,6 +15,7 @@ import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.statement.StatementExecutor;
 import terrane.frontend.write.log.LogBatch;
 import terrane.frontend.write.log.LogRow;
+import terrane.frontend.write.log.LogSizes;
 import terrane.frontend.write.log.LogValues;
 import terrane.frontend.write.log.LogWriter;
 import terrane.frontend.write.refused.RefusedRows;
@@ -144,7 +145,7 @@ public record PipelineApi(StatementExecutor executor, PipelineStore pipelines, L
                         && !call.header("x-greptime-pipeline-params")
                                 .orElse("")
                                 .contains("skip_error=true");
-        var logs = LogBodies.split(call.contentType(), call.textBody(), isStrict);
+        var logs = LogBodies.split(call.contentType(), logsOf(call), isStrict);
         var request =
                 writer.begin(RefusedRows.Protocol.INGEST, call.session(), call::header, run.now());
         logs.forEach(
@@ -166,10 +167,16 @@ public record PipelineApi(StatementExecutor executor, PipelineStore pipelines, L
         call.sendJson(200, reply);
     }
 
+    private byte[] logsOf(ApiCall call) throws InterruptedException {
+        byte[] body = call.textBody();
+        call.keep(writer.reserve(LogSizes.ofText(body)));
+        return body;
+    }
+
     /// The body has the logs; or an object with them as `data`, and `pipeline` or `pipeline_name`.
     private void dryRun(ApiCall call) throws InterruptedException {
         var session = call.session();
-        var logs = LogBodies.read(call.contentType(), call.textBody());
+        var logs = LogBodies.read(call.contentType(), logsOf(call));
         var name = call.parameter("pipeline_name");
         var own = Optional.<LogPipeline>empty();
         if (name.isEmpty() && logs.size() == 1 && logs.getFirst().containsKey("data")) {

@@ -13,6 +13,7 @@ import terrane.frontend.protocol.http.ApiCall;
 import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.protocol.logs.LogText;
 import terrane.frontend.write.log.LogRow;
+import terrane.frontend.write.log.LogSizes;
 import terrane.frontend.write.log.LogValues;
 import terrane.frontend.write.log.LogWriter;
 import terrane.frontend.write.proto.ProtoMessage;
@@ -95,14 +96,24 @@ public record LokiApi(PipelineStore pipelines, LogWriter writer) {
                         + " PostgreSQL data source: SELECT * FROM loki_logs WHERE line @@ 'error'");
     }
 
+    private List<Pushed> decode(ApiCall call, boolean isJson)
+            throws IOException, InterruptedException {
+        if (isJson) {
+            byte[] body = call.textBody();
+            call.keep(writer.reserve(LogSizes.ofText(body)));
+            return decodeJson(call.contentType(), body);
+        }
+        var entries = decodeProtobuf(call.body(true));
+        // The time, the line and its metadata. The entries of a stream share its labels.
+        call.keep(writer.reserve(LogSizes.of(entries.size(), 3L * entries.size())));
+        return entries;
+    }
+
     /// As Loki does, it stores the good entries and answers 400 if there were others. Clients send
     /// a push again after a 5xx, to the same path and in the same format.
     private void push(ApiCall call, String root) throws IOException, InterruptedException {
         boolean isJson = call.contentType().contains("json");
-        var entries =
-                isJson
-                        ? decodeJson(call.contentType(), call.textBody())
-                        : decodeProtobuf(call.body(true));
+        var entries = decode(call, isJson);
         var table =
                 call.header("x-greptime-log-table-name")
                         .or(() -> call.parameter("table"))

@@ -24,6 +24,7 @@ import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.protocol.http.HttpError;
 import terrane.frontend.session.Session;
 import terrane.frontend.write.WriteService;
+import terrane.frontend.write.log.LogSizes;
 import terrane.frontend.write.log.LogWriter;
 import terrane.frontend.write.proto.ProtoMessage;
 import terrane.frontend.write.refused.RefusedRows;
@@ -48,6 +49,9 @@ import java.util.function.Function;
 /// Writes what OpenTelemetry's exporters send, over HTTP or gRPC. It leaves out what does not fit,
 /// and the response says how much that was and why.
 public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipelines) {
+    /// The objects of a message take up to so many times its size, if its attributes are short.
+    public static final int EXPANSION = 16;
+
     public enum Signal {
         METRICS("metrics.v1.MetricsService"),
         LOGS("logs.v1.LogsService"),
@@ -118,7 +122,7 @@ public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipe
     public Message write(
             Message request, Session session, Function<String, Optional<String>> headers)
             throws InterruptedException {
-        try {
+        try (var _ = logs.reserve(OtlpSizes.of(request))) {
             return switch (request) {
                 case ExportMetricsServiceRequest given -> writeMetrics(given, session, headers);
                 case ExportLogsServiceRequest given -> writeLogs(given, session, headers);
@@ -233,12 +237,19 @@ public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipe
         return call.contentType().startsWith("application/json");
     }
 
+    private Message decodeJson(Signal signal, ApiCall call)
+            throws IOException, InterruptedException {
+        byte[] body = call.textBody();
+        try (var _ = logs.reserve(LogSizes.ofText(body))) {
+            return signal.decodeJson(TextInput.ofBody(call.contentType()).text(body));
+        }
+    }
+
     private void answer(Signal signal, ApiCall call) throws IOException, InterruptedException {
         var request =
                 isJson(call)
-                        ? signal.decodeJson(
-                                TextInput.ofBody(call.contentType()).text(call.textBody()))
-                        : signal.decode(call.body(false));
+                        ? decodeJson(signal, call)
+                        : signal.decode(call.expandingBody(EXPANSION));
         var response = write(request, call.session(), call::header);
         if (isJson(call)) {
             call.send(

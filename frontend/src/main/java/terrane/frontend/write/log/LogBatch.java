@@ -53,6 +53,12 @@ public final class LogBatch {
         /// The last row that has given it a value.
         @Nullable LogRow lastRow;
 
+        /// The rows of a resource or a stream have the very same values, and share what these
+        /// become.
+        @Nullable Object lastValue;
+
+        TypedValue lastTyped = NULL;
+
         Slot(Column column, @Nullable InferredType wanted, boolean isInferred) {
             this.column = column;
             this.wanted = wanted;
@@ -255,14 +261,22 @@ public final class LogBatch {
         return accept(draft);
     }
 
+    @SuppressWarnings("ReferenceEquality") // to compare maps would take as long as to convert them
     private void add(Draft draft, Slot slot, LogRow.Cell cell) {
         var value = cell.value();
         boolean mayDiffer =
                 slot.column.semantic() == Column.Semantic.FIELD
                         && (cell.origin() == LogRow.Origin.ATTRIBUTE
                                 || (cell.origin() == LogRow.Origin.INFERRED && slot.isInferred));
+        // Only a DOUBLE may take a value as declared that it does not take unchanged.
+        if (value == slot.lastValue && !slot.column.type().equals(ColumnType.FLOAT64)) {
+            draft.add(slot, slot.lastTyped);
+            return;
+        }
         var typed = mayDiffer ? unchanged(value, slot.column) : convert(value, slot.column);
         if (typed != null) {
+            slot.lastValue = value;
+            slot.lastTyped = typed;
             draft.add(slot, typed);
             return;
         }
@@ -315,7 +329,9 @@ public final class LogBatch {
             use(slot);
             places.add(slot.place);
         }
-        return new Converted(draft.row(), places, draft.values(), bytes);
+        boolean isAsBefore = !rows.isEmpty() && rows.getLast().places().equals(places);
+        return new Converted(
+                draft.row(), isAsBefore ? rows.getLast().places() : places, draft.values(), bytes);
     }
 
     private void checkRoom(Draft draft) {

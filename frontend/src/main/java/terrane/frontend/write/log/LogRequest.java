@@ -52,7 +52,9 @@ public final class LogRequest {
     private final List<LogRow> rows = new ArrayList<>();
 
     private final Map<LogRow, TerraneException> failures = new HashMap<>();
+    private final SharedCells shared = new SharedCells();
     private int plannedRows;
+    private long sizeBytes;
 
     LogRequest(WriteService writes, FailedRequests failed, Sender sender) {
         this.writes = writes;
@@ -68,6 +70,7 @@ public final class LogRequest {
     /// @param text shows the log to an operator if it is refused
     /// @param maker returns nothing if a filter leaves the log out, and throws `Rejected` to refuse
     ///   it
+    /// @throws Rejected if the request has become too large
     public void add(String table, Supplier<String> text, Supplier<Optional<LogRow>> maker) {
         try {
             var row = maker.get();
@@ -77,6 +80,9 @@ public final class LogRequest {
             logs.add(new Log(new LogRow(table), text));
             failures.put(logs.getLast().row(), e);
         }
+        var added = logs.getLast().row();
+        sizeBytes += LogSizes.ofRow(added.cells().size(), shared.share(added));
+        LogSizes.check(sizeBytes);
     }
 
     /// Whether the log with this number fits its table. Call it when all logs have been added.

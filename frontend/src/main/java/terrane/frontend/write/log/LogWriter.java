@@ -1,5 +1,6 @@
 package terrane.frontend.write.log;
 
+import terrane.core.MemoryLimiter;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 import terrane.frontend.session.Session;
@@ -35,6 +36,13 @@ public final class LogWriter {
         options.remove("auto_create_table");
         options.putIfAbsent("append_mode", Boolean.toString(!options.containsKey("merge_mode")));
         return options;
+    }
+
+    /// See [terrane.frontend.session.DecodedMemory#reserve].
+    ///
+    /// @param bytes from [LogSizes]
+    public MemoryLimiter.Reservation reserve(long bytes) throws InterruptedException {
+        return writes.decoded().reserve(bytes);
     }
 
     public Instant now() {
