@@ -1,7 +1,9 @@
 package terrane.frontend.protocol.postgres;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /// Messages to a client, one behind the other. Numbers are big-endian.
 final class MessageBuffer {
@@ -95,6 +97,23 @@ final class MessageBuffer {
 
     void endValue(int begin) {
         int32At(begin - Integer.BYTES, size - begin);
+    }
+
+    /// The same messages in buffers of about so many bytes; this one if it has no more.
+    List<MessageBuffer> split(int partBytes) {
+        if (size <= partBytes || lengthOfMessage(0) == size) {
+            return List.of(this);
+        }
+        var parts = new ArrayList<MessageBuffer>();
+        int to = 0;
+        while (to < size) {
+            int from = to;
+            while (to < size && to - from < partBytes) {
+                to += lengthOfMessage(to);
+            }
+            parts.add(new MessageBuffer().raw(bytes, from, to - from));
+        }
+        return parts;
     }
 
     /// The length of the message that begins there.

@@ -14,7 +14,9 @@ import terrane.frontend.statement.StatementExecutor;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.ZoneId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
@@ -63,7 +65,7 @@ final class RunningStatement implements ResultSink {
     // Guarded by the lock.
     private @Nullable Thread worker;
     private @Nullable List<ResultColumn> columns;
-    private @Nullable MessageBuffer part;
+    private final Deque<MessageBuffer> parts = new ArrayDeque<>();
     private @Nullable TerraneException failure;
     private long affectedRows;
     private final List<String> notices = new ArrayList<>();
@@ -149,6 +151,11 @@ final class RunningStatement implements ResultSink {
             worker = null;
             failure = error != null && isCancelled ? cancelled(error) : error;
             isDone = true;
+            if (error != null && error.code() == ErrorCode.OVERLOADED) {
+                // A client that does not read would keep the memory for which the query was ended.
+                parts.clear();
+                rows = new MessageBuffer();
+            }
             changed.signalAll();
         } finally {
             lock.unlock();
@@ -193,11 +200,10 @@ final class RunningStatement implements ResultSink {
     Optional<MessageBuffer> next() throws InterruptedException {
         lock.lock();
         try {
-            while (part == null && !isDone) {
+            while (parts.isEmpty() && !isDone) {
                 changed.await();
             }
-            var next = part;
-            part = null;
+            var next = parts.poll();
             changed.signalAll();
             if (next == null && failure != null) {
                 throw failure;
@@ -309,13 +315,14 @@ final class RunningStatement implements ResultSink {
 
     /// Gives the rows to the connection's thread, as soon as it has taken those before.
     private void handOver() {
+        var more = rows.split(PART_BYTES_MAX);
+        rows = new MessageBuffer();
         lock.lock();
         try {
-            while (part != null) {
+            while (!parts.isEmpty()) {
                 changed.await();
             }
-            part = rows;
-            rows = new MessageBuffer();
+            parts.addAll(more);
             hasSent = true;
             changed.signalAll();
         } catch (InterruptedException e) {
