@@ -37,7 +37,7 @@ final class SqlResponse implements ResultSink {
     private static final int HELD_BYTES_MAX = 4 << 20;
 
     /// The server copies each write twice, and keeps the copies until the client has read them.
-    private static final int WRITE_BYTES_MAX = 256 << 10;
+    private static final int WRITE_BYTES_MAX = 1 << 20;
 
     private final ServerResponse response;
     private final ResultFormat format;
