@@ -24,7 +24,8 @@ public final class TextParts {
 
     /// Values of JSON that DuckDB may write otherwise than they are stored.
     private static final Pattern REWRITTEN =
-            Pattern.compile("(?is)[{\\[].*|-?(nan|inf.*|\\d+(\\.\\d+(e[-+]?\\d+)?|e[-+]?\\d+))");
+            Pattern.compile(
+                    "(?is)[{\\[].*|-?(nan|inf(inity)?|\\d+(\\.\\d+(e[-+]?\\d+)?|e[-+]?\\d+))");
 
     /// Characters that JSON may write with a short escape.
     private static final Pattern ESCAPED = Pattern.compile("[\"/\\\\\\p{Cntrl}]");
