@@ -107,6 +107,11 @@ public final class ReadFiles implements AutoCloseable {
                 .toList();
     }
 
+    /// @throws terrane.core.TerraneException.Unavailable if the read was ended from outside
+    public void checkNotAborted() throws InterruptedException {
+        var _ = replies.runWhileOpen(() -> true);
+    }
+
     @Override
     public void close() {
         files.close();

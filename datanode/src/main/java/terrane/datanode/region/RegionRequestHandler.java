@@ -559,6 +559,7 @@ public final class RegionRequestHandler implements RequestHandler {
         try {
             return open.open(replica.region(), whole, need);
         } catch (TerraneException.Unavailable e) {
+            open.checkNotAborted();
             if (e.code() != ErrorCode.OVERLOADED) {
                 throw e;
             }
