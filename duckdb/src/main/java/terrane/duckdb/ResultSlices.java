@@ -87,7 +87,7 @@ public final class ResultSlices {
             throw new TerraneException.Rejected(
                     ErrorCode.TOO_LARGE,
                     "the results of this and other queries have too many long values; select fewer"
-                        + " rows, or shorten the values with left()",
+                            + " rows, or shorten the values with left()",
                     e);
         }
     }
@@ -97,7 +97,7 @@ public final class ResultSlices {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
                     "a row of the result is too large; aggregate fewer values into it, or give the"
-                        + " process more heap: bytes=%d bytes_max=%d",
+                            + " process more heap: bytes=%d bytes_max=%d",
                     bytes,
                     ROW_BYTES_MAX);
         }

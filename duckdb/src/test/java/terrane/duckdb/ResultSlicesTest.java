@@ -38,7 +38,7 @@ class ResultSlicesTest {
 
         read(
                 "SELECT [{'n': i}], repeat('x', if(i % 3000 < 100, 200000, 1)), NULL,"
-                    + " 'a'::ENUM('a'), map([i], [i]), array_value(i) FROM range(7000) r(i)",
+                        + " 'a'::ENUM('a'), map([i], [i]), array_value(i) FROM range(7000) r(i)",
                 Long.MAX_VALUE,
                 rows -> {
                     assertThat(ResultSlices.sizeBytes(rows)).isLessThanOrEqualTo(4 << 20);

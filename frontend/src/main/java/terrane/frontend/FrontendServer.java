@@ -409,11 +409,11 @@ public final class FrontendServer implements AutoCloseable {
         requestGate.sendClientsAway(time);
     }
 
-    /// Refuses new requests, waits for those that are being answered, and ends.
     public ReadGate readGate() {
         return processes.readGate();
     }
 
+    /// Refuses new requests, waits for those that are being answered, and ends.
     @Override
     public void close() {
         schedulers.forEach(Thread::interrupt);

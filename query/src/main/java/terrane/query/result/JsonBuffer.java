@@ -295,7 +295,7 @@ public final class JsonBuffer {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
                     "too much text for one part of a result; select shorter values, or give the"
-                        + " process more heap: bytes=%d bytes_max=%d",
+                            + " process more heap: bytes=%d bytes_max=%d",
                     needed,
                     BYTES_MAX);
         }

@@ -5,6 +5,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCalls;
 
+import terrane.frontend.protocol.otlp.OtlpSizes;
 import terrane.frontend.protocol.otlp.OtlpWriter;
 import terrane.frontend.protocol.tcp.PortContext;
 
@@ -32,8 +33,7 @@ record OtlpService(PortContext context, OtlpWriter writer) {
             throws IOException, InterruptedException {
         var call = GrpcCall.current();
         var session = call.session(context);
-        try (var _ =
-                IngesterService.reserve(context, (long) OtlpWriter.EXPANSION * request.length)) {
+        try (var _ = IngesterService.reserve(context, OtlpSizes.ofMessage(request.length))) {
             return writer.write(signal.decode(request), session, call::header).toByteArray();
         }
     }

@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongUnaryOperator;
 
 /// A request to an [ApiEndpoint], and its response.
 public final class ApiCall {
@@ -69,7 +70,7 @@ public final class ApiCall {
     private final Map<String, List<String>> form = new HashMap<>();
     private MemoryLimiter.@Nullable Reservation held;
     private MemoryLimiter.@Nullable Reservation kept;
-    private long expansion = EXPANSION;
+    private LongUnaryOperator decodedBytes = bytes -> EXPANSION * bytes;
     private boolean isSending;
 
     ApiCall(Session.Client client, ServerRequest request, ServerResponse response, Limits limits) {
@@ -249,9 +250,9 @@ public final class ApiCall {
         }
     }
 
-    /// As [#body], for one that takes so many times its size when it is decoded.
-    public byte[] expandingBody(int times) throws InterruptedException {
-        expansion = times;
+    /// As [#body], with another estimate of what so many bytes take when they are decoded.
+    public byte[] expandingBody(LongUnaryOperator estimate) throws InterruptedException {
+        decodedBytes = estimate;
         return body(false);
     }
 
@@ -319,7 +320,9 @@ public final class ApiCall {
                     "request is larger than %d bytes unpacked; send several smaller ones",
                     max);
         }
-        held = limits.budget().reserve(expansion * bytes, limits.clock(), MEMORY_TIMEOUT);
+        held =
+                limits.budget()
+                        .reserve(decodedBytes.applyAsLong(bytes), limits.clock(), MEMORY_TIMEOUT);
     }
 
     /// Keeps memory until the request is answered. Call this once, after the body is read.

@@ -18,6 +18,9 @@ import java.time.Duration;
 public final class SqlEndpoint {
     private static final String JSON = "application/json";
 
+    /// No SELECT is longer. It would keep a request that needs all of the budget waiting.
+    private static final int UNCOUNTED_CHARS_MAX = 1 << 18;
+
     private final StatementExecutor service;
     private final MemoryLimiter budget;
     private final Duration timeout;
@@ -56,7 +59,8 @@ public final class SqlEndpoint {
 
     private void run(SqlRequest sql, Session session, ServerRequest request, SqlResponse results)
             throws InterruptedException {
-        try (var _ = budget.take(sql.sql().map(String::length).orElse(0))) {
+        int length = sql.sql().map(String::length).orElse(0);
+        try (var _ = budget.take(length <= UNCOUNTED_CHARS_MAX ? 0 : length)) {
             service.run(
                     sql.sql()
                             .orElseThrow(

@@ -49,9 +49,6 @@ import java.util.function.Function;
 /// Writes what OpenTelemetry's exporters send, over HTTP or gRPC. It leaves out what does not fit,
 /// and the response says how much that was and why.
 public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipelines) {
-    /// The objects of a message take up to so many times its size, if its attributes are short.
-    public static final int EXPANSION = 16;
-
     public enum Signal {
         METRICS("metrics.v1.MetricsService"),
         LOGS("logs.v1.LogsService"),
@@ -249,7 +246,7 @@ public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipe
         var request =
                 isJson(call)
                         ? decodeJson(signal, call)
-                        : signal.decode(call.expandingBody(EXPANSION));
+                        : signal.decode(call.expandingBody(OtlpSizes::ofMessage));
         var response = write(request, call.session(), call::header);
         if (isJson(call)) {
             call.send(
