@@ -1,9 +1,9 @@
 package terrane.cli.process;
 
 import java.lang.management.ManagementFactory;
-/// The Java heap, as a [HeapGuard] sees it.
 import java.lang.management.MemoryType;
 
+/// The Java heap, as a [HeapGuard] sees it.
 public interface JavaHeap {
     long maxBytes();
 

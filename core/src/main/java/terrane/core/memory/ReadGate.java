@@ -9,8 +9,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
-/// The running reads of one frontend or datanode. It has no limit until [#shed] sets one, which
-/// [#widen] then takes back step by step. Thread-safe.
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -18,6 +16,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
+/// The running reads of one frontend or datanode. It has no limit until [#shed] sets one, which
+/// [#widen] then takes back step by step. Thread-safe.
 public final class ReadGate {
     private static final int NO_LIMIT = Integer.MAX_VALUE;
 

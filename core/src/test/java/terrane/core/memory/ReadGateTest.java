@@ -84,7 +84,7 @@ class ReadGateTest {
 
     private void awaitWaiting(int count) {
         while (gate.counts().waiting() != count) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
     }
 }

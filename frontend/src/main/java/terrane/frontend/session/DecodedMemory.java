@@ -2,13 +2,13 @@ package terrane.frontend.session;
 
 import terrane.core.HeapLimit;
 import terrane.core.MemoryLimiter;
-/// The memory for requests whose values are objects until they are written: statements, logs and
-/// spans. A short value takes up to fifty times its text, so they count by their values.
-/// Thread-safe.
 import terrane.core.time.Clock;
 
 import java.time.Duration;
 
+/// The memory for requests whose values are objects until they are written: statements, logs and
+/// spans. A short value takes up to fifty times its text, so they count by their values.
+/// Thread-safe.
 public final class DecodedMemory {
     /// A request that needs no more never waits.
     private static final long FREE_BYTES = HeapLimit.of(1 << 20, 4_096);

@@ -217,7 +217,7 @@ public final class InsertRows {
         }
 
         private int code(byte[] bytes) {
-            if (bytes != lastBytes) {
+            if (!Arrays.equals(bytes, lastBytes)) {
                 lastBytes = bytes;
                 lastCode = dictionary.code(bytes, 0, bytes.length);
             }

@@ -61,7 +61,6 @@ class QueryMemoryTest {
         together.await();
         for (int i = 0; i < 60; i++) {
             memory.add(100);
-            Thread.yield();
         }
         return memory.heldBytes();
     }

@@ -1,10 +1,10 @@
 package terrane.frontend.write.log;
 
 import terrane.core.ErrorCode;
-/// Estimates the heap that logs and spans take while they are written, besides their text.
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
 
+/// Estimates the heap that logs and spans take while they are written, besides their text.
 public final class LogSizes {
     private static final long ROW_BYTES = 600;
     private static final long VALUE_BYTES = 150;

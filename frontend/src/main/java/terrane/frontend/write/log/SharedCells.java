@@ -2,10 +2,10 @@ package terrane.frontend.write.log;
 
 import java.util.HashMap;
 import java.util.List;
-/// Makes the rows of a request share their equal columns and cells. These live until the request is
-/// written, and collections would otherwise spend most of its time on copying them. For one thread.
 import java.util.Map;
 
+/// Makes the rows of a request share their equal columns and cells. These live until the request is
+/// written, and collections would otherwise spend most of its time on copying them. For one thread.
 final class SharedCells {
     /// By the name of its column.
     private final Map<String, LogRow.Cell> last = new HashMap<>();

@@ -7,6 +7,8 @@ import io.helidon.webserver.http.ServerRequest;
 
 import org.junit.jupiter.api.Test;
 
+import terrane.core.time.SystemClock;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -33,7 +35,7 @@ class LargeReadSelectorTest {
                         .shutdownHook(false)
                         .useNio(false)
                         .protocolsDiscoverServices(false)
-                        .addConnectionSelector(new LargeReadSelector())
+                        .addConnectionSelector(new LargeReadSelector(new SystemClock()))
                         .routing(routes -> routes.post("/", (in, out) -> out.send(hash(in))))
                         .build()
                         .start();
