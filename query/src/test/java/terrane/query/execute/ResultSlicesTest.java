@@ -1,4 +1,4 @@
-package terrane.duckdb;
+package terrane.query.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +9,7 @@ import org.duckdb.DuckDBResultSet;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.TerraneException;
+import terrane.duckdb.ResultSlices;
 
 import java.io.IOException;
 import java.sql.DriverManager;
