@@ -85,6 +85,10 @@ public final class ByteReader {
     }
 
     public long varint() {
+        return at < end && bytes[at] >= 0 ? bytes[at++] : longVarint();
+    }
+
+    private long longVarint() {
         long value = 0;
         for (int shift = 0; shift < 64; shift += 7) {
             int next = u8();

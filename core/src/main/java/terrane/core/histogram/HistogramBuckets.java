@@ -5,7 +5,6 @@ import terrane.core.TerraneException;
 
 import java.util.Arrays;
 import java.util.function.DoubleBinaryOperator;
-import java.util.function.DoubleUnaryOperator;
 
 /// The buckets on one side of zero whose count is not 0, by ascending index.
 public final class HistogramBuckets {
@@ -14,7 +13,9 @@ public final class HistogramBuckets {
     /// Far beyond the greatest double in every schema, and far from an overflow.
     private static final int INDEX_MAX = 1 << 30;
 
+    /// The samples of a series mostly share this array.
     private final int[] indexes;
+
     private final double[] counts;
 
     private HistogramBuckets(int[] indexes, double[] counts) {
@@ -29,6 +30,39 @@ public final class HistogramBuckets {
             builder.add((long) firstIndex + i, counts[i]);
         }
         return builder.build();
+    }
+
+    /// Leaves out the empty buckets.
+    ///
+    /// @param indexes ascending; the result may share them
+    /// @param counts are not to be used again
+    static HistogramBuckets ofSparse(int[] indexes, double[] counts) {
+        int size = 0;
+        for (double count : counts) {
+            size += count == 0 ? 0 : 1;
+        }
+        if (size == 0) {
+            return NONE;
+        }
+        if (size == counts.length) {
+            return new HistogramBuckets(indexes, counts);
+        }
+        var kept = new HistogramBuckets(new int[size], new double[size]);
+        for (int from = 0, to = 0; to < size; from++) {
+            kept.indexes[to] = indexes[from];
+            kept.counts[to] = counts[from];
+            to += counts[from] == 0 ? 0 : 1;
+        }
+        return kept;
+    }
+
+    /// Not to be changed.
+    int[] indexes() {
+        return indexes;
+    }
+
+    static boolean isInRange(long index) {
+        return index >= -INDEX_MAX && index <= INDEX_MAX;
     }
 
     /// Collects buckets, for one call of [#build].
@@ -46,7 +80,7 @@ public final class HistogramBuckets {
         ///
         /// @throws TerraneException.Rejected if the index is out of range, or less than the last
         public Builder add(long index, double count) {
-            if (index < -INDEX_MAX || index > INDEX_MAX || (size > 0 && index < last())) {
+            if (!isInRange(index) || (size > 0 && index < last())) {
                 throw TerraneException.rejected(
                         ErrorCode.INVALID_ARGUMENT,
                         "a bucket of a histogram is out of order or out of range: index=%d",
@@ -131,12 +165,47 @@ public final class HistogramBuckets {
                         Arrays.copyOfRange(counts, place, size()));
     }
 
-    HistogramBuckets map(DoubleUnaryOperator mapping) {
-        var builder = new Builder(size());
-        for (int i = 0; i < size(); i++) {
-            builder.append(indexes[i], mapping.applyAsDouble(counts[i]));
+    HistogramBuckets times(double factor) {
+        double[] products = new double[counts.length];
+        for (int i = 0; i < products.length; i++) {
+            products[i] = counts[i] * factor;
         }
-        return builder.build();
+        return ofSparse(indexes, products);
+    }
+
+    HistogramBuckets dividedBy(double divisor) {
+        double[] quotients = new double[counts.length];
+        for (int i = 0; i < quotients.length; i++) {
+            quotients[i] = counts[i] / divisor;
+        }
+        return ofSparse(indexes, quotients);
+    }
+
+    /// Subtracts, and multiplies the differences. A rate does so at each step, so this makes no
+    /// arrays but those of the result.
+    HistogramBuckets minus(HistogramBuckets other, double factor) {
+        if (!Arrays.equals(indexes, other.indexes)) {
+            return combine(other, (left, right) -> left - right).times(factor);
+        }
+        int size = 0;
+        for (int i = 0; i < counts.length; i++) {
+            size += counts[i] - other.counts[i] == 0 ? 0 : 1;
+        }
+        if (size == 0) {
+            return NONE;
+        }
+        boolean hasAll = size == counts.length;
+        int[] changed = hasAll ? indexes : new int[size];
+        double[] products = new double[size];
+        for (int from = 0, to = 0; to < size; from++) {
+            double difference = counts[from] - other.counts[from];
+            if (!hasAll) {
+                changed[to] = indexes[from];
+            }
+            products[to] = difference * factor;
+            to += difference == 0 ? 0 : 1;
+        }
+        return ofSparse(changed, products);
     }
 
     /// @param operator gets 0 for a bucket that one side lacks
@@ -158,6 +227,14 @@ public final class HistogramBuckets {
 
     /// Whether a bucket of an earlier sample has lost observations.
     boolean hasFewerThan(HistogramBuckets earlier) {
+        if (Arrays.equals(indexes, earlier.indexes)) {
+            for (int i = 0; i < counts.length; i++) {
+                if (counts[i] < earlier.counts[i]) {
+                    return true;
+                }
+            }
+            return false;
+        }
         int mine = 0;
         for (int theirs = 0; theirs < earlier.size(); theirs++) {
             while (mine < size() && indexes[mine] < earlier.indexes[theirs]) {

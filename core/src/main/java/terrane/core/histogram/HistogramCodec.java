@@ -1,5 +1,7 @@
 package terrane.core.histogram;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
@@ -32,7 +34,7 @@ public final class HistogramCodec {
 
     /// @param histogram with a schema that [NativeHistogram#checked] returns
     public static byte[] encode(NativeHistogram histogram) {
-        var out = new ByteWriter(32 + 2 * histogram.positive().size());
+        var out = new ByteWriter(48 + 3 * histogram.positive().size());
         write(out, histogram);
         return out.toBytes();
     }
@@ -44,8 +46,17 @@ public final class HistogramCodec {
 
     /// @throws TerraneException.Corrupt if it is not what was written
     public static NativeHistogram decode(byte[] bytes, int from, int length) {
-        var in = new ByteReader(bytes, from, length);
-        var histogram = read(in);
+        return decode(new ByteReader(bytes, from, length), null);
+    }
+
+    /// As [#decode(byte[])], and shares the indexes of its buckets with the sample before if it
+    /// can.
+    public static NativeHistogram decodeAfter(byte[] bytes, @Nullable NativeHistogram before) {
+        return decode(new ByteReader(bytes), before);
+    }
+
+    private static NativeHistogram decode(ByteReader in, @Nullable NativeHistogram before) {
+        var histogram = read(in, before);
         in.end(NAME);
         return histogram;
     }
@@ -99,6 +110,12 @@ public final class HistogramCodec {
 
     /// @throws TerraneException.Corrupt if it is not what was written
     public static NativeHistogram read(ByteReader in) {
+        return read(in, null);
+    }
+
+    private static NativeHistogram read(ByteReader in, @Nullable NativeHistogram before) {
+        var positiveBefore = before == null ? HistogramBuckets.NONE : before.positive();
+        var negativeBefore = before == null ? HistogramBuckets.NONE : before.negative();
         in.version(FORM, NAME);
         int flags = in.u8();
         long schema = in.signed();
@@ -114,7 +131,7 @@ public final class HistogramCodec {
             for (int i = 0; i < bounds.length; i++) {
                 bounds[i] = number(in);
             }
-            var buckets = buckets(in, isWhole);
+            var buckets = buckets(in, isWhole, positiveBefore);
             if (!NativeHistogram.fitsBounds(buckets, bounds)) {
                 throw in.corrupt(NAME + " with a bucket that has no bound");
             }
@@ -125,8 +142,8 @@ public final class HistogramCodec {
         }
         double threshold = (flags & USUAL_THRESHOLD) != 0 ? THRESHOLD : number(in);
         double zeroCount = number(in);
-        var negative = buckets(in, isWhole);
-        var positive = buckets(in, isWhole);
+        var negative = buckets(in, isWhole, negativeBefore);
+        var positive = buckets(in, isWhole, positiveBefore);
         return NativeHistogram.exponential(
                         (int) schema, threshold, zeroCount, count, sum, positive, negative)
                 .withHint(hint);
@@ -154,23 +171,54 @@ public final class HistogramCodec {
         }
     }
 
-    private static HistogramBuckets buckets(ByteReader in, boolean isWhole) {
+    private static HistogramBuckets buckets(
+            ByteReader in, boolean isWhole, HistogramBuckets before) {
         int size = in.count(1);
-        var buckets = new HistogramBuckets.Builder(size);
+        if (size == 0) {
+            return HistogramBuckets.NONE;
+        }
+        boolean isShared = before.size() == size;
+        int[] indexes = isShared ? before.indexes() : new int[size];
+        double[] counts = new double[size];
+        boolean isAscending = true;
         long index = 0;
         long count = 0;
+        for (int at = 0; at < size; ) {
+            index += in.signed();
+            int length = in.varint32();
+            long last = index + length - 1;
+            if (length == 0
+                    || length > size - at
+                    || !HistogramBuckets.isInRange(index)
+                    || !HistogramBuckets.isInRange(last)) {
+                throw in.corrupt(
+                        "%s with a run of %d buckets from %d".formatted(NAME, length, index));
+            }
+            isAscending &= at == 0 || indexes[at - 1] < index;
+            if (isShared && (indexes[at] != index || indexes[at + length - 1] != last)) {
+                isShared = false;
+                indexes = indexes.clone();
+            }
+            for (int i = 0; !isShared && i < length; i++) {
+                indexes[at + i] = (int) index + i;
+            }
+            for (int end = at + length; at < end; at++) {
+                count += isWhole ? in.signed() : 0;
+                counts[at] = isWhole ? (double) count : number(in);
+            }
+            index += length;
+        }
+        return isAscending
+                ? HistogramBuckets.ofSparse(indexes, counts)
+                : joined(in, indexes, counts);
+    }
+
+    /// Adds up the counts of an index that comes twice, as it may in the bytes of an INSERT.
+    private static HistogramBuckets joined(ByteReader in, int[] indexes, double[] counts) {
+        var buckets = new HistogramBuckets.Builder(counts.length);
         try {
-            for (int left = size; left > 0; ) {
-                index += in.signed();
-                int length = in.varint32();
-                if (length == 0 || length > left) {
-                    throw in.corrupt("%s with a run of %d buckets".formatted(NAME, length));
-                }
-                left -= length;
-                for (int i = 0; i < length; i++) {
-                    count += isWhole ? in.signed() : 0;
-                    buckets.add(index++, isWhole ? (double) count : number(in));
-                }
+            for (int i = 0; i < counts.length; i++) {
+                buckets.add(indexes[i], counts[i]);
             }
         } catch (TerraneException.Rejected e) {
             throw in.corrupt(e.text());
@@ -180,7 +228,9 @@ public final class HistogramCodec {
 
     /// Writes a short decimal as its digits and its number of places, and any other as its bits.
     private static void number(ByteWriter out, double value) {
-        for (int places = 0; places < POWERS_OF_TEN.length; places++) {
+        // What has fewer places has six too.
+        boolean mayBeShort = Math.abs(value) >= 1e9 || Math.rint(value * 1e6) / 1e6 == value;
+        for (int places = 0; mayBeShort && places < POWERS_OF_TEN.length; places++) {
             long digits = Math.round(value * POWERS_OF_TEN[places]);
             if (digits > -(1L << 52)
                     && digits < 1L << 52

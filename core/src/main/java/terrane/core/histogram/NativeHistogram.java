@@ -3,10 +3,11 @@ package terrane.core.histogram;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.DoubleBinaryOperator;
-import java.util.function.DoubleUnaryOperator;
 import java.util.stream.IntStream;
 
 /// One sample of a native histogram, as Prometheus defines it.
@@ -55,7 +56,12 @@ public record NativeHistogram(
         RESET,
         NO_RESET,
         /// The histogram is no counter.
-        GAUGE
+        GAUGE;
+
+        /// For what is computed from two histograms.
+        public ResetHint combine(ResetHint other) {
+            return this == other ? this : this == GAUGE || other == GAUGE ? GAUGE : UNKNOWN;
+        }
     }
 
     public static NativeHistogram exponential(
@@ -228,6 +234,52 @@ public record NativeHistogram(
         return combine(other, (left, right) -> left - right);
     }
 
+    /// The same as [#minus] and then [#times], as a gauge.
+    public NativeHistogram changeSince(NativeHistogram earlier, double factor) {
+        if (!hasLayoutOf(earlier)) {
+            return minus(earlier).times(factor).withHint(ResetHint.GAUGE);
+        }
+        return new NativeHistogram(
+                schema,
+                zeroThreshold,
+                isCustom() ? 0 : (zeroCount - earlier.zeroCount) * factor,
+                (count - earlier.count) * factor,
+                (sum - earlier.sum) * factor,
+                positive.minus(earlier.positive, factor),
+                negative.minus(earlier.negative, factor),
+                bounds,
+                ResetHint.GAUGE);
+    }
+
+    /// The same observations in buckets that are at least as wide as those of another histogram.
+    /// Both must be custom, or neither.
+    public NativeHistogram fittedTo(NativeHistogram other) {
+        return HistogramLayout.fitted(this, other);
+    }
+
+    /// Each in the finest buckets that all fit into. All must be custom, or none.
+    public static List<NativeHistogram> inCommonLayout(List<NativeHistogram> histograms) {
+        var all = new ArrayList<>(histograms);
+        var widest = all.getLast();
+        // The first round finds the schema or the bounds. Any round may raise the zero threshold.
+        for (int round = 0;
+                round < 2 || all.getFirst().zeroThreshold < widest.zeroThreshold;
+                round++) {
+            for (int i = 0; i < all.size(); i++) {
+                widest = all.get(i).fittedTo(widest);
+                all.set(i, widest);
+            }
+        }
+        return all;
+    }
+
+    /// Whether equal indexes mean the same buckets in both.
+    public boolean hasLayoutOf(NativeHistogram other) {
+        return schema == other.schema
+                && zeroThreshold == other.zeroThreshold
+                && Arrays.equals(bounds, other.bounds);
+    }
+
     /// As [#plus], with another operator for the sums and for each pair of counts.
     public NativeHistogram combine(NativeHistogram other, DoubleBinaryOperator operator) {
         var left = HistogramLayout.fitted(this, other);
@@ -245,31 +297,49 @@ public record NativeHistogram(
                 left.positive.combine(right.positive, operator),
                 left.negative.combine(right.negative, operator),
                 left.bounds,
-                hint == other.hint
-                        ? hint
-                        : isGauge() || other.isGauge() ? ResetHint.GAUGE : ResetHint.UNKNOWN);
+                hint.combine(other.hint));
     }
 
     public NativeHistogram times(double factor) {
-        return map(value -> value * factor, true, factor < 0);
+        return new NativeHistogram(
+                schema,
+                zeroThreshold,
+                isCustom() ? 0 : zeroCount * factor,
+                count * factor,
+                sum * factor,
+                positive.times(factor),
+                negative.times(factor),
+                bounds,
+                factor < 0 ? ResetHint.GAUGE : hint);
     }
 
     /// A division by 0 leaves only the zero bucket.
     public NativeHistogram dividedBy(double divisor) {
-        return map(value -> value / divisor, divisor != 0, divisor < 0);
-    }
-
-    private NativeHistogram map(DoubleUnaryOperator mapping, boolean hasBuckets, boolean isGauge) {
+        var kept = divisor == 0 ? withoutBuckets() : this;
         return new NativeHistogram(
                 schema,
                 zeroThreshold,
-                isCustom() ? 0 : mapping.applyAsDouble(zeroCount),
-                mapping.applyAsDouble(count),
-                mapping.applyAsDouble(sum),
-                hasBuckets ? positive.map(mapping) : HistogramBuckets.NONE,
-                hasBuckets ? negative.map(mapping) : HistogramBuckets.NONE,
+                isCustom() ? 0 : zeroCount / divisor,
+                count / divisor,
+                sum / divisor,
+                kept.positive.dividedBy(divisor),
+                kept.negative.dividedBy(divisor),
                 bounds,
-                isGauge ? ResetHint.GAUGE : hint);
+                divisor < 0 ? ResetHint.GAUGE : hint);
+    }
+
+    /// Keeps the zero bucket, the count and the sum.
+    public NativeHistogram withoutBuckets() {
+        return new NativeHistogram(
+                schema,
+                zeroThreshold,
+                zeroCount,
+                count,
+                sum,
+                HistogramBuckets.NONE,
+                HistogramBuckets.NONE,
+                bounds,
+                hint);
     }
 
     /// About what it takes on the heap.

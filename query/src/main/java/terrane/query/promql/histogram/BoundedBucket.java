@@ -2,7 +2,7 @@ package terrane.query.promql.histogram;
 
 import terrane.core.histogram.NativeHistogram;
 
-import java.util.ArrayList;
+import java.util.AbstractList;
 import java.util.List;
 
 /// A bucket of a native histogram with its bounds.
@@ -14,29 +14,53 @@ public record BoundedBucket(
         double count) {
     /// The buckets with observations, in ascending order. None reaches into the zero bucket.
     public static List<BoundedBucket> of(NativeHistogram histogram) {
-        var negative = histogram.negative();
-        var positive = histogram.positive();
-        double zero = histogram.zeroThreshold();
-        var all = new ArrayList<BoundedBucket>(negative.size() + 1 + positive.size());
-        for (int i = negative.size() - 1; i >= 0; i--) {
-            double lower = -histogram.upperBound(negative.index(i));
-            double upper = -start(histogram, negative.index(i));
-            all.add(new BoundedBucket(lower, upper, true, false, negative.count(i)));
+        return new AbstractList<>() {
+            @Override
+            public BoundedBucket get(int place) {
+                return at(histogram, place);
+            }
+
+            @Override
+            public int size() {
+                return firstPositive(histogram) + histogram.positive().size();
+            }
+        };
+    }
+
+    private static int firstPositive(NativeHistogram histogram) {
+        return histogram.negative().size() + (histogram.zeroCount() == 0 ? 0 : 1);
+    }
+
+    /// The count of one of [#of], without the work for its bounds.
+    static double countAt(NativeHistogram histogram, int place) {
+        int positive = place - firstPositive(histogram);
+        if (positive >= 0) {
+            return histogram.positive().count(positive);
         }
-        if (histogram.zeroCount() != 0) {
-            all.add(new BoundedBucket(-zero, zero, true, true, histogram.zeroCount()));
+        int negative = histogram.negative().size() - 1 - place;
+        return negative >= 0 ? histogram.negative().count(negative) : histogram.zeroCount();
+    }
+
+    private static BoundedBucket at(NativeHistogram histogram, int place) {
+        double count = countAt(histogram, place);
+        int positive = place - firstPositive(histogram);
+        if (positive >= 0) {
+            int index = histogram.positive().index(positive);
+            return new BoundedBucket(
+                    start(histogram, index),
+                    histogram.upperBound(index),
+                    histogram.isCustom() && index == 0,
+                    true,
+                    count);
         }
-        for (int i = 0; i < positive.size(); i++) {
-            int index = positive.index(i);
-            all.add(
-                    new BoundedBucket(
-                            start(histogram, index),
-                            histogram.upperBound(index),
-                            histogram.isCustom() && index == 0,
-                            true,
-                            positive.count(i)));
+        int negative = histogram.negative().size() - 1 - place;
+        if (negative >= 0) {
+            int index = histogram.negative().index(negative);
+            return new BoundedBucket(
+                    -histogram.upperBound(index), -start(histogram, index), true, false, count);
         }
-        return all;
+        return new BoundedBucket(
+                -histogram.zeroThreshold(), histogram.zeroThreshold(), true, true, count);
     }
 
     private static double start(NativeHistogram histogram, int index) {

@@ -74,15 +74,15 @@ public final class HistogramStatistics {
         boolean isRising = quantile < 0.5 || Double.isNaN(histogram.sum());
         double rank = (isRising ? quantile : 1 - quantile) * histogram.count();
         double passed = 0;
-        var found = buckets.getFirst();
-        for (var bucket : isRising ? buckets : buckets.reversed()) {
-            found = bucket;
-            passed += bucket.count();
+        int found = 0;
+        for (int i = 0, size = buckets.size(); i < size; i++) {
+            found = isRising ? i : size - 1 - i;
+            passed += BoundedBucket.countAt(histogram, found);
             if (passed >= rank) {
                 break;
             }
         }
-        var bucket = narrowed(found);
+        var bucket = narrowed(buckets.get(found));
         passed = Math.min(passed, histogram.count());
         if (histogram.isCustom() && bucket.lower() == Double.NEGATIVE_INFINITY) {
             return bucket.upper();
@@ -136,8 +136,8 @@ public final class HistogramStatistics {
     private double rank(double value) {
         double all = Double.isNaN(histogram.sum()) ? inBuckets() : histogram.count();
         double below = 0;
-        for (var each : buckets) {
-            var bucket = narrowed(each);
+        for (int i = 0, size = buckets.size(); i < size; i++) {
+            var bucket = narrowed(buckets.get(i));
             if (value <= bucket.lower()) {
                 return Math.min(all, below);
             }

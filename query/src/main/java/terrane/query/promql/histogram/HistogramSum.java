@@ -2,13 +2,29 @@ package terrane.query.promql.histogram;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.histogram.BucketSums;
+import terrane.core.histogram.BucketSums.Part;
 import terrane.core.histogram.NativeHistogram;
 import terrane.query.promql.window.Statistics;
 
-/// Adds histograms up, and keeps what the additions lose by rounding.
+import java.util.Arrays;
+import java.util.List;
+
+/// Adds histograms up in place, and keeps what the additions lose by rounding.
 final class HistogramSum {
-    private NativeHistogram sum;
-    private NativeHistogram error;
+    // Places in `totals`.
+    private static final int ZERO_COUNT = 0;
+    private static final int COUNT = 2;
+    private static final int SUM = 4;
+
+    /// Its counts mean nothing.
+    private NativeHistogram layout;
+
+    /// Each with its rounding error behind it.
+    private final double[] totals = new double[6];
+
+    private BucketSums positive = new BucketSums();
+    private BucketSums negative = new BucketSums();
 
     /// How many were added. NaN if some have custom bounds and others do not.
     private double count;
@@ -18,22 +34,36 @@ final class HistogramSum {
     private double scale;
 
     HistogramSum(NativeHistogram first) {
-        this(first, first.combine(first, (_, _) -> 0), 1, 1);
+        this(first, 1, 1);
     }
 
-    HistogramSum(NativeHistogram sum, NativeHistogram error, double count, double scale) {
-        this.sum = sum;
-        this.error = error;
+    /// @param first the sum of `count` histograms, multiplied by `scale`
+    HistogramSum(NativeHistogram first, double count, double scale) {
+        this.layout = first.withoutBuckets();
         this.count = count;
         this.scale = scale;
+        addFitting(first);
     }
 
     NativeHistogram sum() {
-        return sum;
+        return get(Part.ROUNDED);
     }
 
     NativeHistogram error() {
-        return error;
+        return get(Part.ERROR);
+    }
+
+    private NativeHistogram get(Part part) {
+        return new NativeHistogram(
+                layout.schema(),
+                layout.zeroThreshold(),
+                part.of(totals, ZERO_COUNT),
+                part.of(totals, COUNT),
+                part.of(totals, SUM),
+                positive.get(part),
+                negative.get(part),
+                layout.bounds(),
+                layout.hint());
     }
 
     double count() {
@@ -45,41 +75,54 @@ final class HistogramSum {
     }
 
     long sizeBytes() {
-        return 48 + sum.sizeBytes() + error.sizeBytes();
+        return 176 + 8L * layout.bounds().length + positive.sizeBytes() + negative.sizeBytes();
     }
 
     void add(NativeHistogram histogram, PromAnnotations annotations) {
         add(histogram, 1, 1, annotations);
     }
 
-    void add(HistogramSum other, PromAnnotations annotations) {
-        add(other.sum, other.count, other.scale, annotations);
-        add(other.error, 0, other.scale, annotations);
-    }
-
-    private void add(
+    /// @param more the sum of `moreCount` histograms, multiplied by `moreScale`
+    void add(
             NativeHistogram more, double moreCount, double moreScale, PromAnnotations annotations) {
-        count += more.isCustom() == sum.isCustom() ? moreCount : Double.NaN;
+        count += more.isCustom() == layout.isCustom() ? moreCount : Double.NaN;
         if (Double.isNaN(count)) {
             return;
         }
-        annotations.checkBounds(sum, more, "aggregation");
+        annotations.checkBounds(layout, more, "aggregation");
         boolean isOverflow =
-                Double.isInfinite(sum.count() + more.count())
-                        || Double.isInfinite(sum.sum() + more.sum());
+                Double.isInfinite(totals[COUNT] + more.count())
+                        || Double.isInfinite(totals[SUM] + more.sum());
         if (scale == 1 && (isOverflow || moreScale < 1)) {
             scale = Statistics.SCALE;
-            sum = sum.times(scale);
-            error = error.times(scale);
+            replace(List.of(sum().times(scale), error().times(scale)));
         }
         var scaled = scale == moreScale ? more : more.times(scale);
-        error = error.plus(sum.combine(scaled, HistogramSum::lost));
-        sum = sum.plus(scaled);
+        var fitted = scaled.fittedTo(layout);
+        if (fitted.hasLayoutOf(layout)) {
+            addFitting(fitted);
+        } else {
+            replace(List.of(sum(), error(), scaled));
+        }
     }
 
-    private static double lost(double one, double other) {
-        double error = Statistics.error(one, other, one + other);
-        return Double.isFinite(error) ? error : 0;
+    /// Begins again with some histograms, in the finest buckets that all fit into.
+    private void replace(List<NativeHistogram> parts) {
+        var fitted = NativeHistogram.inCommonLayout(parts);
+        layout = fitted.getFirst().withoutBuckets();
+        positive = new BucketSums();
+        negative = new BucketSums();
+        Arrays.fill(totals, 0);
+        fitted.forEach(this::addFitting);
+    }
+
+    private void addFitting(NativeHistogram more) {
+        layout = layout.withHint(layout.hint().combine(more.hint()));
+        BucketSums.add(totals, ZERO_COUNT, more.zeroCount());
+        BucketSums.add(totals, COUNT, more.count());
+        BucketSums.add(totals, SUM, more.sum());
+        positive.add(more.positive());
+        negative.add(more.negative());
     }
 
     /// @return null if the histograms cannot be added
@@ -88,7 +131,7 @@ final class HistogramSum {
             return null;
         }
         double divisor = (isMean ? count : 1) * scale;
-        var total = sum.plus(error);
+        var total = get(Part.CORRECTED);
         return divisor == 1 ? total : total.dividedBy(divisor);
     }
 }

@@ -38,7 +38,8 @@ public final class HistogramSums {
     }
 
     /// What a region sends: first the count and the sum of each step, then its scale and its error.
-    /// Unlike a series of samples, it has floats and histograms in the same places.
+    /// Unlike a series of samples, it has floats and histograms in the same places. Leaves this
+    /// empty.
     public RawSeries state(Labels labels) {
         double[] numbers = new double[2 * sums.length];
         var histograms = new HistogramColumn(numbers.length);
@@ -49,6 +50,7 @@ public final class HistogramSums {
                 numbers[sums.length + step] = sum.scale();
                 histograms.set(step, sum.sum());
                 histograms.set(sums.length + step, sum.error());
+                sums[step] = null;
             }
         }
         return new RawSeries(labels, new long[0], numbers, histograms, List.of());
@@ -62,19 +64,21 @@ public final class HistogramSums {
             if (sum == null || error == null) {
                 continue;
             }
-            var other =
-                    new HistogramSum(
-                            sum, error, state.values()[step], state.values()[sums.length + step]);
+            double count = state.values()[step];
+            double scale = state.values()[sums.length + step];
             var known = sums[step];
             if (known == null) {
-                sums[step] = other;
+                known = new HistogramSum(sum, count, scale);
+                sums[step] = known;
             } else {
-                known.add(other, annotations);
+                known.add(sum, count, scale, annotations);
             }
+            known.add(error, 0, scale, annotations);
         }
     }
 
     /// Completes a series that has the result of the group's floats. A step with both has none.
+    /// Leaves this empty.
     public void addTo(StepSeries result, boolean isMean) {
         for (int step = 0; step < sums.length; step++) {
             var sum = sums[step];
@@ -82,6 +86,7 @@ public final class HistogramSums {
                 continue;
             }
             var histogram = sum.result(isMean);
+            sums[step] = null;
             if (!isAbsent(result.values()[step])) {
                 annotations.warnOfMixedSamples(WHERE);
                 result.values()[step] = ABSENT;
