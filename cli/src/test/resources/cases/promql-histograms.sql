@@ -206,3 +206,15 @@ error: parse error
 
 POST /v1/prometheus/api/v1/parse_query application/x-www-form-urlencoded
   query=rate(latency[5m]);
+
+-- Regions compute functions of histograms, unless a series may be a bucket of a classic one.
+LOAD EVERY 1m
+  kinds{pod="a"} {{sum:3 offset:1 buckets:[2]}}
+  kinds{pod="b",le="4"} 2
+  kinds{pod="b",le="+Inf"} 2;
+
+PROMQL AT 0 sum(histogram_quantile(1, kinds));
+| {} | 6 |
+
+PROMQL AT 5m topk(1, histogram_sum(rate(latency[3m])) * 2);
+| {pod="c"} | 20 |

@@ -59,8 +59,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets scans lower and measure texts, and find the first rows for each value of a field.
     public static final FormatLevel TEXTS = new FormatLevel(14);
 
+    /// Lets regions compute floats from native histograms.
+    public static final FormatLevel HISTOGRAM_FUNCTIONS = new FormatLevel(15);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = TEXTS;
+    public static final FormatLevel CURRENT = HISTOGRAM_FUNCTIONS;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

@@ -39,6 +39,10 @@ public interface SampleSink {
         return Long.MAX_VALUE;
     }
 
+    /// Is called first, if the same thread has read an earlier turn. It may take that turn's part
+    /// of the result.
+    default void continueFrom(SampleSink ended) {}
+
     /// Of how long a time it keeps the samples of a series while other series come in between.
     default long heldMillis() {
         return 0;

@@ -13,6 +13,16 @@ public record StepWindows(
         return Math.clamp(Math.ceilDiv(millis - firstEnd, interval), 0, count);
     }
 
+    /// Whether some step needs the sample of a time.
+    ///
+    /// @param nextMillis of a later sample that has a value; or the greatest time
+    public boolean needs(long millis, long nextMillis) {
+        int step = stepOf(millis);
+        return step < count
+                && millis > end(step) - length
+                && !(needsOnlyLast && nextMillis <= end(step));
+    }
+
     public long end(int step) {
         return firstEnd + step * interval;
     }

@@ -198,8 +198,13 @@ final class SampleQuery implements AutoCloseable {
         shares.forEach(share -> turns.add(new Turn(share, turns.isEmpty() ? first : sinks.get())));
         Callable<Boolean> work =
                 () -> {
+                    SampleSink ended = null;
                     for (var turn = turns.poll(); turn != null; turn = turns.poll()) {
+                        if (ended != null) {
+                            turn.sink().continueFrom(ended);
+                        }
                         read(turn);
+                        ended = turn.sink();
                     }
                     return true;
                 };

@@ -319,11 +319,12 @@ final class OpenSlice implements Closeable {
         return true;
     }
 
-    /// Only a [FileSource] counts the memory of native histograms, and of long texts in many files.
+    /// Only a [FileSource] counts the memory of native histograms and long texts, which matters
+    /// with many files.
     private boolean canShareTexts(ParquetFooter footer, Column column) {
-        return !SeriesFilter.hasLabels(request.schema())
-                && (hasFewPages
-                        || footer.haveSamePages(column.id(), request.schema().timeIndex().id()));
+        return hasFewPages
+                || (!SeriesFilter.hasLabels(request.schema())
+                        && footer.haveSamePages(column.id(), request.schema().timeIndex().id()));
     }
 
     /// Leaves only the last row of each series, if one whole file has all rows and enough series

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.cardinality.KeyNumbers;
 import terrane.core.histogram.HistogramCodec;
+import terrane.core.histogram.NativeHistogram;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.TagBytes;
 import terrane.core.scan.SampleSink;
@@ -254,18 +255,26 @@ public final class SampleScan {
         }
     }
 
-    /// Passes each histogram by itself, and the floats and stale markers between them together.
+    /// Passes each histogram that a step needs by itself, and the floats and stale markers between
+    /// them together.
     private void passMixed(int series, long[] millis, double[] samples, SeriesRun run)
             throws IOException {
         var histograms = (ColumnValues.Bytes) run.values(HISTOGRAMS);
+        var windows = sink.windows().orElse(null);
+        NativeHistogram last = null;
         int from = 0;
         for (int i = 0; i < millis.length; i++) {
             if (SampleSink.isAbsent(samples[i]) && !histograms.isNull(run.from() + i)) {
                 if (from < i) {
                     sink.add(series, millis, samples, from, i);
                 }
-                byte[] stored = histograms.dictionary()[histograms.codes()[run.from() + i]];
-                sink.add(series, millis[i], HistogramCodec.decode(stored));
+                boolean hasNext = i + 1 < millis.length && !histograms.isNull(run.from() + i + 1);
+                if (windows == null
+                        || windows.needs(millis[i], hasNext ? millis[i + 1] : Long.MAX_VALUE)) {
+                    byte[] stored = histograms.dictionary()[histograms.codes()[run.from() + i]];
+                    last = HistogramCodec.decodeAfter(stored, last);
+                    sink.add(series, millis[i], last);
+                }
                 from = i + 1;
             }
         }

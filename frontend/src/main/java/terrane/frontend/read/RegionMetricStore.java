@@ -108,9 +108,12 @@ public final class RegionMetricStore implements MetricStore {
         if (!task.needsSamples()) {
             return Stream.empty();
         }
+        boolean isOfFloats =
+                task instanceof Fragment.Count
+                        || task instanceof Fragment.Top
+                        || !task.operations().isEmpty();
         boolean hasHistograms =
-                !(task instanceof Fragment.Count || task instanceof Fragment.Top)
-                        && task.operations().isEmpty()
+                (!isOfFloats || task.histogramOperation().isPresent())
                         && MetricTables.hasHistograms(target.table())
                         && hasHistograms(matchers);
         return hasHistograms
@@ -119,8 +122,20 @@ public final class RegionMetricStore implements MetricStore {
     }
 
     private boolean hasHistograms(List<LabelMatcher> matchers) {
-        return catalog.logical(matchers).stream()
-                .anyMatch(each -> each.labels().contains(MetricTables.HISTOGRAM));
+        return hasLabel(matchers, MetricTables.HISTOGRAM);
+    }
+
+    private boolean hasLabel(List<LabelMatcher> matchers, String label) {
+        return catalog.logical(matchers).stream().anyMatch(each -> each.labels().contains(label));
+    }
+
+    /// The buckets of a classic histogram are series, which may lie in several regions.
+    @Override
+    public boolean computesHistograms(List<LabelMatcher> matchers) throws InterruptedException {
+        refreshIfUnknown(matchers);
+        return hasHistograms(matchers)
+                && !hasLabel(matchers, "le")
+                && sources.level().hasIfAvailable(FormatLevel.HISTOGRAM_FUNCTIONS);
     }
 
     @Override

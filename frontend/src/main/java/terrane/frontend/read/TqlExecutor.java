@@ -206,6 +206,11 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
         }
 
         @Override
+        public boolean computesHistograms(List<LabelMatcher> matchers) throws InterruptedException {
+            return store.computesHistograms(matchers);
+        }
+
+        @Override
         public boolean isDryRun() {
             return !statement.isAnalyzed();
         }

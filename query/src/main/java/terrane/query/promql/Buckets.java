@@ -46,9 +46,7 @@ final class Buckets {
             if (bound.isPresent()) {
                 series.add(new Bucket(bound.getAsDouble(), member));
             } else if (member.hasFloats()) {
-                annotations.warn(
-                        "bucket label \"le\" is missing or has a malformed value of \"%s\"%s"
-                                .formatted(text, forMetric));
+                annotations.warnOfBound(text, forMetric);
             }
         }
         series.sort(Comparator.comparingDouble(Bucket::bound));
@@ -117,13 +115,8 @@ final class Buckets {
                             histogram.fraction(lower[step], upper[step]);
                 };
         if (histogram.hasNanObservations()) {
-            annotations.inform(
-                    (statistic instanceof Statistic.Fraction
-                                    ? "input to histogram_fraction has NaN observations, which are"
-                                            + " excluded from all fractions"
-                                    : "input to histogram_quantile has NaN observations, result is "
-                                            + (Double.isNaN(value) ? "NaN" : "skewed higher"))
-                            + forMetric);
+            annotations.informOfNanObservations(
+                    statistic instanceof Statistic.Fraction, value, forMetric);
         }
         return value;
     }

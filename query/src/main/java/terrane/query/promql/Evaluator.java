@@ -21,6 +21,7 @@ import terrane.query.promql.PromExpr.ValueType;
 import terrane.query.promql.histogram.HistogramStatistics;
 import terrane.query.promql.histogram.PromAnnotations;
 import terrane.query.promql.scalar.FunctionOperation;
+import terrane.query.promql.scalar.HistogramOperation;
 import terrane.query.promql.scalar.ScalarOperation;
 import terrane.query.promql.scalar.ValueOperation;
 import terrane.query.promql.select.JoinNarrowing;
@@ -225,6 +226,8 @@ public final class Evaluator {
                     operand(call).filter(Selection.class::isInstance).map(Selection.class::cast);
             case Call call when FunctionOperation.exists(call.function()) ->
                     operand(call).flatMap(Evaluator::selection);
+            case Call call when HistogramOperation.exists(call.function()) ->
+                    operand(call).filter(Evaluator::isRollup).flatMap(Evaluator::selection);
             case Binary binary when binary.operator().hasValue() ->
                     binary.left().type() == ValueType.SCALAR
                             ? selection(binary.right())
@@ -234,6 +237,11 @@ public final class Evaluator {
             case Call _, Binary _, Constant _, Text _, Negation _, Subquery _, Aggregation _ ->
                     Optional.empty();
         };
+    }
+
+    private static boolean isRollup(PromExpr expression) {
+        return expression instanceof Selection
+                || (expression instanceof Call call && function(call).isPresent());
     }
 
     private static Optional<RollupFunction> function(Call call) {
@@ -247,22 +255,43 @@ public final class Evaluator {
         if (selection == null) {
             return Optional.empty();
         }
-        var level = level(expression);
-        return level.isEmpty() || store.computes(selection.matchers(), level.get())
+        return isRollup(expression)
+                        || computes(selection, level(expression, FormatLevel.OPERATIONS))
                 ? Optional.of(pushdown(expression, selection))
                 : Optional.empty();
     }
 
-    /// The format level that the operations of an expression with a [#selection] need; empty if it
-    /// has none.
-    private static Optional<FormatLevel> level(PromExpr expression) {
+    private boolean computes(Selection selection, FormatLevel level) throws InterruptedException {
+        return level.equals(FormatLevel.HISTOGRAM_FUNCTIONS)
+                ? store.computesHistograms(selection.matchers())
+                : store.computes(selection.matchers(), level);
+    }
+
+    /// The format level that the operations of an expression with a [#selection] need.
+    ///
+    /// @param outer that of what is applied to it
+    private static FormatLevel level(PromExpr expression, FormatLevel outer) {
         if (expression instanceof Binary binary) {
-            var operand = binary.left().type() == ValueType.SCALAR ? binary.right() : binary.left();
-            return Optional.of(level(operand).orElse(FormatLevel.OPERATIONS));
+            return level(
+                    binary.left().type() == ValueType.SCALAR ? binary.right() : binary.left(),
+                    outer);
         }
-        return expression instanceof Call call && function(call).isEmpty()
-                ? Optional.of(FormatLevel.TOP_SAMPLES)
-                : Optional.empty();
+        if (expression instanceof Call call && !isRollup(call)) {
+            return HistogramOperation.exists(call.function())
+                    ? FormatLevel.HISTOGRAM_FUNCTIONS
+                    : level(operand(call).orElseThrow(), FormatLevel.TOP_SAMPLES);
+        }
+        return outer;
+    }
+
+    private ValueOperation operation(Call call) throws InterruptedException {
+        var scalars = scalars(call.arguments());
+        if (call.function().equals(HistogramOperation.QUANTILE)) {
+            annotations.checkQuantiles(scalars.getFirst());
+        }
+        return HistogramOperation.exists(call.function())
+                ? new HistogramOperation(call.function(), scalars)
+                : new FunctionOperation(call.function(), scalars);
     }
 
     private Pushdown pushdown(PromExpr expression, Selection selection)
@@ -274,8 +303,7 @@ public final class Evaluator {
                     .with(ScalarOperation.of(binary, isLeftScalar, scalar));
         }
         if (expression instanceof Call call && function(call).isEmpty()) {
-            return pushdown(operand(call).orElseThrow(), selection)
-                    .with(new FunctionOperation(call.function(), scalars(call.arguments())));
+            return pushdown(operand(call).orElseThrow(), selection).with(operation(call));
         }
         return expression instanceof Call call
                 ? pushdown(function(call).orElseThrow(), selection, scalars(call.arguments()))
@@ -423,7 +451,7 @@ public final class Evaluator {
         var selection = selection(operand).filter(_ -> most >= 1 && most <= TOP_SAMPLES_MAX);
         List<StepSeries> all;
         if (selection.isPresent()
-                && store.computes(selection.get().matchers(), FormatLevel.TOP_SAMPLES)) {
+                && computes(selection.get(), level(operand, FormatLevel.TOP_SAMPLES))) {
             var part = pushdown(operand, selection.get());
             var grouping = aggregation.grouping();
             var task =

@@ -3,11 +3,13 @@ package terrane.query.promql;
 import terrane.core.scan.TimeRange;
 import terrane.core.time.Durations;
 import terrane.query.promql.PromExpr.Grouping;
+import terrane.query.promql.scalar.HistogramOperation;
 import terrane.query.promql.scalar.ValueOperation;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /// The part of a query that a region computes. A series lies in one region, because tables are
@@ -36,9 +38,17 @@ public record Fragment(Source source, List<LabelMatcher> matchers, Task task) {
         }
 
         /// What is applied to the results of a function, in this order. From format level 8 on, and
-        /// only for a selector without native histograms.
+        /// for a selector with native histograms only behind a [#histogramOperation].
         default List<ValueOperation> operations() {
             return List.of();
+        }
+
+        /// The first of the operations, if it makes floats of histograms. From format level 15 on.
+        default Optional<HistogramOperation> histogramOperation() {
+            return !operations().isEmpty()
+                            && operations().getFirst() instanceof HistogramOperation first
+                    ? Optional.of(first)
+                    : Optional.empty();
         }
 
         /// For EXPLAIN.
@@ -107,7 +117,7 @@ public record Fragment(Source source, List<LabelMatcher> matchers, Task task) {
     }
 
     /// As [Values], but at each step only the first samples of each group. From format level 10 on,
-    /// and only for a selector without native histograms.
+    /// and only of floats.
     ///
     /// @param count how many; at least 1
     /// @param sign -1 for the greatest, 1 for the least, 0 for any

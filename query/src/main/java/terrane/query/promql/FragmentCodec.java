@@ -8,6 +8,7 @@ import terrane.core.table.TableCodec;
 import terrane.query.promql.PromExpr.Edges;
 import terrane.query.promql.PromExpr.Grouping;
 import terrane.query.promql.scalar.FunctionOperation;
+import terrane.query.promql.scalar.HistogramOperation;
 import terrane.query.promql.scalar.ScalarOperation;
 import terrane.query.promql.scalar.ValueOperation;
 
@@ -174,7 +175,9 @@ public final class FragmentCodec {
                     switch (each) {
                         case ScalarOperation operator -> operation(to.bool(false), operator);
                         case FunctionOperation(var name, var scalars) ->
-                                to.bool(true).string(name).list(scalars, FragmentCodec::doubles);
+                                function(to, name, scalars);
+                        case HistogramOperation(var name, var scalars) ->
+                                function(to, name, scalars);
                     }
                 });
     }
@@ -184,11 +187,21 @@ public final class FragmentCodec {
     }
 
     private static ValueOperation function(ByteReader in, Rollup rollup) {
-        var function = new FunctionOperation(in.string(), in.list(FragmentCodec::doubles));
+        var name = in.string();
+        var scalars = in.list(FragmentCodec::doubles);
+        var ofHistograms = new HistogramOperation(name, scalars);
+        if (ofHistograms.isValid(rollup.ends().count())) {
+            return ofHistograms;
+        }
+        var function = new FunctionOperation(name, scalars);
         if (!function.isValid(rollup.ends().count())) {
             throw in.corrupt("function of values");
         }
         return function;
+    }
+
+    private static void function(ByteWriter out, String name, List<double[]> scalars) {
+        out.bool(true).string(name).list(scalars, FragmentCodec::doubles);
     }
 
     private static void operation(ByteWriter out, ScalarOperation operation) {

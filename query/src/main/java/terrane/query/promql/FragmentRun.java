@@ -17,6 +17,7 @@ import terrane.query.promql.select.MatcherPushdown;
 import terrane.query.promql.select.TopSamples;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -48,6 +49,10 @@ public final class FragmentRun implements SampleSink {
     private final QueryMemory memory;
     private final Predicate<Labels> isWanted;
     private final PromAnnotations annotations = new PromAnnotations();
+
+    /// Of the turns whose groups this has taken. The groups go on adding to them.
+    private final List<PromAnnotations> earlierAnnotations = new ArrayList<>();
+
     private Map<Labels, StepSeries> results = new LinkedHashMap<>();
     private final Map<Labels, Accumulator.Group> groups = new LinkedHashMap<>();
     private final Map<Labels, TopSamples> tops = new LinkedHashMap<>();
@@ -65,6 +70,9 @@ public final class FragmentRun implements SampleSink {
 
     /// Room for the values to which the task's operations are applied.
     private final double[] operands;
+
+    /// Room for the floats that the task makes of histograms.
+    private final double[] ofHistograms;
 
     /// The numbers of the series that may have a twin.
     private final Map<Labels, Integer> withEmptyTag = new HashMap<>();
@@ -121,6 +129,9 @@ public final class FragmentRun implements SampleSink {
                 rollup == null ? null : new SampleWindow(rollup, memory, annotations, thinned);
         boolean hasOperations = !fragment.task().operations().isEmpty();
         this.operands = new double[rollup != null && hasOperations ? rollup.ends().count() : 0];
+        this.ofHistograms =
+                new double[fragment.task().histogramOperation().isPresent() ? operands.length : 0];
+        Arrays.fill(ofHistograms, ABSENT);
         this.keepsStaleMarkers =
                 fragment.source() instanceof Fragment.Source.Physical
                         && (rollup == null || rollup.needsStaleMarkers());
@@ -172,6 +183,17 @@ public final class FragmentRun implements SampleSink {
                         OPEN_SERIES_BYTES,
                         SERIES_BYTES + HELD_FACTOR * window.heldBytes(samples, hasHistograms));
         return Math.max(1, memory.limitBytes() / (open + results));
+    }
+
+    /// Sums of histograms are too large to be kept for each turn.
+    @Override
+    public void continueFrom(SampleSink ended) {
+        if (hasHistograms && ended instanceof FragmentRun earlier && !earlier.groups.isEmpty()) {
+            groups.putAll(earlier.groups);
+            earlier.groups.clear();
+            earlierAnnotations.addAll(earlier.earlierAnnotations);
+            earlierAnnotations.add(earlier.annotations);
+        }
     }
 
     @Override
@@ -279,11 +301,15 @@ public final class FragmentRun implements SampleSink {
 
     private int begin(Labels labels, StepSink output) {
         hold(SERIES_BYTES);
-        var operations = fragment.task().operations();
-        var sink = operations.isEmpty() ? output : new OperatingSink(operations, operands, output);
-        rollups.add(
-                Objects.requireNonNull(window)
-                        .begin(labels.value(Labels.NAME), sink, hasHistograms));
+        var metric = labels.value(Labels.NAME);
+        var first = fragment.task().histogramOperation();
+        var all = fragment.task().operations();
+        var ofFloats = first.isPresent() ? all.subList(1, all.size()) : all;
+        var sink = ofFloats.isEmpty() ? output : new OperatingSink(ofFloats, operands, output);
+        if (first.isPresent()) {
+            sink = first.get().sink(metric, ofHistograms, annotations, sink);
+        }
+        rollups.add(Objects.requireNonNull(window).begin(metric, sink, hasHistograms));
         return rollups.size() - 1;
     }
 
@@ -383,6 +409,9 @@ public final class FragmentRun implements SampleSink {
         if (fragment.task() instanceof Fragment.Top top) {
             int steps = top.rollup().ends().count();
             tops.values().forEach(group -> group.copyTo(labels -> result(labels, steps)));
+            if (results.isEmpty() && !annotations.all().isEmpty()) {
+                result(Labels.EMPTY, steps); // to carry them
+            }
         }
     }
 
@@ -410,6 +439,7 @@ public final class FragmentRun implements SampleSink {
                 .filter(each -> each.times().length > 0)
                 .forEach(all::add);
         if (!all.isEmpty()) {
+            earlierAnnotations.forEach(each -> each.all().forEach(annotations::add));
             all.set(0, all.getFirst().withAnnotations(annotations.all()));
         }
         return all;

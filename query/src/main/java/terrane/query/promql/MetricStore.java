@@ -21,6 +21,11 @@ public interface MetricStore {
         return false;
     }
 
+    /// As [#computes], for a task with a [Fragment.Task#histogramOperation].
+    default boolean computesHistograms(List<LabelMatcher> matchers) throws InterruptedException {
+        return false;
+    }
+
     /// Whether [#read] only notes what it is asked for, and finds no series.
     default boolean isDryRun() {
         return false;

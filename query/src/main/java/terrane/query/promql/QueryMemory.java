@@ -125,7 +125,7 @@ public final class QueryMemory implements AutoCloseable {
     }
 
     /// Without the shared texts.
-    long heldBytes() {
+    public long heldBytes() {
         return heldBytes.get() - textBytes.get();
     }
 

@@ -138,7 +138,10 @@ final class SampleWindow {
 
     /// What a series with so many samples in [#heldMillis] holds between its pieces.
     long heldBytes(long samples, boolean mayHaveHistograms) {
-        return panes == null || mayHaveHistograms ? 16 * samples : panes.heldBytes(samples);
+        if (mayHaveHistograms) {
+            return HistogramWindow.heldBytes(rollup, samples);
+        }
+        return panes == null ? 16 * samples : panes.heldBytes(samples);
     }
 
     /// Empty if the correction for thinned times needs the samples between the windows.
@@ -213,6 +216,7 @@ final class SampleWindow {
         series.isEnded = true;
         if (series.panes == null) {
             compute(series, Long.MAX_VALUE);
+            series.histograms = null;
         } else {
             series.panes.end();
             series.panes = null;
@@ -311,6 +315,9 @@ final class SampleWindow {
             var floats =
                     new HistogramWindow.Floats(times, values, firstSamples, endSamples, results);
             series.histograms.compute(series.nextStep, step, floats);
+            if (needsOnlyLast && margin(series) == 0) {
+                series.histograms.keepLast();
+            }
         }
         int from = step > series.nextStep ? firstSamples[step - 1] : 0;
         series.output.add(results, series.nextStep, step);
@@ -339,7 +346,8 @@ final class SampleWindow {
                         thinned, rollup, times, values, count, series.breaks, this::value);
         for (int step = series.nextStep; step < endStep; step++) {
             memory.checkpoint();
-            results[step] = window.correct(step, results[step]);
+            results[step] =
+                    window.correct(step, results[step], firstSamples[step], endSamples[step]);
         }
     }
 

@@ -60,6 +60,13 @@ class EvaluatorTest {
                 public boolean computes(List<LabelMatcher> matchers, FormatLevel level) {
                     return hasOperations && stored.stream().noneMatch(RawSeries::hasHistograms);
                 }
+
+                @Override
+                public boolean computesHistograms(List<LabelMatcher> matchers) {
+                    return hasOperations
+                            && stored.stream()
+                                    .allMatch(series -> series.labels().value("le").isEmpty());
+                }
             };
 
     /// The values are a minute apart, from time 0 on.
@@ -262,6 +269,16 @@ class EvaluatorTest {
                 "topk by (a) (3, gone)",
                 "topk(3) by (a) of sample",
                 "010100000a" + rollup + "0000010161030100");
+    }
+
+    @Test
+    void bytesOfTheTasksOfLevel15NeverChange() throws Exception {
+        stored.clear();
+        assertTask(
+                "histogram_quantile(0.5, gone)",
+                "histogram_quantile(scalar, sample)",
+                "01010000080653414d504c4500000100e0a71205504c41494e00"
+                        + "010112686973746f6772616d5f7175616e74696c650101000000000000e03f");
     }
 
     private void assertTask(String query, String described, String hex)

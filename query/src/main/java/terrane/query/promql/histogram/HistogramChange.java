@@ -32,19 +32,32 @@ record HistogramChange(
             var change = betweenEdges(from, to, end);
             return change == null ? null : change.times(factor);
         }
-        var change = to - from < 2 ? null : between(from, to);
-        if (change == null) {
+        if (to - from < 2) {
             return null;
         }
-        return change.times(
-                factor
-                        * rollup.extrapolation(
-                                samples.time(from),
-                                samples.time(to - 1),
-                                to - from,
-                                end,
-                                isCounter() ? samples.get(from).count() : -1,
-                                change.count()));
+        if (samples.hasReset(from + 1, to)) {
+            var change = between(from, to);
+            return change == null
+                    ? null
+                    : change.times(factor * extrapolation(from, to, end, change.count()));
+        }
+        checkKind(from, to);
+        var first = samples.get(from);
+        var last = samples.get(to - 1);
+        return areCompatible(last, first, "subtraction")
+                ? last.changeSince(
+                        first, factor * extrapolation(from, to, end, last.count() - first.count()))
+                : null;
+    }
+
+    private double extrapolation(int from, int to, long end, double change) {
+        return rollup.extrapolation(
+                samples.time(from),
+                samples.time(to - 1),
+                to - from,
+                end,
+                isCounter() ? samples.get(from).count() : -1,
+                change);
     }
 
     /// From the first of two or more samples to the last.
@@ -111,7 +124,7 @@ record HistogramChange(
     }
 
     private @Nullable NativeHistogram subtract(NativeHistogram later, NativeHistogram earlier) {
-        return areCompatible(later, earlier, "subtraction") ? later.minus(earlier) : null;
+        return areCompatible(later, earlier, "subtraction") ? later.changeSince(earlier, 1) : null;
     }
 
     private boolean areCompatible(NativeHistogram one, NativeHistogram other, String operation) {

@@ -8,7 +8,6 @@ import terrane.query.promql.QueryMemory;
 import terrane.query.promql.Rollup;
 
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 
 /// The histograms of one series that the incomplete windows of a [Rollup] need, in order of time.
@@ -18,11 +17,26 @@ import java.util.Objects;
 final class HistogramSamples {
     private static final int SAMPLE_BYTES = 40;
 
+    /// For estimates: a histogram of about 70 buckets.
+    private static final int USUAL_BYTES = 1_024;
+
+    /// The threads of a query count in one place, so they do not for each sample.
+    private static final int UNCOUNTED_BYTES_MAX = 64 << 10;
+
     private final Rollup rollup;
     private final QueryMemory memory;
     private final boolean findsResets;
     private final boolean needsAll;
-    private final List<Sample> samples = new ArrayList<>();
+    private final boolean needsBuckets;
+    private final ArrayList<Sample> samples = new ArrayList<>();
+
+    /// The last sample, with its buckets in any case: they tell of a reset.
+    private @Nullable NativeHistogram latest;
+
+    private long lastResetTime = Long.MIN_VALUE;
+    private boolean hasGauges;
+    private long heldBytes;
+    private long countedBytes;
 
     /// @param isReset whether the counter has started again since the sample before
     private record Sample(long time, @Nullable NativeHistogram histogram, boolean isReset) {
@@ -31,7 +45,8 @@ final class HistogramSamples {
         }
     }
 
-    HistogramSamples(Rollup rollup, QueryMemory memory) {
+    HistogramSamples(Rollup rollup, boolean needsBuckets, QueryMemory memory) {
+        this.needsBuckets = needsBuckets;
         this.rollup = rollup;
         this.memory = memory;
         this.findsResets =
@@ -39,11 +54,26 @@ final class HistogramSamples {
                     case RATE, INCREASE, IRATE, RESETS -> true;
                     default -> false;
                 };
-        this.needsAll =
-                switch (rollup.function()) {
-                    case IRATE, IDELTA, CHANGES, SUM_OVER_TIME, AVG_OVER_TIME -> true;
-                    default -> rollup.edges() != Edges.PLAIN;
-                };
+        this.needsAll = needsAll(rollup);
+    }
+
+    /// See [HistogramWindow#heldBytes].
+    static long heldBytes(Rollup rollup, long samples) {
+        var ends = rollup.ends();
+        long openWindows =
+                ends.interval() == 0
+                        ? 1
+                        : Math.min(ends.count(), 1 + rollup.before() / ends.interval());
+        // Each edge lies between two samples.
+        long whole = needsAll(rollup) ? samples : Math.min(samples, 4 * openWindows);
+        return SAMPLE_BYTES * samples + USUAL_BYTES * (whole + 1);
+    }
+
+    private static boolean needsAll(Rollup rollup) {
+        return switch (rollup.function()) {
+            case IRATE, IDELTA, CHANGES, SUM_OVER_TIME, AVG_OVER_TIME -> true;
+            default -> rollup.edges() != Edges.PLAIN;
+        };
     }
 
     int size() {
@@ -58,6 +88,16 @@ final class HistogramSamples {
         return samples.get(place).isReset();
     }
 
+    /// Whether the counter has started again at some of these samples.
+    boolean hasReset(int from, int to) {
+        for (int place = from; place < to && time(place) <= lastResetTime; place++) {
+            if (isReset(place)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// @param place at the edge of a window, or beside a reset, unless the function needs all
     NativeHistogram get(int place) {
         return Objects.requireNonNull(samples.get(place).histogram());
@@ -65,7 +105,7 @@ final class HistogramSamples {
 
     /// Whether some of these samples is a gauge.
     boolean hasGauge(int from, int to) {
-        for (int place = from; place < to; place++) {
+        for (int place = from; hasGauges && place < to; place++) {
             var histogram = samples.get(place).histogram();
             if (histogram != null && histogram.isGauge()) {
                 return true;
@@ -76,23 +116,35 @@ final class HistogramSamples {
 
     void add(long time, NativeHistogram histogram) {
         int last = size() - 1;
+        var before = latest;
+        latest = histogram;
         var sample =
                 new Sample(
                         time,
-                        histogram,
-                        findsResets && last >= 0 && histogram.isResetSince(get(last)));
-        long bytes = sample.sizeBytes();
+                        needsBuckets ? histogram : histogram.withoutBuckets(),
+                        findsResets && before != null && histogram.isResetSince(before));
+        heldBytes += sample.sizeBytes();
+        hasGauges |= histogram.isGauge();
+        lastResetTime = sample.isReset() ? time : lastResetTime;
         if (!needsAll
                 && last >= 1
                 && !sample.isReset()
                 && !isReset(last)
                 && get(last).isGauge() == histogram.isGauge()
                 && !hasEdge(time(last - 1), time)) {
-            bytes -= get(last).sizeBytes();
+            heldBytes -= get(last).sizeBytes();
             samples.set(last, new Sample(time(last), null, false));
         }
-        memory.add(bytes);
         samples.add(sample);
+        if (heldBytes - countedBytes > UNCOUNTED_BYTES_MAX) {
+            countMemory();
+        }
+    }
+
+    private void countMemory() {
+        long bytes = heldBytes + (needsBuckets || latest == null ? 0 : latest.sizeBytes());
+        memory.add(bytes - countedBytes);
+        countedBytes = bytes;
     }
 
     /// Whether a window begins or ends between two times, or at one of them.
@@ -102,6 +154,9 @@ final class HistogramSamples {
 
     private boolean hasEnd(long from, long to) {
         var ends = rollup.ends();
+        if (to - from >= ends.interval() && from <= ends.end() && to >= ends.start()) {
+            return true; // spares a division
+        }
         long step = ends.interval() == 0 ? 0 : Math.ceilDiv(from - ends.start(), ends.interval());
         long end = ends.time(Math.clamp(step, 0, ends.count() - 1));
         return end >= from && end <= to;
@@ -118,7 +173,12 @@ final class HistogramSamples {
 
     void dropUntil(long time) {
         var dropped = samples.subList(0, behind(0, time));
-        memory.add(-dropped.stream().mapToLong(Sample::sizeBytes).sum());
+        for (var sample : dropped) {
+            heldBytes -= sample.sizeBytes();
+        }
         dropped.clear();
+        samples.trimToSize();
+        latest = samples.isEmpty() ? null : latest;
+        countMemory();
     }
 }

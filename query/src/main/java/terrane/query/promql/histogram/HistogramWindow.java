@@ -57,8 +57,13 @@ public final class HistogramWindow {
         this.output = output;
         this.memory = memory;
         this.annotations = annotations;
-        this.samples = new HistogramSamples(rollup, memory);
+        this.samples = new HistogramSamples(rollup, output.needsBuckets(), memory);
         this.change = new HistogramChange(rollup, samples, metric, annotations);
+    }
+
+    /// About what a series holds between its pieces, if a window has so many samples.
+    public static long heldBytes(Rollup rollup, long samples) {
+        return HistogramSamples.heldBytes(rollup, samples);
     }
 
     public void add(long time, NativeHistogram histogram) {
@@ -91,6 +96,11 @@ public final class HistogramWindow {
         samples.dropUntil(
                 endStep == ends.count() ? Long.MAX_VALUE : ends.time(endStep) - rollup.before());
         dueSize = 2 * samples.size() + BATCH_SAMPLES;
+    }
+
+    /// For a function that looks only at the last sample of a window.
+    public void keepLast() {
+        samples.dropUntil(lastTime - 1);
     }
 
     /// @return the float of the step; absent if it has a histogram or nothing
@@ -132,8 +142,9 @@ public final class HistogramWindow {
     }
 
     private double put(int step, @Nullable NativeHistogram histogram) {
-        if (histogram != null) {
-            memory.add(output.add(step, histogram));
+        long bytes = histogram == null ? 0 : output.add(step, histogram);
+        if (bytes != 0) {
+            memory.add(bytes);
         }
         return ABSENT;
     }

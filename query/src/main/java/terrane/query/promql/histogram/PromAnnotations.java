@@ -56,6 +56,24 @@ public final class PromAnnotations {
                                         + HistogramText.number(quantile)));
     }
 
+    /// Warns of a float that is no bucket of a classic histogram.
+    public void warnOfBound(String bound, String where) {
+        warn(
+                "bucket label \"le\" is missing or has a malformed value of \"%s\"%s"
+                        .formatted(bound, where));
+    }
+
+    /// @param result a fraction or a quantile
+    public void informOfNanObservations(boolean isFraction, double result, String where) {
+        inform(
+                (isFraction
+                                ? "input to histogram_fraction has NaN observations, which are"
+                                        + " excluded from all fractions"
+                                : "input to histogram_quantile has NaN observations, result is "
+                                        + (Double.isNaN(result) ? "NaN" : "skewed higher"))
+                        + where);
+    }
+
     /// @param aggregation one that takes only floats
     public void ignoreHistogram(String aggregation) {
         inform("ignored histogram in " + aggregation + " aggregation");

@@ -9,4 +9,9 @@ public interface StepSink {
 
     /// @return about how many more bytes this holds
     long add(int step, NativeHistogram histogram);
+
+    /// If not, it uses only the counts and the sums of histograms, and no floats.
+    default boolean needsBuckets() {
+        return true;
+    }
 }

@@ -21,6 +21,6 @@ public record OperatingSink(List<ValueOperation> operations, double[] scratch, S
 
     @Override
     public long add(int step, NativeHistogram histogram) {
-        throw new IllegalStateException("a task with operations reads no histograms");
+        throw new IllegalStateException("operations of floats get no histograms");
     }
 }

@@ -46,7 +46,7 @@ public final class TopSamples {
 
             @Override
             public long add(int step, NativeHistogram histogram) {
-                throw new IllegalStateException("a task for the top samples reads no histograms");
+                throw new IllegalStateException("the top samples are floats");
             }
         };
     }

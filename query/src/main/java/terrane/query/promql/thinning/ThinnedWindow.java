@@ -33,15 +33,16 @@ public record ThinnedWindow(
     }
 
     /// @param result from the samples within the window
-    public double correct(int step, double result) {
+    /// @param near and `nearEnd`: where these samples probably begin and end
+    public double correct(int step, double result, int near, int nearEnd) {
         long end = rollup.ends().time(step);
         long start = end - (rollup.range() == 0 ? rollup.lookback() : rollup.range());
         long margin = thinned.margin(start, end);
         if (margin == 0) {
             return result;
         }
-        int from = behind(start);
-        int to = behind(end);
+        int from = behind(start, near);
+        int to = behind(end, nearEnd);
         boolean isStartOpen = isGap(from);
         boolean isEndOpen = isGap(to) && times[to - 1] < end;
         return switch (rollup.function()) {
@@ -145,8 +146,14 @@ public record ThinnedWindow(
         if (next == 0 || next == count || isAbsent(values[next - 1]) || isAbsent(values[next])) {
             return false;
         }
-        var marker = markers.higher(times[next - 1]);
+        var marker = markers.isEmpty() ? null : markers.higher(times[next - 1]);
         return marker == null || marker > times[next];
+    }
+
+    private int behind(long time, int guess) {
+        boolean isRight =
+                (guess == 0 || times[guess - 1] <= time) && (guess == count || times[guess] > time);
+        return isRight ? guess : behind(time);
     }
 
     /// The first sample that is later than a time.
