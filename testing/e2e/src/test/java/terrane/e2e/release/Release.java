@@ -27,7 +27,8 @@ public record Release(int format, String commit) {
                     new Release(10, "cd5e7e46"),
                     new Release(11, "2dee01dd"),
                     new Release(12, "7d1544c3"),
-                    new Release(13, "905f2171"));
+                    new Release(13, "905f2171"),
+                    new Release(14, "d4451831"));
 
     private static final Path ROOT = Path.of(System.getProperty("terrane.root", "../.."));
 
