@@ -17,6 +17,7 @@ import terrane.frontend.protocol.influxql.InfluxQueryApi;
 import terrane.frontend.protocol.jaeger.JaegerApi;
 import terrane.frontend.protocol.logs.PipelineApi;
 import terrane.frontend.protocol.loki.LokiApi;
+import terrane.frontend.protocol.otlp.OtlpNames;
 import terrane.frontend.protocol.otlp.OtlpWriter;
 import terrane.frontend.protocol.prometheus.PrometheusApi;
 import terrane.frontend.protocol.prometheus.QuerySyntaxApi;
@@ -61,7 +62,7 @@ final class MonitoringServices {
     }
 
     OtlpWriter otlp() {
-        return new OtlpWriter(writes, logs, pipelines);
+        return new OtlpWriter(writes, logs, pipelines, new OtlpNames());
     }
 
     /// @param uploads a folder for temporary files

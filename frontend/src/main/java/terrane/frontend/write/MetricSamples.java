@@ -486,19 +486,28 @@ public final class MetricSamples {
 
     /// Says what a metric is.
     public void describe(String metric, String type, String help, String unit) {
-        metadata.add(
-                Labels.of(
-                        Map.of(
-                                Labels.NAME,
-                                METADATA,
-                                "metric",
-                                metric,
-                                "type",
-                                type,
-                                "help",
-                                help.substring(0, Math.min(help.length(), 1_024)),
-                                "unit",
-                                unit)));
+        describe(description(metric, type, help, unit));
+    }
+
+    /// @param description of [#description]
+    public void describe(Labels description) {
+        metadata.add(description);
+    }
+
+    /// The series of [#METADATA] that says what a metric is.
+    public static Labels description(String metric, String type, String help, String unit) {
+        return Labels.of(
+                Map.of(
+                        Labels.NAME,
+                        METADATA,
+                        "metric",
+                        metric,
+                        "type",
+                        type,
+                        "help",
+                        help.substring(0, Math.min(help.length(), 1_024)),
+                        "unit",
+                        unit));
     }
 
     /// Counts samples that are left out. The client learns the first reason.

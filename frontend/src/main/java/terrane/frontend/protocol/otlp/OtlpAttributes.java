@@ -54,7 +54,9 @@ public final class OtlpAttributes {
     }
 
     public static String text(Object value) {
-        return value instanceof String text ? text : JsonMapper.shared().writeValueAsString(value);
+        return value instanceof String || value instanceof Long || value instanceof Boolean
+                ? value.toString()
+                : JsonMapper.shared().writeValueAsString(value);
     }
 
     /// The id of a trace or a span; null if there is none.

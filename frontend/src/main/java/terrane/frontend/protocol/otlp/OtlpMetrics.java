@@ -14,23 +14,21 @@ import io.opentelemetry.proto.metrics.v1.SummaryDataPoint;
 
 import terrane.core.TerraneException;
 import terrane.core.scan.SampleSink;
+import terrane.frontend.protocol.otlp.OtlpLabels.Label;
 import terrane.frontend.write.MetricSamples;
 import terrane.frontend.write.refused.RefusedRows;
 import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /// Converts OpenTelemetry's metrics to samples, with the names and labels that Prometheus gives
 /// them.
@@ -58,33 +56,26 @@ final class OtlpMetrics {
                     "k8s.replicaset.name",
                     "k8s.statefulset.name");
 
-    private static final Map<String, String> UNITS =
-            words(
-                    "d days h hours min minutes s seconds ms milliseconds us microseconds ns"
-                        + " nanoseconds By bytes KiBy kibibytes MiBy mebibytes GiBy gibibytes TiBy"
-                        + " tibibytes KBy kilobytes MBy megabytes GBy gigabytes TBy terabytes m"
-                        + " meters V volts A amperes J joules W watts g grams Cel celsius Hz hertz"
-                        + " % percent");
-
-    private static final Map<String, String> PER_UNITS =
-            words("s second m minute min minute h hour d day w week mo month y year");
-
-    private static final Pattern NOT_IN_NAMES = Pattern.compile("[^a-zA-Z0-9:]+");
-    private static final Pattern NOT_IN_LABELS = Pattern.compile("[^a-zA-Z0-9_]");
-    private static final Pattern ANNOTATION = Pattern.compile("\\{[^{}]*}");
     private static final String HEADER = "x-greptime-otlp-metric-";
 
     private final MetricSamples samples = new MetricSamples(RefusedRows.Protocol.OTLP_METRICS);
-    private final Map<String, String> labelNames = new HashMap<>();
+    private final OtlpNames names;
+    private final OtlpLabels labels;
+
+    /// The labels `le`, by their numbers.
+    private final Map<Double, Label> bounds = new HashMap<>();
+
     private final Predicate<String> isPromoted;
     private final boolean hasScopeLabels;
 
     /// The labels of the current resource and scope.
-    private Map<String, String> common = Map.of();
+    private Label[] common = {};
 
     private long newestMillis;
 
-    private OtlpMetrics(Function<String, Optional<String>> headers) {
+    private OtlpMetrics(OtlpNames names, Function<String, Optional<String>> headers) {
+        this.names = names;
+        this.labels = new OtlpLabels(names, samples);
         Function<String, List<String>> list =
                 name -> List.of(headers.apply(HEADER + name).orElse("").split(" *; *", -1));
         boolean isAll = list.apply("promote-all-resource-attrs").contains("true");
@@ -98,18 +89,11 @@ final class OtlpMetrics {
         hasScopeLabels = list.apply("promote-scope-attrs").contains("true");
     }
 
-    private static Map<String, String> words(String pairs) {
-        var words = pairs.split(" ", -1);
-        var map = new HashMap<String, String>();
-        for (int i = 0; i < words.length; i += 2) {
-            map.put(words[i], words[i + 1]);
-        }
-        return map;
-    }
-
     static MetricSamples convert(
-            ExportMetricsServiceRequest request, Function<String, Optional<String>> headers) {
-        var converter = new OtlpMetrics(headers);
+            ExportMetricsServiceRequest request,
+            OtlpNames names,
+            Function<String, Optional<String>> headers) {
+        var converter = new OtlpMetrics(names, headers);
         request.getResourceMetricsList().forEach(converter::add);
         return converter.samples;
     }
@@ -121,22 +105,23 @@ final class OtlpMetrics {
         promoted.keySet().removeIf(isPromoted.negate());
         newestMillis = 0;
         for (var scope : resource.getScopeMetricsList()) {
-            common = labels(promoted, "");
-            common.putAll(identity);
+            var ofScope = labels.convert(promoted, "");
+            ofScope.putAll(identity);
             if (hasScopeLabels) {
-                common.putAll(
-                        labels(
+                ofScope.putAll(
+                        labels.convert(
                                 OtlpAttributes.of(scope.getScope().getAttributesList()),
                                 "otel_scope_"));
-                common.put("otel_scope_name", scope.getScope().getName());
-                common.put("otel_scope_version", scope.getScope().getVersion());
+                ofScope.put("otel_scope_name", scope.getScope().getName());
+                ofScope.put("otel_scope_version", scope.getScope().getVersion());
             }
+            common = labels.sorted(ofScope);
             scope.getMetricsList().forEach(this::add);
         }
         // PromQL's info() joins the other attributes by job and instance.
         if (newestMillis > 0 && !identity.isEmpty() && promoted.size() < attributes.size()) {
             samples.series(
-                    Labels.of(labels(attributes, ""))
+                    Labels.of(labels.convert(attributes, ""))
                             .with(identity)
                             .with(Labels.NAME, "target_info"));
             samples.add(newestMillis, 1);
@@ -156,53 +141,6 @@ final class OtlpMetrics {
         return labels;
     }
 
-    /// The values of keys that give the same label are joined by semicolons.
-    private Map<String, String> labels(Map<String, Object> attributes, String prefix) {
-        var labels = new HashMap<String, String>();
-        new TreeMap<>(attributes)
-                .forEach((key, value) ->
-                        labels.merge(
-                                labelNames.computeIfAbsent(prefix + key, OtlpMetrics::labelName),
-                                OtlpAttributes.text(value),
-                                (a, b) -> a + ";" + b));
-        return labels;
-    }
-
-    private static String labelName(String key) {
-        var name = NOT_IN_LABELS.matcher(key).replaceAll("_");
-        return !name.isEmpty() && Character.isDigit(name.charAt(0)) ? "key_" + name : name;
-    }
-
-    /// @param type `counter`, `gauge`, `histogram` or `summary`
-    static String metricName(String name, String unit, String type) {
-        var words = new ArrayList<>(List.of(NOT_IN_NAMES.split(name, -1)));
-        words.removeIf(word -> word.isEmpty() || (word.equals("total") && type.equals("counter")));
-        var parts = ANNOTATION.matcher(unit).replaceAll("").strip().split("/", 2);
-        var main = parts[0].equals("1") ? "" : unitWord(UNITS, parts[0]);
-        var per = parts.length == 2 ? unitWord(PER_UNITS, parts[1]) : "";
-        if (!main.isEmpty() && !words.contains(main)) {
-            words.add(main);
-        }
-        if (!per.isEmpty() && !words.contains(per)) {
-            words.add("per_" + per);
-        }
-        if (type.equals("counter")) {
-            words.add("total");
-        } else if (type.equals("gauge") && unit.equals("1")) {
-            words.remove("ratio");
-            words.add("ratio");
-        }
-        var joined = String.join("_", words);
-        return !joined.isEmpty() && Character.isDigit(joined.charAt(0)) ? "_" + joined : joined;
-    }
-
-    private static String unitWord(Map<String, String> known, String unit) {
-        return known.getOrDefault(
-                unit.strip(),
-                String.join(
-                        "_", NOT_IN_NAMES.matcher(unit).replaceAll(" ").strip().split(" ", -1)));
-    }
-
     private void add(Metric metric) {
         switch (metric.getDataCase()) {
             case GAUGE -> {
@@ -218,8 +156,8 @@ final class OtlpMetrics {
                 sum.getDataPointsList().forEach(point -> add(name, point));
             }
             case HISTOGRAM -> {
-                var name = describe(metric, "histogram");
-                metric.getHistogram().getDataPointsList().forEach(point -> add(name, point));
+                var parts = new Parts(describe(metric, "histogram"));
+                metric.getHistogram().getDataPointsList().forEach(point -> add(parts, point));
             }
             case SUMMARY -> {
                 var name = describe(metric, "summary");
@@ -240,43 +178,48 @@ final class OtlpMetrics {
     }
 
     private String describe(Metric metric, String type) {
-        var name = metricName(metric.getName(), metric.getUnit(), type);
-        samples.describe(
-                name, type, metric.getDescription(), UNITS.getOrDefault(metric.getUnit(), ""));
-        return name;
+        var described =
+                names.metric(metric.getName(), metric.getUnit(), metric.getDescription(), type);
+        samples.describe(described.metadata());
+        return described.name();
+    }
+
+    /// The metrics of a classic histogram.
+    private record Parts(String bucket, String count, String sum) {
+        Parts(String name) {
+            this(name + "_bucket", name + "_count", name + "_sum");
+        }
     }
 
     /// The samples of one data point.
     private final class Point {
-        private final Labels labels;
+        private final Label[] series;
         private final long millis;
         private final boolean isStale;
 
         Point(List<KeyValue> attributes, long nanos, int flags) {
-            var all = new HashMap<>(common);
-            all.putAll(labels(OtlpAttributes.of(attributes), ""));
-            labels = Labels.of(all);
+            series = OtlpLabels.merge(common, labels.sorted(attributes));
             millis = Long.divideUnsigned(nanos, 1_000_000);
             isStale = (flags & DataPointFlags.DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK_VALUE) != 0;
             newestMillis = Math.max(newestMillis, millis);
         }
 
         void add(String name, double value) {
-            add(labels, name, value);
+            add(series, name, value);
         }
 
-        void add(String name, String label, double bound, double value) {
-            add(labels.with(label, PromValues.plain(bound)), name, value);
+        void add(String name, Label more, double value) {
+            add(OtlpLabels.merge(series, more), name, value);
         }
 
-        private void add(Labels series, String name, double value) {
-            samples.series(series.with(Labels.NAME, name));
+        private void add(Label[] all, String name, double value) {
+            labels.beginSeries(name, all);
             samples.add(millis, isStale ? SampleSink.ABSENT : value);
         }
 
         /// To the series that got the last sample.
         void addExemplar(Exemplar given) {
-            var own = labels(OtlpAttributes.of(given.getFilteredAttributesList()), "");
+            var own = labels.convert(OtlpAttributes.of(given.getFilteredAttributesList()), "");
             try {
                 Optional.ofNullable(OtlpAttributes.hex(given.getTraceId()))
                         .ifPresent(id -> own.put("trace_id", id));
@@ -306,7 +249,7 @@ final class OtlpMetrics {
 
     private void add(String name, ExponentialHistogramDataPoint given, boolean isDelta) {
         var point = new Point(given.getAttributesList(), given.getTimeUnixNano(), given.getFlags());
-        samples.series(point.labels.with(Labels.NAME, name));
+        labels.beginSeries(name, point.series);
         try {
             if (point.isStale) {
                 samples.addStaleHistogram(point.millis);
@@ -319,7 +262,11 @@ final class OtlpMetrics {
         given.getExemplarsList().forEach(point::addExemplar);
     }
 
-    private void add(String name, HistogramDataPoint given) {
+    private Label bound(double upper) {
+        return bounds.computeIfAbsent(upper, _ -> labels.label("le", PromValues.plain(upper)));
+    }
+
+    private void add(Parts parts, HistogramDataPoint given) {
         var point = new Point(given.getAttributesList(), given.getTimeUnixNano(), given.getFlags());
         // Each exemplar belongs to the first bucket that its value fits into.
         var exemplars = new ArrayDeque<Exemplar>();
@@ -331,24 +278,28 @@ final class OtlpMetrics {
                 i < Math.min(given.getExplicitBoundsCount(), given.getBucketCountsCount());
                 i++) {
             count += (double) given.getBucketCounts(i);
-            point.add(name + "_bucket", "le", given.getExplicitBounds(i), count);
+            point.add(parts.bucket(), bound(given.getExplicitBounds(i)), count);
             while (!exemplars.isEmpty()
                     && value(exemplars.getFirst()) <= given.getExplicitBounds(i)) {
                 point.addExemplar(exemplars.removeFirst());
             }
         }
-        point.add(name + "_bucket", "le", Double.POSITIVE_INFINITY, (double) given.getCount());
+        point.add(parts.bucket(), bound(Double.POSITIVE_INFINITY), (double) given.getCount());
         exemplars.forEach(point::addExemplar);
-        point.add(name + "_count", (double) given.getCount());
+        point.add(parts.count(), (double) given.getCount());
         if (given.hasSum()) {
-            point.add(name + "_sum", given.getSum());
+            point.add(parts.sum(), given.getSum());
         }
     }
 
     private void add(String name, SummaryDataPoint given) {
         var point = new Point(given.getAttributesList(), given.getTimeUnixNano(), given.getFlags());
-        given.getQuantileValuesList()
-                .forEach(each -> point.add(name, "quantile", each.getQuantile(), each.getValue()));
+        for (var each : given.getQuantileValuesList()) {
+            point.add(
+                    name,
+                    labels.label("quantile", PromValues.plain(each.getQuantile())),
+                    each.getValue());
+        }
         point.add(name + "_count", (double) given.getCount());
         point.add(name + "_sum", given.getSum());
     }

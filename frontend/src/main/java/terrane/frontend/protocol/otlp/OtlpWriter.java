@@ -48,7 +48,8 @@ import java.util.function.Function;
 
 /// Writes what OpenTelemetry's exporters send, over HTTP or gRPC. It leaves out what does not fit,
 /// and the response says how much that was and why.
-public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipelines) {
+public record OtlpWriter(
+        WriteService writes, LogWriter logs, PipelineStore pipelines, OtlpNames names) {
     public enum Signal {
         METRICS("metrics.v1.MetricsService"),
         LOGS("logs.v1.LogsService"),
@@ -136,7 +137,7 @@ public record OtlpWriter(WriteService writes, LogWriter logs, PipelineStore pipe
             Session session,
             Function<String, Optional<String>> headers)
             throws InterruptedException {
-        var samples = OtlpMetrics.convert(request, headers);
+        var samples = OtlpMetrics.convert(request, names, headers);
         writes.write(samples, session, MetricTables.DEFAULT_NAME);
         var response = ExportMetricsServiceResponse.newBuilder();
         if (samples.refusedCount() > 0) {

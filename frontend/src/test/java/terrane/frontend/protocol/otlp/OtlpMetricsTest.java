@@ -19,6 +19,6 @@ class OtlpMetricsTest {
         "2xx..count, a b, unknown, _2xx_count_a_b",
     })
     void namesAreThoseOfPrometheus(String name, String unit, String type, String expected) {
-        assertThat(OtlpMetrics.metricName(name, unit, type)).isEqualTo(expected);
+        assertThat(OtlpNames.metricName(name, unit, type)).isEqualTo(expected);
     }
 }

@@ -32,7 +32,7 @@ public final class OtlpTarget {
                     ? signal.decodeJson(TextInput.ofBody("").text(body))
                     : signal.decode(body)) {
                 case ExportMetricsServiceRequest metrics ->
-                        OtlpMetrics.convert(metrics, _ -> Optional.empty());
+                        OtlpMetrics.convert(metrics, new OtlpNames(), _ -> Optional.empty());
                 case ExportTraceServiceRequest request -> {
                     var spans = new OtlpSpans(request, "spans");
                     LogsTarget.convert(spans.spans().stream().map(spans::row).toList());
