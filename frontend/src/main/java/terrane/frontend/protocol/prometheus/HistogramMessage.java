@@ -13,10 +13,10 @@ import terrane.frontend.write.proto.ProtoMessage;
 import terrane.query.promql.PromValues;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.DoubleStream;
-import java.util.stream.LongStream;
 
 /// Reads and writes the message `Histogram`, which is the same in both versions of remote write and
 /// in remote read.
@@ -50,7 +50,7 @@ public final class HistogramMessage {
 
     private final Side negative = new Side();
     private final Side positive = new Side();
-    private final DoubleStream.Builder bounds = DoubleStream.builder();
+    private final Numbers bounds = new Numbers();
     private int numberCount;
     private boolean isFloat;
     private double count;
@@ -66,10 +66,47 @@ public final class HistogramMessage {
             long millis, Optional<NativeHistogram> histogram, boolean hasIntegerCounts) {}
 
     /// @param spans the offset and the length of each
-    private record Side(
-            LongStream.Builder spans, LongStream.Builder deltas, DoubleStream.Builder counts) {
+    private record Side(Numbers spans, Numbers deltas, Numbers counts) {
         Side() {
-            this(LongStream.builder(), LongStream.builder(), DoubleStream.builder());
+            this(new Numbers(), new Numbers(), new Numbers());
+        }
+    }
+
+    /// Of a repeated field: integers, or the bits of doubles.
+    private static final class Numbers {
+        private static final long[] NONE = {};
+
+        private long[] all = NONE;
+        private int size;
+
+        void expect(int more) {
+            if (size + more > all.length) {
+                all = Arrays.copyOf(all, Math.max(size + more, 2 * size + 2));
+            }
+        }
+
+        void add(long number) {
+            expect(1);
+            all[size++] = number;
+        }
+
+        double[] doubles() {
+            double[] values = new double[size];
+            for (int i = 0; i < size; i++) {
+                values[i] = Double.longBitsToDouble(all[i]);
+            }
+            return values;
+        }
+
+        /// The counts of buckets, from the differences between neighbours.
+        double[] runningSums() {
+            double[] counts = new double[size];
+            long current = 0;
+            for (int i = 0; i < size; i++) {
+                current += all[i];
+                counts[i] = (double) current;
+            }
+            return counts;
         }
     }
 
@@ -118,31 +155,28 @@ public final class HistogramMessage {
             span(in, side);
         } else if ((field == NEGATIVE + 1 || field == POSITIVE + 1)
                 && (isSized || type == WireFormat.WIRETYPE_VARINT)) {
-            numbers(in, isSized, () -> side.deltas().add(in.readSInt64()));
+            numbers(in, isSized, false, side.deltas());
         } else if ((field == NEGATIVE + 2 || field == POSITIVE + 2 || field == BOUNDS)
                 && (isSized || type == DOUBLE)) {
-            var target = field == BOUNDS ? bounds : side.counts();
-            numbers(in, isSized, () -> target.add(in.readDouble()));
+            numbers(in, isSized, true, field == BOUNDS ? bounds : side.counts());
         } else {
             in.skipField(tag);
         }
     }
 
-    private interface NumberReader {
-        void read() throws IOException;
-    }
-
-    private void numbers(CodedInputStream in, boolean isPacked, NumberReader number)
+    private void numbers(CodedInputStream in, boolean isPacked, boolean isDouble, Numbers target)
             throws IOException {
         if (!isPacked) {
             countNumber();
-            number.read();
+            target.add(isDouble ? in.readFixed64() : in.readSInt64());
             return;
         }
         int outer = in.pushLimit(in.readRawVarint32());
+        target.expect(
+                Math.min(NUMBERS_MAX, in.getBytesUntilLimit() / (isDouble ? Double.BYTES : 1)));
         while (!in.isAtEnd()) {
             countNumber();
-            number.read();
+            target.add(isDouble ? in.readFixed64() : in.readSInt64());
         }
         in.popLimit(outer);
     }
@@ -168,7 +202,8 @@ public final class HistogramMessage {
             }
         }
         in.popLimit(outer);
-        side.spans().add(offset).add(length);
+        side.spans().add(offset);
+        side.spans().add(length);
     }
 
     private NativeHistogram build() {
@@ -180,28 +215,17 @@ public final class HistogramMessage {
                 sum,
                 buckets(positive),
                 buckets(negative),
-                bounds.build().toArray(),
+                bounds.doubles(),
                 hint > 0 && hint < HINTS.size() ? HINTS.get(hint) : ResetHint.UNKNOWN);
     }
 
     private HistogramBuckets buckets(Side side) {
-        long[] deltas = side.deltas().build().toArray();
-        double[] counts = side.counts().build().toArray();
-        if ((isFloat ? deltas.length : counts.length) > 0) {
+        if ((isFloat ? side.deltas() : side.counts()).size > 0) {
             throw PromValues.invalid("a native histogram must not mix integer and float counts");
         }
-        return buckets(side.spans().build().toArray(), isFloat ? counts : runningSums(deltas));
-    }
-
-    /// The counts of buckets, from the differences between neighbours.
-    private static double[] runningSums(long[] deltas) {
-        double[] counts = new double[deltas.length];
-        long current = 0;
-        for (int i = 0; i < counts.length; i++) {
-            current += deltas[i];
-            counts[i] = (double) current;
-        }
-        return counts;
+        return buckets(
+                Arrays.copyOf(side.spans().all, side.spans().size),
+                isFloat ? side.counts().doubles() : side.deltas().runningSums());
     }
 
     /// @param spans the offset and the length of each

@@ -7,9 +7,9 @@ import terrane.frontend.write.proto.ProtoMessage;
 
 import java.util.List;
 
-/// Reads the series of one request that have only labels and float samples, as nearly all have, in
-/// one pass and without objects. It reports no mistakes: it adds nothing of a series that is
-/// unusual in any way, and [RemoteWrite] decodes that.
+/// Reads the labels and the float samples of one request in one pass and without objects. It
+/// reports no mistakes: it adds nothing of a series that is unusual in any way, and [RemoteWrite]
+/// decodes that.
 final class PlainSeriesReader extends SeriesCursor {
 
     // Of a label's fields.
@@ -28,7 +28,8 @@ final class PlainSeriesReader extends SeriesCursor {
         this.repeated = new RepeatedLabels(body, samples);
     }
 
-    /// Adds a series of version 1.0.
+    /// Begins a series of version 1.0, and adds its samples if it [has only
+    /// floats][#hasOnlyFloats].
     ///
     /// @return whether it did
     boolean readFirst(ProtoMessage series) {
@@ -44,9 +45,7 @@ final class PlainSeriesReader extends SeriesCursor {
         return finish();
     }
 
-    /// Adds a series of version 2.0, without its metadata.
-    ///
-    /// @return whether it did
+    /// As [#readFirst], for version 2.0. Leaves out the metadata.
     boolean readSecond(ProtoMessage series, List<ProtoMessage> symbols) {
         walkSecond(series);
         if (isPlain && !repeated.begin(labelsFrom, restFrom, labelsTo)) {
@@ -62,7 +61,7 @@ final class PlainSeriesReader extends SeriesCursor {
         if (!isPlain) {
             return false;
         }
-        for (int i = 0; i < sampleCount; i++) {
+        for (int i = 0; hasOnlyFloats && i < sampleCount; i++) {
             samples.add(times[i], values[i]);
         }
         return true;

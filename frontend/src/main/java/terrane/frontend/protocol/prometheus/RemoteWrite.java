@@ -84,16 +84,17 @@ public final class RemoteWrite {
     }
 
     void addSeries(ProtoMessage series) throws IOException {
-        if (symbols == null) {
-            if (!plain.readFirst(series)) {
-                readLabels(series);
-                series(series, 4, 3);
-            }
-            return;
-        }
-        if (!plain.readSecond(series, symbols)) {
+        boolean isBegun =
+                symbols == null ? plain.readFirst(series) : plain.readSecond(series, symbols);
+        if (!isBegun) {
             readLabels(series);
-            series(series, 3, 4);
+            samples.series(pairs);
+        }
+        if (!isBegun || !plain.hasOnlyFloats) {
+            addSamples(series, symbols == null ? 4 : 3, symbols == null ? 3 : 4);
+        }
+        if (symbols == null) {
+            return;
         }
         var metric = samples.metric();
         var metadata = described.contains(metric) ? ProtoMessage.EMPTY : series.message(5);
@@ -149,9 +150,8 @@ public final class RemoteWrite {
         pairs.add(value);
     }
 
-    private void series(ProtoMessage series, int histogramField, int exemplarField)
+    private void addSamples(ProtoMessage series, int histogramField, int exemplarField)
             throws IOException {
-        samples.series(pairs);
         var in = series.open();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             if (tag == ProtoMessage.sizedTag(2)) {

@@ -9,8 +9,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/// Walks over a series of remote write that has only labels and float samples, without objects. It
-/// reads the samples, and finds where the labels lie.
+/// Walks over a series of remote write, without objects. It reads the float samples, and finds
+/// where the labels lie.
 abstract sealed class SeriesCursor permits PlainSeriesReader, SingleSampleReader {
     private static final VarHandle DOUBLE =
             MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
@@ -20,6 +20,10 @@ abstract sealed class SeriesCursor permits PlainSeriesReader, SingleSampleReader
     private static final int SAMPLE = 2 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final int METADATA = 5 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final int CREATED = 6 << 3;
+
+    // Native histograms and exemplars. Version 2.0 has swapped them.
+    private static final int THIRD = 3 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    private static final int FOURTH = 4 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
     // Of a sample's fields.
     private static final int VALUE = 1 << 3 | WireFormat.WIRETYPE_FIXED64;
@@ -31,6 +35,9 @@ abstract sealed class SeriesCursor permits PlainSeriesReader, SingleSampleReader
 
     /// False as soon as the series is unusual or malformed.
     boolean isPlain;
+
+    /// False if the series has a native histogram or an exemplar.
+    boolean hasOnlyFloats;
 
     // Where the labels begin, where the second one does, and where they end.
     int labelsFrom;
@@ -58,8 +65,11 @@ abstract sealed class SeriesCursor permits PlainSeriesReader, SingleSampleReader
         }
         labelsTo = at;
         while (isPlain && at < end) {
-            isPlain = body[at++] == SAMPLE;
-            sample(endOfField(end));
+            switch (body[at++]) {
+                case SAMPLE -> sample(endOfField(end));
+                case THIRD, FOURTH -> skipOther(end);
+                default -> isPlain = false;
+            }
         }
     }
 
@@ -83,6 +93,7 @@ abstract sealed class SeriesCursor permits PlainSeriesReader, SingleSampleReader
                     at = metadataTo;
                 }
                 case CREATED -> varint(end);
+                case THIRD, FOURTH -> skipOther(end);
                 default -> isPlain = false;
             }
         }
@@ -92,8 +103,14 @@ abstract sealed class SeriesCursor permits PlainSeriesReader, SingleSampleReader
     private int begin(ProtoMessage series) {
         at = series.from();
         isPlain = true;
+        hasOnlyFloats = true;
         sampleCount = 0;
         return at + series.length();
+    }
+
+    private void skipOther(int end) {
+        hasOnlyFloats = false;
+        at = endOfField(end);
     }
 
     private void skipLabel(int end) {

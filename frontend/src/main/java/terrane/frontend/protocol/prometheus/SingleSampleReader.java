@@ -80,6 +80,7 @@ final class SingleSampleReader extends SeriesCursor {
     private boolean add(byte[] bytes, int from, int length) {
         boolean isSingle =
                 isPlain
+                        && hasOnlyFloats
                         && sampleCount == 1
                         && length <= KEY_BYTES_MAX
                         && SampleColumns.isInBounds(times[0]);
