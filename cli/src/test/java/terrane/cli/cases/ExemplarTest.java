@@ -91,6 +91,10 @@ class ExemplarTest {
                     .containsExactly("{m,job:a} [{late}]");
             assertThat(found(session, "n", "&end=4102444799.999")).isEmpty();
             assertThat(found(session, "other + 1", "")).isEmpty();
+            assertThat(found(session, "m{job!~'it.*'}", ""))
+                    .containsExactly("{m,job:a} [{x}, {late}]");
+            assertThat(found(session, "m{job=~'.+'}", "")).hasSize(2);
+            assertThat(found(session, "m{job=~'b.*'}", "")).isEmpty();
             assertThat(ask(session, "query_exemplars", "query=m&start=2&end=1"))
                     .contains("bad_data");
             assertThat(ask(session, "label/__name__/values", "")).contains("[\"m\",\"n\"]");

@@ -35,8 +35,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -46,8 +48,13 @@ final class ExemplarSearch {
     /// Of one statement. If more metrics are wanted, it reads those of all.
     private static final int NAMED_METRICS_MAX = 1_000;
 
+    /// Half of what a SELECT may have. With more labels to list, it reads those of all series.
+    private static final int LISTED_CHARS_MAX = 128 << 10;
+
     /// About what an exemplar takes without its labels.
     private static final int EXEMPLAR_BYTES = 48;
+
+    private static final String TAGS = MetricTables.DATA_ID + ", " + MetricTables.LABELS;
 
     private final QueryService queries;
     private final CatalogCache cache;
@@ -93,15 +100,50 @@ final class ExemplarSearch {
                 new Session.Client(client.login(), client.connection(), () -> Access.OPEN);
         var reading = new Session(unrestricted, database, session.timeout());
         reading.setReadPreference(session.readPreference());
-        queries.read(new Statement.Select(sql(names, matchers, millis), database), reading, rows);
+        var source = source(names, matchers, millis);
+        if (!matchers.stream().allMatch(ExemplarSearch::isInSource)) {
+            var listed = new MatchingTags(rows);
+            queries.read(
+                    new Statement.Select("SELECT DISTINCT " + TAGS + source, database),
+                    reading,
+                    listed);
+            if (listed.texts.isEmpty()) {
+                return;
+            }
+            source += listed.condition();
+        }
+        var sql =
+                "SELECT %s, %s, %s, %s%s"
+                        .formatted(
+                                TAGS,
+                                ExemplarTable.TIME,
+                                ExemplarTable.VALUE,
+                                ExemplarTable.OWN_LABELS,
+                                source);
+        queries.read(new Statement.Select(sql, database), reading, rows);
         rows.bySeries.forEach((series, exemplars) -> {
             exemplars.sort(Comparator.comparingLong(Found::nanos));
             found.put(series, exemplars);
         });
     }
 
-    /// The datanode reads no rows of the series that lack a wanted label.
-    private static String sql(
+    private static boolean isInSource(LabelMatcher matcher) {
+        return matcher.name().equals(Labels.NAME) || term(matcher).isPresent();
+    }
+
+    /// What the labels of all matching series contain.
+    private static Optional<String> term(LabelMatcher matcher) {
+        return matcher.isEquality()
+                        && !matcher.name().equals(Labels.NAME)
+                        && LabelTerms.predicate(matcher.name(), List.of(matcher.value()))
+                                        .orElse(null)
+                                instanceof HasTerm(int _, var terms)
+                ? Optional.of(terms.getFirst())
+                : Optional.empty();
+    }
+
+    /// FROM and WHERE. The datanode reads no rows of the series that lack a wanted label.
+    private static String source(
             Map<String, String> names, List<LabelMatcher> matchers, TimeRange millis) {
         var conditions = new ArrayList<String>();
         conditions.add(ExemplarTable.TIME + " >= " + time(millis.from()));
@@ -114,24 +156,13 @@ final class ExemplarSearch {
                                     Collectors.joining(", ", MetricTables.DATA_ID + " IN (", ")")));
         }
         for (var matcher : matchers) {
-            if (matcher.isEquality()
-                    && !matcher.name().equals(Labels.NAME)
-                    && LabelTerms.predicate(matcher.name(), List.of(matcher.value())).orElse(null)
-                            instanceof HasTerm(int _, var terms)) {
-                conditions.add(
-                        "matches_term(%s, %s)"
-                                .formatted(MetricTables.LABELS, Quoting.text(terms.getFirst())));
-            }
+            term(matcher)
+                    .ifPresent(term ->
+                            conditions.add(
+                                    "matches_term(%s, %s)"
+                                            .formatted(MetricTables.LABELS, Quoting.text(term))));
         }
-        return "SELECT %s, %s, %s, %s, %s FROM %s WHERE %s"
-                .formatted(
-                        MetricTables.DATA_ID,
-                        MetricTables.LABELS,
-                        ExemplarTable.TIME,
-                        ExemplarTable.VALUE,
-                        ExemplarTable.OWN_LABELS,
-                        ExemplarTable.NAME,
-                        String.join(" AND ", conditions));
+        return " FROM %s WHERE %s".formatted(ExemplarTable.NAME, String.join(" AND ", conditions));
     }
 
     private static String time(long millis) {
@@ -151,8 +182,60 @@ final class ExemplarSearch {
         }
     }
 
+    /// Sends nothing, so its statement can begin again.
+    private abstract static class Collector implements RowSink {
+        @Override
+        public void flush() {}
+
+        @Override
+        public void end() {}
+
+        @Override
+        public boolean hasSent() {
+            return false;
+        }
+    }
+
+    /// Keeps the stored labels of the series that one selector matches.
+    private static final class MatchingTags extends Collector {
+        private final MatchingRows selector;
+        private final Set<String> texts = new TreeSet<>();
+        private long chars;
+        private boolean hasOthers;
+
+        MatchingTags(MatchingRows selector) {
+            this.selector = selector;
+        }
+
+        @Override
+        public void begin(Schema columns) {}
+
+        @Override
+        public void add(VectorSchemaRoot rows) {
+            for (int row = 0; row < rows.getRowCount() && chars <= LISTED_CHARS_MAX; row++) {
+                var json = MatchingRows.text(rows, 1, row);
+                if (selector.series(MatchingRows.text(rows, 0, row), json).isEmpty()) {
+                    hasOthers = true;
+                } else if (texts.add(json)) {
+                    chars += Quoting.text(json).length() + 2;
+                }
+            }
+        }
+
+        /// What to append to a WHERE; empty if that would not pay.
+        String condition() {
+            return !hasOthers || chars > LISTED_CHARS_MAX
+                    ? ""
+                    : texts.stream()
+                            .map(Quoting::text)
+                            .collect(
+                                    Collectors.joining(
+                                            ", ", " AND " + MetricTables.LABELS + " IN (", ")"));
+        }
+    }
+
     /// Keeps the rows of the series that one selector matches.
-    private final class MatchingRows implements RowSink {
+    private final class MatchingRows extends Collector {
         private final Map<String, String> names;
         private final Predicate<Labels> isWanted;
         private final Map<Labels, List<Found>> bySeries = new HashMap<>();
@@ -209,17 +292,6 @@ final class ExemplarSearch {
                                         isWanted.test(labels) && !found.containsKey(labels));
             }
             return lastSeries;
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void end() {}
-
-        @Override
-        public boolean hasSent() {
-            return false;
         }
     }
 }
