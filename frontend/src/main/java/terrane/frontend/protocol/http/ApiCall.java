@@ -358,17 +358,27 @@ public final class ApiCall {
 
     /// Sends long JSON while it is written, so that it never stands in memory.
     public void streamJson(Consumer<JsonGenerator> writer) {
-        var json = JsonMapper.shared().createGenerator(new JsonBody());
+        var json = JsonMapper.shared().createGenerator(stream(JSON));
         writer.accept(json);
         json.close(); // not after a failure: it would make the JSON look complete
     }
 
+    /// A body that is sent while it is written. Close it only if it is complete.
+    public OutputStream stream(String type) {
+        return new StreamedBody(type);
+    }
+
     /// Sends a short body at once with its headers, and a long one in chunks.
-    private final class JsonBody extends OutputStream {
+    private final class StreamedBody extends OutputStream {
         private static final int CHUNK_BYTES = 1 << 16;
 
         private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+        private final String type;
         private @Nullable OutputStream chunks;
+
+        StreamedBody(String type) {
+            this.type = type;
+        }
 
         @Override
         public void write(int next) {
@@ -381,7 +391,7 @@ public final class ApiCall {
             if (buffer.size() >= CHUNK_BYTES) {
                 isSending = true;
                 if (chunks == null) {
-                    chunks = response.header(HeaderNames.CONTENT_TYPE, JSON).outputStream();
+                    chunks = response.header(HeaderNames.CONTENT_TYPE, type).outputStream();
                 }
                 buffer.writeTo(chunks);
                 buffer.reset();
@@ -392,7 +402,7 @@ public final class ApiCall {
         public void close() throws IOException {
             isSending = true;
             if (chunks == null) {
-                response.header(HeaderNames.CONTENT_TYPE, JSON).send(buffer.toByteArray());
+                response.header(HeaderNames.CONTENT_TYPE, type).send(buffer.toByteArray());
             } else {
                 buffer.writeTo(chunks);
                 chunks.close();

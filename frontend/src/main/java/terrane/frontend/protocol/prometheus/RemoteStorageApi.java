@@ -1,9 +1,6 @@
 package terrane.frontend.protocol.prometheus;
 
-import org.xerial.snappy.Snappy;
-
 import terrane.core.TerraneException;
-import terrane.core.bytes.ByteWriter;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.MetricTables;
 import terrane.frontend.protocol.http.ApiCall;
@@ -11,16 +8,11 @@ import terrane.frontend.protocol.http.ApiEndpoint;
 import terrane.frontend.read.QueryService;
 import terrane.frontend.write.WriteService;
 import terrane.frontend.write.proto.ProtoMessage;
-import terrane.query.promql.Fragment;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.PromValues;
-import terrane.query.promql.QueryMemory;
-import terrane.query.promql.RawSeries;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -104,41 +96,17 @@ public record RemoteStorageApi(QueryService reads, WriteService writes, ShapeCac
                 "remote read " + queries,
                 call.session(),
                 (store, memory) -> {
-                    var response = new ByteWriter();
+                    var response = new RemoteReadResponse(store, memory);
                     for (var query : queries) {
-                        response.u8(ProtoMessage.sizedTag(1))
-                                .bytes(
-                                        encode(
-                                                store.read(
-                                                        query.matchers(),
-                                                        new Fragment.Samples(query.times()),
-                                                        memory),
-                                                memory));
+                        response.add(query.matchers(), query.times());
                     }
+                    memory.endTurn();
                     call.setHeader("Content-Encoding", "snappy");
-                    call.send(200, ApiCall.PROTOBUF, pack(response.toBytes()));
+                    response.send(call.stream(ApiCall.PROTOBUF));
                 });
     }
 
     private static long time(ProtoMessage query, int field) throws IOException {
         return Math.clamp(query.number(field), -PromValues.MILLIS_MAX, PromValues.MILLIS_MAX);
-    }
-
-    private static byte[] encode(List<RawSeries> all, QueryMemory memory) {
-        var result = new ByteWriter();
-        for (var series : all.stream().sorted(Comparator.comparing(RawSeries::labels)).toList()) {
-            byte[] bytes = RemoteWrite.encode(series);
-            memory.add(4L * bytes.length); // it is copied until it is sent
-            result.u8(ProtoMessage.sizedTag(1)).bytes(bytes);
-        }
-        return result.toBytes();
-    }
-
-    private static byte[] pack(byte[] message) {
-        try {
-            return Snappy.compress(message);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }
