@@ -36,14 +36,21 @@ public final class LogSizes {
         long lines = 0;
         long brackets = 0;
         long commas = 0;
+        long unquoted = 0;
+        boolean isQuoted = false;
+        boolean isEscaped = false;
         for (byte character : body) {
+            boolean isBracket = character == '{' || character == '[';
             lines += character == '\n' ? 1 : 0;
-            brackets += character == '{' || character == '[' ? 1 : 0;
+            brackets += isBracket ? 1 : 0;
+            unquoted += isBracket && !isQuoted ? 1 : 0;
             commas += character == ',' ? 1 : 0;
+            isQuoted = character != '\n' && isQuoted != (character == '"' && !isEscaped);
+            isEscaped = character == '\\' && !isEscaped;
         }
-        long parts = Math.max(lines, brackets);
-        check(PART_BYTES * parts);
-        return of(parts, lines + commas);
+        // What is quoted stays a text, unless a pipeline parses it.
+        check(PART_BYTES * Math.max(lines, unquoted));
+        return of(Math.max(lines, brackets), lines + commas);
     }
 
     static void check(long bytes) {
