@@ -16,16 +16,35 @@ class MetricsBenchTest {
     @Test
     void allSamplesArriveAndEveryQueryHasAResult(CaseCluster cluster) throws Exception {
         try (var session = cluster.open("metrics_bench")) {
-            var url = "http://" + cluster.address() + "/v1/prometheus/%s?db=metrics_bench";
-            var arguments =
-                    "--series 600 --samples 12 --churn 50 --pause 1ms --rounds 1 --json"
-                            + (" --write-url " + url.formatted("write"))
-                            + (" --query-url " + url.formatted("api/v1"));
-
-            assertThat(new CommandLine(new MetricsCommand()).execute(arguments.split(" ", -1)))
-                    .isEqualTo(ExitCode.OK);
+            run(cluster, "metrics_bench", "--series 600 --churn 50");
             assertThat(session.run("SELECT count(*), count(DISTINCT instance) FROM up").rows())
                     .containsExactly("| 24 | 3 |");
         }
+    }
+
+    @Test
+    void soDoNativeHistograms(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("histogram_bench")) {
+            run(cluster, "histogram_bench", "--series 50 --histograms");
+            assertThat(
+                            session.run(
+                                            "SELECT count(greptime_histogram) FROM"
+                                                    + " http_request_seconds")
+                                    .rows())
+                    .containsExactly("| 576 |");
+            assertThat(session.run("TQL EXPLAIN sum(histogram_count(http_request_seconds))").rows())
+                    .anyMatch(row -> row.contains("sum by () of histogram_count(sample)"));
+        }
+    }
+
+    private static void run(CaseCluster cluster, String database, String options) {
+        var url = "http://" + cluster.address() + "/v1/prometheus/%s?db=" + database;
+        var arguments =
+                options
+                        + " --samples 12 --pause 1ms --rounds 1 --json"
+                        + (" --write-url " + url.formatted("write"))
+                        + (" --query-url " + url.formatted("api/v1"));
+        assertThat(new CommandLine(new MetricsCommand()).execute(arguments.split(" ", -1)))
+                .isEqualTo(ExitCode.OK);
     }
 }

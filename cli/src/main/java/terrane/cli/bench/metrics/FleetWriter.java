@@ -2,6 +2,7 @@ package terrane.cli.bench.metrics;
 
 import org.xerial.snappy.Snappy;
 
+import terrane.frontend.protocol.prometheus.HistogramMessage;
 import terrane.frontend.protocol.prometheus.RemoteWrite;
 import terrane.frontend.write.proto.ProtoMessage;
 import terrane.query.promql.Labels;
@@ -13,7 +14,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Map;
 
-/// Makes the requests of one connection, in remote write 1.0. It makes no object for a sample and
+/// Makes the requests of one connection, in remote write 1.0. It makes no object for a float and
 /// keeps nothing for a series, so that it takes little from a server on the same machine.
 final class FleetWriter {
     /// The names of a host's labels lie from this one on, and no other label lies between them.
@@ -81,18 +82,29 @@ final class FleetWriter {
                                         "hall-" + place % 3)));
         long millis = fleet.millis(place, scrape);
         for (int i = 0; i < series.size(); i++) {
-            var labels = series.get(i);
-            int length = labels.before.length + ofHost.length + labels.behind.length + SAMPLE_BYTES;
-            putVarint(request.put((byte) ProtoMessage.sizedTag(1)), length, 2);
-            request.put(labels.before).put(ofHost).put(labels.behind);
-            request.put((byte) ProtoMessage.sizedTag(2)).put((byte) (SAMPLE_BYTES - 2));
-            double value = fleet.series().get(i).value(host * series.size() + i, scrape);
-            request.put((byte) (1 << 3 | 1)).putDouble(value);
-            putVarint(request.put((byte) (2 << 3)), millis, TIME_BYTES);
+            var own = fleet.series().get(i);
+            long seed = host * series.size() + i;
+            if (own.course() == HostSeries.Course.HISTOGRAM) {
+                byte[] sample = HistogramMessage.encode(millis, own.histogram(seed, scrape));
+                putLabels(series.get(i), ofHost, 3 + sample.length);
+                putVarint(request.put((byte) ProtoMessage.sizedTag(4)), sample.length, 2);
+                request.put(sample);
+            } else {
+                putLabels(series.get(i), ofHost, SAMPLE_BYTES);
+                request.put((byte) ProtoMessage.sizedTag(2)).put((byte) (SAMPLE_BYTES - 2));
+                request.put((byte) (1 << 3 | 1)).putDouble(own.value(seed, scrape));
+                putVarint(request.put((byte) (2 << 3)), millis, TIME_BYTES);
+            }
             if (++sampleCount == requestSamples) {
                 flush();
             }
         }
+    }
+
+    private void putLabels(Encoded labels, byte[] ofHost, int sampleBytes) {
+        int length = labels.before.length + ofHost.length + labels.behind.length + sampleBytes;
+        putVarint(request.put((byte) ProtoMessage.sizedTag(1)), length, 2);
+        request.put(labels.before).put(ofHost).put(labels.behind);
     }
 
     /// A varint may have leading zeros.

@@ -1,5 +1,7 @@
 package terrane.cli.bench.metrics;
 
+import terrane.core.histogram.HistogramBuckets;
+import terrane.core.histogram.NativeHistogram;
 import terrane.query.promql.Labels;
 
 import java.io.IOException;
@@ -16,6 +18,8 @@ import java.util.Objects;
 record HostSeries(Labels labels, Course course) {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
+    private static final int BUCKETS = 40;
+
     /// How the values of a series change.
     enum Course {
         /// A size or a setting.
@@ -31,15 +35,22 @@ record HostSeries(Labels labels, Course course) {
         /// A gauge with two decimals.
         LEVEL,
         /// A measured time, all of whose digits change.
-        DURATION
+        DURATION,
+        /// A native histogram of durations.
+        HISTOGRAM
     }
 
     /// Reads `series.txt`, which describes its own form.
     static List<HostSeries> all() {
+        return read("series.txt");
+    }
+
+    /// @param file a resource in the form of `series.txt`
+    static List<HostSeries> read(String file) {
         var all = new ArrayList<HostSeries>();
         var prefix = "";
         var dimensions = List.of(Labels.EMPTY);
-        for (var line : lines("series.txt")) {
+        for (var line : lines(file)) {
             var words = List.of(line.strip().split(" +", -1));
             var rest = words.subList(1, words.size());
             if (!line.startsWith(" ")) {
@@ -97,11 +108,37 @@ record HostSeries(Labels labels, Course course) {
             case FIXED -> (double) (1L << (own % 32));
             case ZERO -> 0;
             case COUNT -> (double) (own % 1_000_000 + step * scrape + noise % step);
-            case SECONDS -> (own % 1_000_000 + hundredths * scrape + noise % hundredths) / 100.0;
+            case SECONDS, HISTOGRAM ->
+                    (own % 1_000_000 + hundredths * scrape + noise % hundredths) / 100.0;
             case BYTES -> 4_096.0 * (own % 1_000_000 + mix(own + scrape / 4) % 256);
             case LEVEL -> (own % 400 + noise % 50) / 100.0;
             case DURATION -> (10_000 + noise % (100 * step)) / 1e9;
         };
+    }
+
+    /// As [#value]. The buckets in the middle grow at each scrape, those at the ends once in many.
+    NativeHistogram histogram(long seed, int scrape) {
+        double[] counts = new double[BUCKETS];
+        for (int i = 0; i < BUCKETS; i++) {
+            long depth = 1 + Math.min(i, BUCKETS - 1 - i);
+            long hundredths = 1 + depth * depth;
+            long own = mix(seed * BUCKETS + i);
+            counts[i] =
+                    (double)
+                            Math.floorDiv(
+                                    hundredths * (200 + own % 50 + scrape)
+                                            + mix(own + scrape) % hundredths,
+                                    100);
+        }
+        var buckets = HistogramBuckets.of(-50, counts);
+        return NativeHistogram.exponential(
+                3,
+                0x1p-128,
+                0,
+                buckets.total(),
+                value(seed, scrape),
+                buckets,
+                HistogramBuckets.NONE);
     }
 
     /// Not negative.

@@ -146,7 +146,8 @@ final class MetricsBench {
                 var response = client.query("query_range", query, times);
                 if (!response.isSuccessful()) {
                     errors.add(query + ": " + error(response));
-                } else if (!response.body().contains("\"values\"")) {
+                } else if (!response.body().contains("\"values\"")
+                        && !response.body().contains("\"histograms\"")) {
                     errors.add(query + ": the result is empty");
                 }
             }

@@ -117,6 +117,13 @@ public final class MetricsCommand implements Callable<Integer> {
             description = "how often all queries are asked; default ${DEFAULT-VALUE}")
     private int rounds;
 
+    @Option(
+            names = "--histograms",
+            description =
+                    "each host has 24 native histograms and one gauge instead, and the queries ask"
+                            + " for quantiles, counts and means; try it with --series 2000")
+    private boolean histograms;
+
     @Option(names = "--json", description = "print one JSON object, for scripts")
     private boolean json;
 
@@ -220,8 +227,12 @@ public final class MetricsCommand implements Callable<Integer> {
                         (ClusterMeter.fileBytes(datanodes) - fileBytes) / report.samples()));
     }
 
+    private String resource(String name) {
+        return histograms ? "histogram-" + name : name;
+    }
+
     private Fleet fleet() {
-        var ofHost = HostSeries.all();
+        var ofHost = HostSeries.read(resource("series.txt"));
         var end = clock.now().minus(END_DELAY).truncatedTo(ChronoUnit.MINUTES);
         return new Fleet(ofHost, Math.ceilDiv(series, ofHost.size()), samples, churn, end);
     }
@@ -231,8 +242,8 @@ public final class MetricsCommand implements Callable<Integer> {
     }
 
     private MetricsReport ask(MetricsBench bench, Fleet fleet, Duration load) {
-        var dashboard = bench.ask("dashboard.promql", rounds);
-        var whole = bench.ask("fleet.promql", rounds);
+        var dashboard = bench.ask(resource("dashboard.promql"), rounds);
+        var whole = bench.ask(resource("fleet.promql"), rounds);
         long count = fleet.activeSeries() * samples;
         double seconds = load.toNanos() / 1e9;
         return new MetricsReport(

@@ -30,6 +30,16 @@ class FleetTest {
     }
 
     @Test
+    void histogramsAreValidAndNeverReset() {
+        var series = HostSeries.read("histogram-series.txt");
+        assertThat(series).hasSize(25);
+        for (int scrape = 1; scrape < 200; scrape++) {
+            var histogram = series.getLast().histogram(7, scrape).checked(true);
+            assertThat(histogram.isResetSince(series.getLast().histogram(7, scrape - 1))).isFalse();
+        }
+    }
+
+    @Test
     void churnReplacesItsShareOfTheHosts() {
         var hosts = new HashSet<Long>();
         for (int scrape = 0; scrape < fleet.scrapes(); scrape++) {
