@@ -29,28 +29,22 @@ public final class LogSizes {
         return of(1, own) + SHARED_VALUE_BYTES * (values - own);
     }
 
-    /// Of lines or JSON, by their punctuation; rather too much.
+    /// Of lines or JSON, by their punctuation; rather too much. That within strings counts too,
+    /// because a pipeline may parse these.
     ///
     /// @throws TerraneException.Rejected if even to decode them would exhaust the heap
     public static long ofText(byte[] body) {
         long lines = 0;
         long brackets = 0;
         long commas = 0;
-        long unquoted = 0;
-        boolean isQuoted = false;
-        boolean isEscaped = false;
         for (byte character : body) {
-            boolean isBracket = character == '{' || character == '[';
             lines += character == '\n' ? 1 : 0;
-            brackets += isBracket ? 1 : 0;
-            unquoted += isBracket && !isQuoted ? 1 : 0;
+            brackets += character == '{' || character == '[' ? 1 : 0;
             commas += character == ',' ? 1 : 0;
-            isQuoted = character != '\n' && isQuoted != (character == '"' && !isEscaped);
-            isEscaped = character == '\\' && !isEscaped;
         }
-        // What is quoted stays a text, unless a pipeline parses it.
-        check(PART_BYTES * Math.max(lines, unquoted));
-        return of(Math.max(lines, brackets), lines + commas);
+        long parts = Math.max(lines, brackets);
+        check(PART_BYTES * parts);
+        return of(parts, lines + commas);
     }
 
     static void check(long bytes) {
