@@ -52,6 +52,22 @@ class ExemplarTest {
                 .toList();
     }
 
+    /// The labels of the first selection are listed in a statement; those of the second are too
+    /// many.
+    @Test
+    void aRegularExpressionMaySelectThousandsOfSeries(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("exemplar_lists")) {
+            var request = ByteString.EMPTY;
+            for (int job = 10_000; job < 19_000; job++) {
+                request =
+                        request.concat(series("m", Integer.toString(job), 3, exemplar("x", 1, 0)));
+            }
+            assertThat(outcome(write(session, request))).isEqualTo("204: 0 0 9000");
+            assertThat(found(session, "m{job=~'1[0-5].*'}", "")).hasSize(6_000);
+            assertThat(found(session, "m{job!~'.*0'}", "")).hasSize(8_100);
+        }
+    }
+
     @Test
     void queryFindsThoseOfItsSelectorsAndTimesOnce(CaseCluster cluster) throws Exception {
         try (var session = cluster.open("exemplar_query")) {

@@ -120,7 +120,7 @@ record HostSeries(Labels labels, Course course) {
     NativeHistogram histogram(long seed, int scrape) {
         double[] counts = new double[BUCKETS];
         for (int i = 0; i < BUCKETS; i++) {
-            long depth = 1 + Math.min(i, BUCKETS - 1 - i);
+            long depth = 1L + Math.min(i, BUCKETS - 1 - i);
             long hundredths = 1 + depth * depth;
             long own = mix(seed * BUCKETS + i);
             counts[i] =

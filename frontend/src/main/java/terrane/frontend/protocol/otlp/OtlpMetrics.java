@@ -57,12 +57,13 @@ final class OtlpMetrics {
                     "k8s.statefulset.name");
 
     private static final String HEADER = "x-greptime-otlp-metric-";
+    private static final int BOUNDS_MAX = 1_024;
 
     private final MetricSamples samples = new MetricSamples(RefusedRows.Protocol.OTLP_METRICS);
     private final OtlpNames names;
     private final OtlpLabels labels;
 
-    /// The labels `le`, by their numbers.
+    /// Recent labels `le`, by their bounds.
     private final Map<Double, Label> bounds = new HashMap<>();
 
     private final Predicate<String> isPromoted;
@@ -263,6 +264,9 @@ final class OtlpMetrics {
     }
 
     private Label bound(double upper) {
+        if (bounds.size() == BOUNDS_MAX) {
+            bounds.clear();
+        }
         return bounds.computeIfAbsent(upper, _ -> labels.label("le", PromValues.plain(upper)));
     }
 
