@@ -82,3 +82,34 @@ ADMIN flush_table('merged');
 
 SELECT count(*) FROM merged;
 | 9 |
+
+-- A DELETE selects its keys by any method, and each must pass all types on as they are stored.
+CREATE TABLE typed (s STRING, b BOOLEAN, i TINYINT, u BIGINT UNSIGNED, f FLOAT, d DOUBLE, m DECIMAL(10, 2), y DATE, x VARBINARY,
+t TIMESTAMP(0), ts TIMESTAMP(9) TIME INDEX, v INT, PRIMARY KEY (s, b, i, u, f, d, m, y, x, t))
+PARTITION ON COLUMNS (s) (s < 'm', s >= 'm');
+
+INSERT INTO typed SELECT s, true, -3, 18446744073709551615, 0.1, 'NaN'::DOUBLE, -1.25, DATE '1960-02-03', 'ab'::BLOB,
+'2025-03-09T18:30:01Z', '2025-03-09T18:30:00.00000000' || n || 'Z', n FROM range(1, 7) r(n), (VALUES ('ä'), (''), (NULL)) k(s);
+affected: 18
+
+SET time_zone = 'Asia/Kolkata';
+
+DELETE FROM typed WHERE v = 1;
+affected: 3
+
+DELETE FROM typed WHERE v + i = -1 OR s = 'none';
+affected: 3
+
+DELETE FROM typed WHERE md5(v::STRING || ts::STRING) = md5('3' || ts::STRING);
+affected: 3
+
+DELETE FROM typed WHERE v = (SELECT min(v) FROM typed);
+affected: 3
+
+SET direct_scan = false;
+
+DELETE FROM typed WHERE v = 5;
+affected: 3
+
+SELECT v, count(*) FROM typed GROUP BY v;
+| 6 | 3 |

@@ -166,6 +166,18 @@ public final class DuckDatabase implements AutoCloseable {
         return allocator;
     }
 
+    /// An empty file, for work that holds no session. The caller closes it.
+    public ScratchFile scratchFile() throws IOException {
+        return new ScratchFile(instances.limits().folder());
+    }
+
+    /// As [DuckSession#checkTime], for such work.
+    public void checkTime(long deadlineNanos) {
+        if (clock.passed(deadlineNanos)) {
+            throw errors.timedOut(Duration.ZERO);
+        }
+    }
+
     public Clock clock() {
         return clock;
     }

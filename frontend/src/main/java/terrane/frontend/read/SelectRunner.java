@@ -345,17 +345,14 @@ final class SelectRunner {
             throw TerraneException.rejected(
                     ErrorCode.UNSUPPORTED, "the condition of a DELETE cannot have TQL");
         }
-        return repeat(
-                session,
-                atMost ->
-                        executor.selectKeys(
-                                planner.select(select, session),
-                                table,
-                                ReadableTables.of(sources.cache(), session.client()),
-                                regions(atMost),
-                                informationSchema(session),
-                                atMost),
-                () -> false);
+        var keys = executor.newKeys(table, deadline(session));
+        try {
+            run(select, session, keys);
+            return keys;
+        } catch (InterruptedException | RuntimeException e) {
+            keys.close();
+            throw e;
+        }
     }
 
     /// Passes rows of a table on while they arrive. If a region moves meanwhile, it begins again,

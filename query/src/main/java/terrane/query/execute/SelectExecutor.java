@@ -111,24 +111,11 @@ public final class SelectExecutor {
         return true;
     }
 
-    /// Runs a query that [SelectedKeys#query] made. Blocks as [#execute] does; the time limit also
-    /// holds for what the caller does until it closes the keys.
-    public SelectedKeys selectKeys(
-            SelectPlan plan,
-            Table table,
-            TableLookup tables,
-            TableSource source,
-            InformationSchemaSource virtual,
-            Duration atMost)
-            throws InterruptedException {
-        var session = database.session(database.clock().nanosAfter(atMost));
-        try {
-            load(session, plan, tables, source, virtual);
-            return SelectedKeys.of(session, plan, table);
-        } catch (InterruptedException | RuntimeException e) {
-            session.close();
-            throw e;
-        }
+    /// A sink for a query that [SelectedKeys#query] made.
+    ///
+    /// @param deadlineNanos after which it yields no more keys
+    public SelectedKeys newKeys(Table table, long deadlineNanos) {
+        return new SelectedKeys(database, table, deadlineNanos);
     }
 
     /// Makes the relations for one run of the plan's query.

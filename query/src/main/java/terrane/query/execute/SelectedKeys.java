@@ -10,40 +10,56 @@ import org.apache.arrow.vector.Float8Vector;
 import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.VarBinaryVector;
 import org.apache.arrow.vector.VarCharVector;
-import org.apache.arrow.vector.ipc.ArrowReader;
-import org.duckdb.DuckDBResultSet;
+import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.types.pojo.Schema;
+import org.jspecify.annotations.Nullable;
 
+import terrane.core.ErrorCode;
 import terrane.core.Quoting;
+import terrane.core.TerraneException;
 import terrane.core.rows.ColumnBuilder;
 import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchBuilder;
+import terrane.core.rows.RowBatchCodec;
 import terrane.core.table.Column;
 import terrane.core.table.Table;
-import terrane.duckdb.DuckSession;
-import terrane.query.plan.SelectPlan;
+import terrane.duckdb.DuckDatabase;
+import terrane.duckdb.ScratchFile;
+import terrane.query.result.RowSink;
 
 import java.io.IOException;
-import java.sql.SQLException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The tags and times of the rows that a DELETE selects, in batches. They stand in a temporary
-/// table of DuckDB, which moves to the disk if there are many.
-public final class SelectedKeys implements AutoCloseable {
-    private static final String RELATION = "temp.main.__terrane_keys";
-    private static final long BATCH_ROWS = 8_192;
-
-    private final DuckSession session;
+/// Takes the tags and times of the rows that a DELETE selects, and then yields them in batches.
+/// They wait packed, on the disk if there are many. Nothing is deleted while the query runs, so it
+/// can start again, and does not see its own deletes.
+public final class SelectedKeys implements RowSink, AutoCloseable {
+    private final DuckDatabase database;
     private final Table table;
-    private final long count;
-    private long read;
+    private final long deadlineNanos;
 
-    private SelectedKeys(DuckSession session, Table table, long count) {
-        this.session = session;
+    /// The last batch, which is the only one in memory.
+    private RowBatchBuilder open;
+
+    /// Where each of the others ends in the file, and where the first of them begins.
+    private final Deque<Long> ends = new ArrayDeque<>();
+
+    private long start;
+    private @Nullable ScratchFile file;
+
+    SelectedKeys(DuckDatabase database, Table table, long deadlineNanos) {
+        this.database = database;
         this.table = table;
-        this.count = count;
+        this.deadlineNanos = deadlineNanos;
+        this.open = new RowBatchBuilder(table.schema().version());
     }
 
     /// The query for the keys of the rows that meet a condition.
@@ -72,51 +88,81 @@ public final class SelectedKeys implements AutoCloseable {
         return Stream.concat(schema.tags().stream(), Stream.of(schema.timeIndex())).toList();
     }
 
-    static SelectedKeys of(DuckSession session, SelectPlan plan, Table table)
-            throws InterruptedException {
-        long count =
-                session.run(() -> {
-                    session.execute("CREATE TEMP TABLE __terrane_keys AS " + plan.sql());
-                    try (var statement = session.statement();
-                            var result =
-                                    statement.executeQuery("SELECT count(*) FROM " + RELATION)) {
-                        result.next();
-                        return result.getLong(1);
-                    }
-                });
-        return new SelectedKeys(session, table, count);
+    @Override
+    public void begin(Schema columns) {
+        close();
+        ends.clear();
+        open = new RowBatchBuilder(table.schema().version());
     }
 
-    /// The next keys, at most [RowBatch#ROWS_MAX]; empty at the end.
-    public Optional<RowBatch> next() throws InterruptedException {
-        if (read == count) {
-            return Optional.empty();
-        }
-        long from = read;
-        read = Math.min(count, from + RowBatch.ROWS_MAX);
-        return Optional.of(session.run(() -> batch(from, read)));
-    }
-
-    private RowBatch batch(long from, long to) throws SQLException, IOException {
-        var columns = columns(table);
-        var batch = new RowBatchBuilder(table.schema().version());
-        var builders = columns.stream().map(c -> batch.column(c.id(), c.type())).toList();
-        var sql = "SELECT * FROM %s WHERE rowid >= %d AND rowid < %d".formatted(RELATION, from, to);
-        try (var statement = session.statement();
-                var result = statement.executeQuery(sql).unwrap(DuckDBResultSet.class);
-                var reader =
-                        (ArrowReader) result.arrowExportStream(session.allocator(), BATCH_ROWS)) {
-            while (reader.loadNextBatch()) {
-                var root = reader.getVectorSchemaRoot();
-                for (int row = 0; row < root.getRowCount(); row++) {
-                    batch.addRow();
-                    for (int i = 0; i < builders.size(); i++) {
-                        put(builders.get(i), root.getVector(i), row);
-                    }
+    @Override
+    public void add(VectorSchemaRoot rows) {
+        int row = 0;
+        while (row < rows.getRowCount()) {
+            if (open.full()) {
+                spill();
+            }
+            var builders = columns(table).stream().map(c -> open.column(c.id(), c.type())).toList();
+            for (; row < rows.getRowCount() && !open.full(); row++) {
+                open.addRow();
+                for (int i = 0; i < builders.size(); i++) {
+                    put(builders.get(i), rows.getVector(i), row);
                 }
             }
         }
-        return batch.build();
+    }
+
+    private RowBatch takeOpen() {
+        var batch = open.build();
+        open = new RowBatchBuilder(table.schema().version());
+        return batch;
+    }
+
+    private void spill() {
+        byte[] packed = RowBatchCodec.encodeDelete(takeOpen(), table.schema());
+        try {
+            file = file == null ? database.scratchFile() : file;
+            ends.add(file.append(List.of(ByteBuffer.wrap(packed))));
+        } catch (IOException e) {
+            throw diskFailure(e);
+        }
+    }
+
+    private static TerraneException diskFailure(IOException e) {
+        return new TerraneException.Unavailable(
+                ErrorCode.FOLDER_FAILED,
+                "frontend.folder cannot hold the keys of a DELETE: error=" + e,
+                Duration.ofSeconds(1),
+                e);
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void end() {}
+
+    @Override
+    public boolean hasSent() {
+        return false;
+    }
+
+    /// The next keys, at most [RowBatch#ROWS_MAX]; empty at the end.
+    public Optional<RowBatch> next() {
+        if (open.rowCount() == 0) {
+            return Optional.empty();
+        }
+        database.checkTime(deadlineNanos);
+        if (file == null || ends.isEmpty()) {
+            return Optional.of(takeOpen());
+        }
+        long from = start;
+        start = ends.remove();
+        try (var in = Channels.newInputStream(file.read(ByteBuffer.allocate(0), from, start))) {
+            return Optional.of(RowBatchCodec.decode(in.readAllBytes()));
+        } catch (IOException e) {
+            throw diskFailure(e);
+        }
     }
 
     private static void put(ColumnBuilder column, FieldVector vector, int row) {
@@ -144,6 +190,10 @@ public final class SelectedKeys implements AutoCloseable {
 
     @Override
     public void close() {
-        session.close();
+        try (var _ = file) {
+            file = null;
+        } catch (IOException e) {
+            throw diskFailure(e);
+        }
     }
 }

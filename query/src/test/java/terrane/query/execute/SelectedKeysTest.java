@@ -20,6 +20,7 @@ import terrane.query.sql.SelectTest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,15 +44,18 @@ class SelectedKeysTest {
         var sql = SelectedKeys.query(table, condition);
         var plan = new SelectPlanner(database).plan(sql, TableName.SCHEMA, cluster.tables());
         var found = new ArrayList<RowBatch>();
+        var executor = new SelectExecutor(database);
         try (var keys =
-                new SelectExecutor(database)
-                        .selectKeys(
-                                plan,
-                                table,
-                                cluster.tables(),
-                                cluster,
-                                new SelectTest.Peers(),
-                                SelectExecutor.TIMEOUT)) {
+                executor.newKeys(table, database.clock().nanosAfter(SelectExecutor.TIMEOUT))) {
+            for (int attempt = 0; attempt < 2; attempt++) { // the second replaces the first
+                executor.execute(
+                        plan,
+                        cluster.tables(),
+                        cluster,
+                        new SelectTest.Peers(),
+                        SelectExecutor.TIMEOUT,
+                        keys);
+            }
             for (var batch = keys.next(); batch.isPresent(); batch = keys.next()) {
                 found.add(batch.get());
             }
@@ -104,13 +108,22 @@ class SelectedKeysTest {
     @Test
     void manyKeysComeInBatches() throws Exception {
         var table = cluster.create("create table t (ts timestamp time index, v double)");
-        int rows = RowBatch.ROWS_MAX + 10;
+        int rows = 2 * RowBatch.ROWS_MAX + 10;
         for (long i = 0; i < rows; i++) {
             cluster.insert("t", i, 1.0);
         }
-        assertThat(select(table, "true"))
+        var batches = select(table, "true");
+        assertThat(batches)
                 .extracting(RowBatch::rowCount)
-                .containsExactly(RowBatch.ROWS_MAX, 10);
+                .containsExactly(RowBatch.ROWS_MAX, RowBatch.ROWS_MAX, 10);
+        var times =
+                batches.stream()
+                        .flatMapToLong(batch ->
+                                Arrays.stream(
+                                        ((ColumnValues.Longs) batch.columns().getFirst()).values(),
+                                        0,
+                                        batch.rowCount()));
+        assertThat(times.distinct().count()).isEqualTo(rows);
         assertThat(select(table, "false")).isEmpty();
     }
 }
