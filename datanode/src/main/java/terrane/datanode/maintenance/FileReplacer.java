@@ -9,6 +9,7 @@ import terrane.core.time.Clock;
 import terrane.core.time.ParallelTasks;
 import terrane.datanode.replica.RegionReplica;
 import terrane.datanode.replica.RegionRole;
+import terrane.engine.compaction.DivisionPicker;
 import terrane.engine.compaction.ObsoleteRows;
 import terrane.engine.compaction.RowSieve;
 import terrane.engine.compaction.ThinningPicker;
@@ -152,22 +153,31 @@ record FileReplacer(Dependencies uses, RegionReplica replica, Epoch epoch, Table
         return switch (task) {
             // The region's own rows of a partial file may all lie on one side.
             case ThinningPicker.Task.Cut(var file, long time) ->
-                    file.isPartial() ? rewriteInherited(List.of(file)) : cut(file, time);
+                    file.isPartial()
+                            ? rewriteInherited(List.of(file))
+                            : divide(List.of(new DivisionPicker.Division(file, List.of(time))));
             case ThinningPicker.Task.Rewrite rewrite -> rewrite(thinning, rewrite);
         };
     }
 
-    private boolean cut(DataFile file, long time) throws InterruptedException {
-        var files = List.of(file);
-        var pieces = new ArrayList<DataFile>();
-        var halves =
-                List.of(
-                        new TimeRange(Long.MIN_VALUE, time - 1),
-                        new TimeRange(time, Long.MAX_VALUE));
-        for (var times : halves) {
-            pieces.addAll(results(sift(files, KEEPING_DELETES, RowSieve.of(times))));
-        }
-        return replace(files, pieces);
+    /// Replaces each file by its parts, which have its place in the log.
+    boolean divide(List<DivisionPicker.Division> divisions) throws InterruptedException {
+        var parts = new ConcurrentLinkedQueue<DataFile>();
+        ParallelTasks.forEach(
+                divisions,
+                CompactionFiles.TRANSFERS_MAX,
+                division -> {
+                    for (var times : division.parts()) {
+                        parts.addAll(
+                                results(
+                                        sift(
+                                                List.of(division.file()),
+                                                KEEPING_DELETES,
+                                                RowSieve.of(times))));
+                    }
+                });
+        return replace(
+                divisions.stream().map(DivisionPicker.Division::file).toList(), List.copyOf(parts));
     }
 
     private boolean rewrite(RegionThinning thinning, ThinningPicker.Task.Rewrite task)

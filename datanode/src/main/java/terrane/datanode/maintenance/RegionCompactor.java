@@ -7,8 +7,10 @@ import terrane.core.table.ThinningOptions;
 import terrane.core.time.Clock;
 import terrane.datanode.replica.RegionReplica;
 import terrane.engine.compaction.CompactionPicker;
+import terrane.engine.compaction.DivisionPicker;
 import terrane.engine.compaction.MergeBatch;
 import terrane.engine.compaction.ObsoleteRows;
+import terrane.engine.compaction.OverlapPicker;
 import terrane.engine.compaction.PeriodPicker;
 import terrane.engine.manifest.Manifest.DataFile;
 
@@ -25,7 +27,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Chooses the next step of one region's compaction: inherited files first, then merges, expired
-/// rows and [RegionThinning]. For one thread at a time.
+/// rows, [RegionThinning] and the division of wide files. For one thread at a time.
 final class RegionCompactor {
     /// After a failed merge. A damaged file fails every time.
     private static final Duration FAILED_DELAY = Duration.ofMinutes(1);
@@ -175,6 +177,7 @@ final class RegionCompactor {
                                 () ->
                                         new CompactionPicker(schema.timeIndex().type())
                                                 .pick(young, quietBelow),
+                                () -> new OverlapPicker(schema.timeIndex().type()).pick(young),
                                 () -> periodPicker(schema, thinning).pick(young)));
         if (!merges.isEmpty()) {
             return Progress.of(replacer.merge(merges));
@@ -185,7 +188,11 @@ final class RegionCompactor {
             return Progress.of(replacer.purge(expired, obsolete.sieveOfExpired(), new HashSet<>()));
         }
         var task = thinning.pick(replica.data(), quietBelow);
-        return task.isEmpty() ? Progress.DONE : Progress.of(replacer.thin(thinning, task.get()));
+        if (task.isPresent()) {
+            return Progress.of(replacer.thin(thinning, task.get()));
+        }
+        var divisions = new DivisionPicker(schema.timeIndex().type()).pick(young, quietBelow);
+        return divisions.isEmpty() ? Progress.DONE : Progress.of(replacer.divide(divisions));
     }
 
     private static List<List<DataFile>> firstBatch(List<Supplier<List<List<DataFile>>>> pickers) {
@@ -226,11 +233,16 @@ final class RegionCompactor {
                                         new CompactionPicker(schema.timeIndex().type())
                                                 .pickAny(young),
                                 () -> periods.pickOverlapping(young),
+                                () -> new OverlapPicker(schema.timeIndex().type()).pick(young),
                                 () -> periods.pick(young),
                                 () -> unmerged(schema, files)));
-        return merges.isEmpty()
+        if (!merges.isEmpty()) {
+            return Progress.of(replacer.merge(merges));
+        }
+        var divisions = new DivisionPicker(schema.timeIndex().type()).pick(young, goal.upTo());
+        return divisions.isEmpty()
                 ? purge(goal, files, replacer)
-                : Progress.of(replacer.merge(merges));
+                : Progress.of(replacer.divide(divisions));
     }
 
     /// What must be merged before the table can change to append mode, if it is about to.

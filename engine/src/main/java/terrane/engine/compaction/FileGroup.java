@@ -1,5 +1,6 @@
 package terrane.engine.compaction;
 
+import terrane.core.WalOffset;
 import terrane.core.scan.TimeRange;
 import terrane.engine.manifest.Manifest.DataFile;
 
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Files that together have all rows of their times: no other file of the region overlaps them.
@@ -51,7 +53,36 @@ record FileGroup(List<DataFile> files, TimeRange times) {
                 Stream.concat(files.stream(), next.files.stream()), times.from(), next.times.to());
     }
 
+    /// Tests for these files, and for others with rows of their time that would be older and newer
+    /// than their merged file.
+    ///
+    /// @param files from the oldest to the newest
+    static Predicate<DataFile> liesAmong(List<DataFile> files) {
+        var times = times(files);
+        var first = files.stream().map(DataFile::firstOffset).reduce(WalOffset::min).orElseThrow();
+        var last = files.getLast().lastOffset();
+        return file ->
+                !file.lastOffset().isBelow(first)
+                        && !last.isBelow(file.firstOffset())
+                        && file.times().overlaps(times);
+    }
+
+    /// The most files that have rows around one time.
+    static int depth(Collection<DataFile> files) {
+        long[] begins = files.stream().mapToLong(DataFile::minTime).sorted().toArray();
+        long[] ends = files.stream().mapToLong(DataFile::maxTime).sorted().toArray();
+        int ended = 0;
+        for (long begin : begins) {
+            ended += ends[ended] < begin ? 1 : 0;
+        }
+        return begins.length - ended;
+    }
+
     long rowCount() {
+        return rowCount(files);
+    }
+
+    static long rowCount(List<DataFile> files) {
         return files.stream().mapToLong(DataFile::rowCount).sum();
     }
 

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// Chooses merges that run side by side and share one manifest version. A small merge mostly waits
 /// for shared storage, and each version lists all files of the region.
 public final class MergeBatch {
-    private static final int MERGES_MAX = 64;
+    static final int MERGES_MAX = 64;
 
     /// Some seconds of work, which a move of the region wastes.
     private static final long BYTES_MAX = 64 << 20;

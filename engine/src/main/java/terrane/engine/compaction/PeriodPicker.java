@@ -1,6 +1,5 @@
 package terrane.engine.compaction;
 
-import terrane.core.WalOffset;
 import terrane.core.table.ColumnType;
 import terrane.engine.manifest.Manifest.DataFile;
 
@@ -31,10 +30,10 @@ public final class PeriodPicker {
 
     /// Fetching so much takes about as long as two requests. Rows that repeat themselves take
     /// hardly any bytes, but they take time to merge.
-    private static final Size SMALL = new Size(1 << 20, 4 << 20);
+    static final Size SMALL = new Size(1 << 20, 4 << 20);
 
-    private static final Size OF_WEEK = new Size(8 << 20, 64 << 20);
-    private static final Size OF_DAY = new Size(32 << 20, 256 << 20);
+    static final Size OF_WEEK = new Size(8 << 20, 64 << 20);
+    static final Size OF_DAY = new Size(32 << 20, 256 << 20);
 
     /// Small files are merged again for each width, which must be worth it.
     private static final int SMALL_FILES_MIN = 4;
@@ -65,7 +64,7 @@ public final class PeriodPicker {
     /// Periods are counted from a Monday in UTC.
     private static final long ORIGIN_SECONDS = Duration.ofDays(4).toSeconds();
 
-    private record Size(long rows, long bytes) {}
+    record Size(long rows, long bytes) {}
 
     /// @param age so long after its end a period is merged; most queries are about younger rows
     private record Level(Duration width, Size max, Duration age) {
@@ -153,7 +152,8 @@ public final class PeriodPicker {
     }
 
     private Stream<List<DataFile>> pick(Level level, Collection<DataFile> files) {
-        long newest = seconds(files.stream().mapToLong(DataFile::maxTime).max().orElseThrow());
+        long newest =
+                seconds(files.stream().mapToLong(DataFile::maxTime).max().orElseThrow(), timeType);
         long age = level.age.toSeconds();
         var past = byPeriod(level.width, files);
         // One row with a time in the future does not make the present old.
@@ -168,8 +168,8 @@ public final class PeriodPicker {
     private SortedMap<Long, List<DataFile>> byPeriod(Duration width, Collection<DataFile> files) {
         var periods = new TreeMap<Long, List<DataFile>>();
         for (var file : files) {
-            long number = number(seconds(file.minTime()), width);
-            if (number == number(seconds(file.maxTime()), width)) {
+            long number = number(seconds(file.minTime(), timeType), width);
+            if (number == number(seconds(file.maxTime(), timeType), width)) {
                 periods.computeIfAbsent(number, _ -> new ArrayList<>()).add(file);
             }
         }
@@ -177,11 +177,16 @@ public final class PeriodPicker {
     }
 
     /// Leaves room to subtract from it.
-    private long seconds(long time) {
+    static long seconds(long time, ColumnType timeType) {
         return Math.max(Long.MIN_VALUE / 2, Math.floorDiv(time, timeType.unitsPerSecond()));
     }
 
-    private static long number(long seconds, Duration width) {
+    /// The first second of a period.
+    static long start(long number, Duration width) {
+        return number * width.toSeconds() + ORIGIN_SECONDS;
+    }
+
+    static long number(long seconds, Duration width) {
         return Math.floorDiv(seconds - ORIGIN_SECONDS, width.toSeconds());
     }
 
@@ -223,7 +228,9 @@ public final class PeriodPicker {
         }
         var others = othersOfTheirTime(rest, all);
         if (isApart(rest, others)) {
-            return Optional.of(List.copyOf(rest));
+            return mayUndoDivision(rest, others)
+                    ? Optional.empty()
+                    : Optional.of(List.copyOf(rest));
         }
         int from = 0;
         for (int to = 1; to <= rest.size(); to++) {
@@ -260,13 +267,13 @@ public final class PeriodPicker {
     ///
     /// @param own from the oldest to the newest
     private static boolean isApart(List<DataFile> own, List<DataFile> others) {
-        var times = FileGroup.times(own);
-        var first = own.stream().map(DataFile::firstOffset).reduce(WalOffset::min).orElseThrow();
-        var last = own.getLast().lastOffset();
-        return others.stream()
-                .noneMatch(file ->
-                        file.times().overlaps(times)
-                                && !file.lastOffset().isBelow(first)
-                                && !last.isBelow(file.firstOffset()));
+        return others.stream().noneMatch(FileGroup.liesAmong(own));
+    }
+
+    /// The [DivisionPicker] could divide the result again, for ever. Each other merge makes some
+    /// rows newer, which comes to an end.
+    private static boolean mayUndoDivision(List<DataFile> own, List<DataFile> others) {
+        return own.getFirst().lastOffset().equals(own.getLast().lastOffset())
+                && FileGroup.rowCount(others) >= FileGroup.rowCount(own);
     }
 }
