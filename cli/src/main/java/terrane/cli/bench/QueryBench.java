@@ -16,7 +16,10 @@ import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -30,6 +33,11 @@ import java.util.stream.Stream;
 /// Writes the rows of [TsbsCpuStream] into a table and asks [TsbsQueries] or [OrdinaryQueries].
 public final class QueryBench implements AutoCloseable {
     private static final int ROWS_PER_REQUEST = 5_000;
+
+    /// With the default number of hosts, a late request waits for an hour of rows.
+    private static final int LATE_ONE_IN = 50;
+
+    private static final int WAITING_REQUESTS = 3;
 
     /// One writer would lose time whenever a request takes longer than usual.
     private static final int WRITERS = 2;
@@ -162,25 +170,52 @@ public final class QueryBench implements AutoCloseable {
             progress.accept("the table has its %,d rows already".formatted(rows.count()));
             return;
         }
+        reload(/* hasLateRows= */ false);
+    }
+
+    /// Drops the table and writes the rows.
+    ///
+    /// @param hasLateRows whether one request of a hundred comes late, and another one twice
+    void reload(boolean hasLateRows) throws InterruptedException {
         sql.run("DROP TABLE IF EXISTS " + rows.table() + " NOW", "public");
         sql.run(rows.createTable(), "public");
         var data = stream(0, rows.hosts(), rowsPerRequest(rows.count()));
         long next = clock.nanosAfter(PROGRESS_INTERVAL);
+        var late = new ArrayDeque<byte[]>();
         for (long written = 0; written < rows.count(); written += data.rowCount()) {
             int size = data.advance();
-            var reply = lines.write(data.lines(), size);
-            while (reply.retryDelay().isPresent()) {
-                clock.sleep(reply.retryDelay().get());
-                reply = lines.write(data.lines(), size);
+            long request = written / data.rowCount() + 1;
+            if (hasLateRows && request % LATE_ONE_IN == 0) {
+                late.add(Arrays.copyOf(data.lines(), size));
+                writeLate(late, WAITING_REQUESTS);
             }
-            if (!reply.isAcknowledged()) {
-                throw TerraneException.unavailable(
-                        ErrorCode.NOT_READY, "the rows cannot be written: %s", reply.error());
+            if (!hasLateRows || request % (2L * LATE_ONE_IN) != 0) {
+                write(data.lines(), size);
             }
             if (clock.passed(next)) {
                 progress.accept("writing: %,d of %,d rows".formatted(written, rows.count()));
                 next = clock.nanosAfter(PROGRESS_INTERVAL);
             }
+        }
+        writeLate(late, 0);
+    }
+
+    private void writeLate(Deque<byte[]> requests, int left) throws InterruptedException {
+        while (requests.size() > left) {
+            byte[] text = requests.remove();
+            write(text, text.length);
+        }
+    }
+
+    private void write(byte[] text, int size) throws InterruptedException {
+        var reply = lines.write(text, size);
+        while (reply.retryDelay().isPresent()) {
+            clock.sleep(reply.retryDelay().get());
+            reply = lines.write(text, size);
+        }
+        if (!reply.isAcknowledged()) {
+            throw TerraneException.unavailable(
+                    ErrorCode.NOT_READY, "the rows cannot be written: %s", reply.error());
         }
     }
 

@@ -109,6 +109,13 @@ final class QueryCommand implements Callable<Integer> {
     private boolean cold;
 
     @Option(
+            names = "--late",
+            description =
+                    "drop the table and write it again, with one request of a hundred late and"
+                            + " another one twice")
+    private boolean late;
+
+    @Option(
             names = "--runs",
             paramLabel = "N",
             defaultValue = "20",
@@ -182,7 +189,11 @@ final class QueryCommand implements Callable<Integer> {
         Consumer<String> progress = System.err::println;
         try (var bench = new QueryBench(cluster, rows, progress)) {
             var names = bench.names(only, suite);
-            bench.load();
+            if (late) {
+                bench.reload(/* hasLateRows= */ true);
+            } else {
+                bench.load();
+            }
             if (cold) {
                 bench.flushAndMerge();
             }
