@@ -58,7 +58,7 @@ final class MergedAggregation {
     long add(SeriesSlice slice, int share, int shareCount, BooleanSupplier isCancelled)
             throws IOException {
         long rejected = 0;
-        var wanted = new WantedSeries(SeriesSelector.of(series, files));
+        var wanted = WantedSeries.reduced(SeriesSelector.of(series, files));
         try (var reader = SliceReader.open(series, slice, wanted, files)) {
             reader.selectShare(share, shareCount);
             for (var run = reader.next(); run.isPresent(); run = reader.next()) {

@@ -6,8 +6,10 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
 import terrane.engine.aggregate.MergedRowCounter.Count;
+import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.merge.RowRanges;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 import terrane.engine.series.DataFileRows;
 import terrane.engine.series.FileCaches;
@@ -18,6 +20,7 @@ import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
 import terrane.engine.series.SliceReader;
 import terrane.engine.series.WantedSeries;
+import terrane.engine.version.HiddenRows;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -64,6 +67,7 @@ public final class RegionAggregation {
 
     private final MergedRowCounter counter;
     private final SourceSeparation separation;
+    private final HiddenRows hidden;
 
     /// Rows that nobody has counted yet.
     private final List<SeriesSlice> uncounted = new ArrayList<>();
@@ -102,6 +106,7 @@ public final class RegionAggregation {
         this.merges = new AggregationTasks(states, GroupStates::forkWithoutGroups, MERGED_ROWS_MIN);
         this.isCount = isCount(request, schema);
         this.separation = new SourceSeparation(schema, files, wanted.selector());
+        this.hidden = new HiddenRows(series, wanted, files, isCancelled);
         this.counter = new MergedRowCounter(schema, files);
     }
 
@@ -149,12 +154,18 @@ public final class RegionAggregation {
                                                         == AggregateRequest.Function.MAX));
     }
 
-    /// Whether no row has versions in two of these files and memtables.
+    public SourceSeparation separation() {
+        return separation;
+    }
+
+    /// Lets [#addFile] and [#addMemtable] leave out the [HiddenRows] of a slice.
     ///
-    /// @param memtables none has two versions of a row itself; the older first
-    public boolean isSeparate(List<LocalFile> dataFiles, List<MemtableSnapshot> memtables)
-            throws IOException {
-        return separation.holds(dataFiles, memtables);
+    /// @return false if it is for [#addMerged]
+    public boolean findHidden(SeriesSlice slice) throws IOException {
+        // A count is remembered, which is worth little while late rows keep coming.
+        boolean isRemembered =
+                isCount && slice.memtables().stream().allMatch(MemtableSnapshot::needsNoMerge);
+        return !isRemembered && hidden.find(slice);
     }
 
     private SeriesGroups groups(SeriesTable.View view) {
@@ -162,14 +173,15 @@ public final class RegionAggregation {
                 view, _ -> SeriesGroups.of(wanted.of(view), view, request, states));
     }
 
-    /// Adds rows of a data file. No other part may have versions of them.
+    /// Adds rows of a data file. Versions of them in other parts must have been found.
     public void addFile(LocalFile dataFile, TimeRange times, long rowCount) throws IOException {
         var fileTimes = dataFile.times();
-        if (addAll(times, fileTimes, rowCount)) {
+        var leftOut = hidden.ofFile(dataFile.name());
+        if (leftOut.isEmpty() && addAll(times, fileTimes, rowCount)) {
             return;
         }
         var index = index(dataFile);
-        if (isCount && covers(request.times(), fileTimes)) {
+        if (isCount && leftOut.isEmpty() && covers(request.times(), fileTimes)) {
             // The other rows have versions elsewhere, so this will be asked again.
             addKnown(counter.count(dataFile, index, times));
             return;
@@ -187,22 +199,26 @@ public final class RegionAggregation {
                                         files.pages()),
                                 series,
                                 narrowing(times, fileTimes),
+                                leftOut,
                                 request,
                                 states));
     }
 
-    /// Adds rows of a memtable. No other part may have versions of them.
+    /// Adds rows of a memtable. Versions of them in other parts must have been found.
     public void addMemtable(MemtableSnapshot memtable, TimeRange times) {
-        if (addAll(times, memtable.times(), memtable.rowCount())) {
+        if (isCount
+                && !hidden.hasBlocksOf(memtable)
+                && addAll(times, memtable.times(), memtable.rowCount())) {
             return;
         }
         var groups = groups(memtable.series());
-        if (!memtable.needsNoMerge()) {
+        if (!memtable.needsNoMerge() && SeriesFilter.hasLabels(schema)) {
             addUnsorted(memtable, times, groups);
             return;
         }
         for (var part : MemtableRows.parts(memtable, times)) {
-            if (part.isBlock()) {
+            var leftOut = hidden.ofBlock(part);
+            if (part.isBlock() || leftOut.isPresent()) {
                 addSeries(
                         groups,
                         states ->
@@ -210,6 +226,7 @@ public final class RegionAggregation {
                                         part.rows(schema, files.pages()),
                                         series,
                                         narrowing(times, part.records().times()),
+                                        leftOut.orElse(RowRanges.NONE),
                                         request,
                                         states));
             } else {

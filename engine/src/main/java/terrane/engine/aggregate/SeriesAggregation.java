@@ -5,6 +5,7 @@ import terrane.core.scan.AggregateRequest.Aggregate;
 import terrane.core.scan.AggregateRequest.Function;
 import terrane.core.scan.TimeRange;
 import terrane.engine.mask.Masks;
+import terrane.engine.merge.RowRanges;
 import terrane.engine.page.DoublePage;
 import terrane.engine.page.IntegerPage;
 import terrane.engine.page.RealPage;
@@ -33,6 +34,7 @@ final class SeriesAggregation implements Closeable {
 
     private final SortedSource source;
     private final TimeRange times;
+    private final RowRanges hidden;
     private final GroupStates states;
     private final SourcePages pages;
     private final RowConditions conditions;
@@ -80,10 +82,12 @@ final class SeriesAggregation implements Closeable {
             SortedSource source,
             SeriesRequest series,
             TimeRange times,
+            RowRanges hidden,
             AggregateRequest request,
             GroupStates states) {
         this.source = source;
         this.times = times;
+        this.hidden = hidden;
         this.states = states;
         this.pages = new SourcePages(source, series.columns());
         this.conditions = new RowConditions(series);
@@ -171,6 +175,14 @@ final class SeriesAggregation implements Closeable {
 
     /// Of one page.
     private void addRows(int from, int to, int group) throws IOException {
+        for (int row = hidden.skip(from); row < to; ) {
+            int end = hidden.endOfGap(row, to);
+            addVisible(row, end, group);
+            row = end < to ? hidden.skip(end) : to;
+        }
+    }
+
+    private void addVisible(int from, int to, int group) throws IOException {
         long[] mask = conditions.isEmpty() ? null : conditions.find(pages, from, to);
         int count = mask == null ? to - from : Masks.count(mask, 0, to - from);
         rejectedRows += to - from - count;

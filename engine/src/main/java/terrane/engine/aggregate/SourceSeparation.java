@@ -11,6 +11,7 @@ import terrane.engine.series.SeriesSelector;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,12 +30,16 @@ public final class SourceSeparation {
     /// By the name of a file, the two that were used last, whatever the cache has room for.
     private final LinkedHashMap<String, SeriesSpans> recent = new LinkedHashMap<>(4, 0.75f, true);
 
-    /// @param seriesCount how many series of the later source were compared: a memtable gets more
-    private record Answer(boolean isSeparate, int seriesCount) implements ScanCache.Entry {
+    /// @param compared the series that the later source had rows of: a memtable gets more
+    private record Answer(boolean isSeparate, BitSet compared) implements ScanCache.Entry {
         @Override
         public long sizeBytes() {
-            return 24;
+            return 64L + compared.size() / Byte.SIZE;
         }
+    }
+
+    private interface Spans {
+        SeriesSpans get() throws IOException;
     }
 
     public SourceSeparation(TableSchema schema, FileCaches files, SeriesSelector selector) {
@@ -95,55 +100,58 @@ public final class SourceSeparation {
             return known.isSeparate;
         }
         boolean isSeparate = spans(one).isSeparateFrom(spans(other));
-        answers.put(key, new Answer(isSeparate, 0));
+        answers.put(key, new Answer(isSeparate, new BitSet(0)));
         return isSeparate;
     }
 
     /// @param memtable whose rows came after the file, without two versions of a row
     private boolean holds(LocalFile file, MemtableSnapshot memtable) throws IOException {
         var key = new ScanCache.Key(memtable.identity(), file.name(), 0);
-        int compared = compared(key);
-        if (compared < memtable.series().count()) {
-            compared = compare(key, spans(file), memtable, compared);
-        }
-        return compared >= 0;
+        return holds(key, () -> spans(file), memtable);
     }
 
     /// @param older gets no more rows
     /// @param newer as above
-    boolean holds(MemtableSnapshot older, MemtableSnapshot newer) {
+    private boolean holds(MemtableSnapshot older, MemtableSnapshot newer) throws IOException {
         var key = new ScanCache.Key(newer.identity(), older.identity(), 0);
-        int compared = compared(key);
-        if (compared < newer.series().count()) {
-            compared = compare(key, spans(older), newer, compared);
-        }
-        return compared >= 0;
+        return holds(key, () -> spans(older), newer);
     }
 
-    /// @return how many series of a memtable are known to be separate; a negative number if one is
-    ///   not
-    private int compared(ScanCache.Key key) {
-        if (answers.find(key) instanceof Answer known) {
-            return known.isSeparate ? known.seriesCount : -1;
+    /// The rows of a memtable without two versions ascend, so that the first of a series decides. A
+    /// series may have its number long before that row comes.
+    private boolean holds(ScanCache.Key key, Spans earlier, MemtableSnapshot memtable)
+            throws IOException {
+        if (memtable.times().to() == Long.MAX_VALUE) {
+            return false; // as a first time, that means no row
         }
-        return 0;
+        var known =
+                answers.find(key) instanceof Answer found ? found : new Answer(true, new BitSet(0));
+        var added = known.isSeparate ? seriesWithRows(memtable, known.compared) : new BitSet(0);
+        if (added.isEmpty()) {
+            return known.isSeparate;
+        }
+        var spans = earlier.get();
+        boolean isSeparate =
+                added.stream()
+                        .allMatch(series ->
+                                spans.isOutside(
+                                        SeriesSpans.hash(memtable.series(), series),
+                                        memtable.firstTime(series),
+                                        Long.MAX_VALUE));
+        added.or(known.compared);
+        answers.put(key, new Answer(isSeparate, added));
+        return isSeparate;
     }
 
-    /// Compares the series from `from` on. The rows of a memtable without two versions ascend, so
-    /// that the first of a series decides.
-    private int compare(
-            ScanCache.Key key, SeriesSpans earlier, MemtableSnapshot memtable, int from) {
-        if (from < 0) {
-            return from;
-        }
+    private static BitSet seriesWithRows(MemtableSnapshot memtable, BitSet except) {
+        var found = new BitSet(0);
         int count = memtable.series().count();
-        boolean isSeparate = true;
-        for (int series = from; series < count && isSeparate; series++) {
-            long hash = SeriesSpans.hash(memtable.series(), series);
-            isSeparate = earlier.isOutside(hash, memtable.firstTime(series), Long.MAX_VALUE);
+        for (int at = except.nextClearBit(0); at < count; at = except.nextClearBit(at + 1)) {
+            if (memtable.firstTime(at) < Long.MAX_VALUE) {
+                found.set(at);
+            }
         }
-        answers.put(key, new Answer(isSeparate, count));
-        return isSeparate ? count : -1;
+        return found;
     }
 
     private SeriesSpans spans(LocalFile file) throws IOException {
@@ -182,6 +190,10 @@ public final class SourceSeparation {
     }
 
     private SeriesSpans spans(MemtableSnapshot memtable) {
+        var key = new ScanCache.Key(memtable.identity(), "spans", memtable.batchCount());
+        if (cache.find(key) instanceof SeriesSpans known) {
+            return known;
+        }
         int count = memtable.series().count();
         long[] first = new long[count];
         long[] last = new long[count];
@@ -202,6 +214,7 @@ public final class SourceSeparation {
                 spans.add(SeriesSpans.hash(memtable.series(), series), first[series], last[series]);
             }
         }
+        cache.putUnlessHuge(key, spans);
         return spans;
     }
 }

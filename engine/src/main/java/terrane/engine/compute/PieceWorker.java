@@ -14,6 +14,7 @@ import terrane.engine.filter.PageFilter;
 import terrane.engine.filter.PageFilterBuilder;
 import terrane.engine.mask.Masks;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.merge.RowRanges;
 import terrane.engine.series.RowCollector;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesRun;
@@ -179,10 +180,12 @@ public final class PieceWorker {
         return output.wants(times);
     }
 
-    /// Adds rows that have no other versions.
+    /// Adds rows that need no merge.
     ///
     /// @param numbers of series
-    public void read(SortedSource source, int[] numbers, TimeRange times) throws IOException {
+    /// @param hidden are left out
+    public void read(SortedSource source, int[] numbers, TimeRange times, RowRanges hidden)
+            throws IOException {
         var run = new PageRun(source, series.columns());
         boolean joinsSeries = canJoinSeries && times.equals(TimeRange.ALL);
         int next = 0;
@@ -206,10 +209,14 @@ public final class PieceWorker {
             if (times.to() < Long.MAX_VALUE) {
                 end = source.firstAtOrAfter(row, end, times.to() + 1);
             }
-            if (output.wantsNewestFirst()) {
-                readBackward(run, number, row, end, times);
-            } else {
-                readForward(run, number, row, end, times);
+            for (row = hidden.skip(row); row < end; ) {
+                int to = hidden.endOfGap(row, end);
+                if (output.wantsNewestFirst()) {
+                    readBackward(run, number, row, to, times);
+                } else {
+                    readForward(run, number, row, to, times);
+                }
+                row = to < end ? hidden.skip(to) : end;
             }
         }
     }

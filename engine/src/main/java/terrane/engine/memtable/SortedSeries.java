@@ -1,7 +1,5 @@
 package terrane.engine.memtable;
 
-import org.jspecify.annotations.Nullable;
-
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
@@ -22,10 +20,13 @@ public final class SortedSeries {
     /// What [SortedRows] needs for a row that has no other versions, and for one that may have.
     private static final int UNIQUE_ROW_BYTES = 8;
 
-    private static final int MERGED_ROW_BYTES = 32;
+    private static final int MERGED_ROW_BYTES = 16;
 
     /// Parsed records take at most this part of the memory of a slice, besides it.
     private static final int RECORDS_SHARE = 4;
+
+    /// The same for the order of the rows of other slices, about.
+    private static final int KEPT_SHARE = 2;
 
     private final MemtableSnapshot snapshot;
     private final ParsedRecords records;
@@ -44,8 +45,11 @@ public final class SortedSeries {
     /// The rank behind each slice.
     private final List<Integer> sliceEnds = new ArrayList<>();
 
-    /// The last slice that was asked for; most snapshots have only one.
-    private @Nullable SortedRows last;
+    /// The first slices, which stay sorted for the next column, and how much memory is left for
+    /// more.
+    private final List<SortedRows> kept = new ArrayList<>();
+
+    private long keptBytesLeft;
 
     /// A tag column.
     ///
@@ -70,6 +74,7 @@ public final class SortedSeries {
         this.rowCounts = new int[snapshot.series().count()];
         this.records = new ParsedRecords(snapshot, sliceBytesMax / RECORDS_SHARE);
         countRows(records, rowCounts);
+        this.keptBytesLeft = sliceBytesMax / KEPT_SHARE;
         this.numbers = rank();
         divide(sliceBytesMax / (snapshot.isUnique() ? UNIQUE_ROW_BYTES : MERGED_ROW_BYTES));
     }
@@ -158,14 +163,21 @@ public final class SortedSeries {
         return slice == 0 ? 0 : sliceEnds.get(slice - 1);
     }
 
-    /// The rows of a slice. Each slice but an only one is sorted again by each call.
+    /// The rows of a slice. The last column of another one is no longer valid.
     public SortedRows rows(int slice) {
-        if (last == null || sliceCount() > 1) {
-            last = null; // its memory is free before the next one needs it
-            int[] some = Arrays.copyOfRange(numbers, firstRank(slice), sliceEnds.get(slice));
-            last = new SortedRows(snapshot, records, schema, older, some, rowCounts);
+        if (sliceCount() > 1) {
+            kept.forEach(SortedRows::dropBuffers);
         }
-        return last;
+        if (slice < kept.size()) {
+            return kept.get(slice);
+        }
+        int[] some = Arrays.copyOfRange(numbers, firstRank(slice), sliceEnds.get(slice));
+        var rows = new SortedRows(snapshot, records, schema, older, some, rowCounts);
+        if (slice == kept.size() && keptBytesLeft >= 0) {
+            kept.add(rows);
+            keptBytesLeft -= rows.sizeBytes();
+        }
+        return rows;
     }
 
     public SortedTag tag(Column column) {

@@ -4,6 +4,7 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.rows.PackedBatch;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.engine.merge.RowPlaces;
 
 import java.util.Optional;
 
@@ -47,7 +48,9 @@ public final class TextPlaces {
             var packed = records.batches().get(number).packed();
             int[] own = packed.field(column.id()).map(packed::textPlaces).orElse(new int[0]);
             for (int row = 0; row < own.length; row++) {
-                places[rows[first + row]] = ((long) number << Integer.SIZE) | own[row];
+                if (own[row] != 0 && rows[first + row] != RowPlaces.HIDDEN) {
+                    places[rows[first + row]] = ((long) number << Integer.SIZE) | own[row];
+                }
             }
             first += packed.rowCount();
         }

@@ -4,14 +4,18 @@ import terrane.core.table.ColumnType;
 
 /// Converts between the unit of a time index and milliseconds.
 ///
-/// @param factor units in a millisecond; 0 for seconds
+/// @param factor units in a millisecond: 1, 1,000 or 1,000,000; 0 for seconds
 public record MilliScale(long factor) {
     public static MilliScale of(ColumnType time) {
         return new MilliScale(time.unitsPerSecond() / 1_000);
     }
 
     public long millis(long time) {
-        return factor == 1 ? time : factor == 0 ? time * 1_000 : Math.floorDiv(time, factor);
+        if (factor <= 1) {
+            return factor == 1 ? time : time * 1_000;
+        }
+        // The compiler makes a multiplication of a division by a constant.
+        return factor == 1_000 ? Math.floorDiv(time, 1_000L) : Math.floorDiv(time, 1_000_000L);
     }
 
     /// Converts the first times of an array where they stand.

@@ -120,13 +120,26 @@ public final class TimePage implements ScanCache.Entry {
     /// Begins where the run is if all are equally long, which they mostly are.
     private int runOf(int row) {
         int run = (int) ((long) (row - firstRow) * starts.length / (endRow - firstRow));
-        while (starts[run] > row) {
-            run--;
+        if (starts[run] <= row && (run + 1 == starts.length || starts[run + 1] > row)) {
+            return run;
         }
-        while (run + 1 < starts.length && starts[run + 1] <= row) {
-            run++;
+        return searchRun(run, row);
+    }
+
+    /// Doubles its steps from a guess, and then halves them.
+    private int searchRun(int guess, int row) {
+        int low = guess;
+        int high = guess + 1;
+        for (int step = 1; starts[low] > row; step *= 2) {
+            high = low;
+            low = Math.max(0, low - step);
         }
-        return run;
+        for (int step = 1; high < starts.length && starts[high] <= row; step *= 2) {
+            low = high;
+            high = Math.min(starts.length, high + step);
+        }
+        int found = Arrays.binarySearch(starts, low, high, row);
+        return found >= 0 ? found : -found - 2;
     }
 
     /// Returns the interval between some rows, or 0 if it is not known to be always the same.

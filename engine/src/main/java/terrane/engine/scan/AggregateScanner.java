@@ -15,7 +15,6 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.SeriesChoice;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
-import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.duckdb.DuckDatabase;
 import terrane.engine.aggregate.RegionAggregation;
@@ -175,6 +174,7 @@ public final class AggregateScanner implements AutoCloseable {
             throws IOException, InterruptedException {
         boolean isCount =
                 RegionAggregation.isCount(request, region.schema())
+                        && region.memtables().stream().allMatch(MemtableSnapshot::needsNoMerge)
                         && region.files().stream()
                                 .allMatch(source ->
                                         files.indexes().known(source.file().name()).isPresent());
@@ -345,10 +345,7 @@ public final class AggregateScanner implements AutoCloseable {
         var direct = new DirectParts(reader(aggregation, region));
         boolean mustMerge = aggregation.mustMerge();
         for (var part : parts) {
-            if (mustMerge
-                    || part.hasDeletes(region.memtables())
-                    || !canRead(aggregation, part)
-                    || !(aggregation.isBlindToVersions() || isUnique(aggregation, region, part))) {
+            if (mustMerge || !isDirect(aggregation, region, part)) {
                 aggregation.addMerged(
                         RowScanner.slices(part, region.memtables(), RowScanner.MEMTABLE_ROWS));
             } else {
@@ -393,17 +390,13 @@ public final class AggregateScanner implements AutoCloseable {
                 file.file().name(), file.path(), file.file().times());
     }
 
-    /// Whether each row has one version.
-    private static boolean isUnique(
+    private static boolean isDirect(
             RegionAggregation aggregation, RegionEngine.RegionSources region, Overlap.Group part)
             throws IOException {
-        if (region.schema().mergeMode() == MergeMode.APPEND || part.isUnique(region.memtables())) {
-            return true;
-        }
-        var memtables = part.memtables().stream().map(region.memtables()::get).toList();
-        return memtables.stream().allMatch(MemtableSnapshot::isUnique)
-                && aggregation.isSeparate(
-                        part.files().stream().map(AggregateScanner::local).toList(), memtables);
+        return canRead(aggregation, part)
+                && ((aggregation.isBlindToVersions() && !part.hasDeletes(region.memtables()))
+                        || DirectParts.hasNoVersions(part, region, aggregation.separation())
+                        || aggregation.findHidden(RowScanner.slice(part, region.memtables())));
     }
 
     @Override

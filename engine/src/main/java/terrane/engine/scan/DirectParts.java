@@ -1,6 +1,10 @@
 package terrane.engine.scan;
 
 import terrane.core.scan.TimeRange;
+import terrane.core.table.MergeMode;
+import terrane.engine.aggregate.SourceSeparation;
+import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.region.RegionEngine;
 
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -21,6 +25,22 @@ final class DirectParts {
 
     DirectParts(Reader reader) {
         this.reader = reader;
+    }
+
+    /// Whether each row of a part counts as it is, by what is quickly known.
+    static boolean hasNoVersions(
+            Overlap.Group part, RegionEngine.RegionSources region, SourceSeparation separation)
+            throws IOException {
+        if (part.hasDeletes(region.memtables())) {
+            return false;
+        }
+        if (region.schema().mergeMode() == MergeMode.APPEND || part.isUnique(region.memtables())) {
+            return true;
+        }
+        var memtables = part.memtables().stream().sorted().map(region.memtables()::get).toList();
+        return memtables.stream().allMatch(MemtableSnapshot::isUnique)
+                && separation.holds(
+                        part.files().stream().map(AggregateScanner::local).toList(), memtables);
     }
 
     void add(Overlap.Group part) throws IOException {

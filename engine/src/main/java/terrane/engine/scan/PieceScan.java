@@ -12,13 +12,12 @@ import terrane.core.scan.TimeRange;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
-import terrane.core.table.MergeMode;
 import terrane.engine.aggregate.SourceSeparation;
 import terrane.engine.compute.PieceWorker;
 import terrane.engine.filter.LabelChoice;
 import terrane.engine.index.LabelRange;
 import terrane.engine.index.SeriesFilter;
-import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.merge.RowRanges;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
@@ -35,6 +34,7 @@ import terrane.engine.series.WantedSeries;
 import terrane.engine.statistics.ExprRanges;
 import terrane.engine.statistics.RowGroup;
 import terrane.engine.text.WordSearch;
+import terrane.engine.version.HiddenRows;
 import terrane.engine.window.WindowStage;
 
 import java.io.IOException;
@@ -49,7 +49,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /// Answers one [PieceRequest]: divides the region into tasks, which several threads take one by
-/// one. Sources with one version of each row are read from their pages, and the others are merged.
+/// one. Sources are read from their pages, without the [HiddenRows], or else merged.
 final class PieceScan {
     /// About so many rows make a task: few enough that all threads end at about the same time.
     private static final int TASK_ROWS = 1 << 17;
@@ -76,6 +76,7 @@ final class PieceScan {
     private final SeriesChoice choice;
     private final WantedSeries wanted;
     private final SourceSeparation separation;
+    private final HiddenRows hidden;
     private final List<Task> tasks = new ArrayList<>();
     private final AtomicInteger next = new AtomicInteger();
 
@@ -117,12 +118,16 @@ final class PieceScan {
         this.choice = LabelChoice.of(request);
         this.wanted = wanted(LabelRange.ALL);
         this.separation = new SourceSeparation(region.schema(), files, wanted.selector());
+        this.hidden =
+                new HiddenRows(series, wanted, files, () -> Thread.currentThread().isInterrupted());
     }
 
     private WantedSeries wanted(LabelRange range) {
         var conditions =
                 Stream.concat(series.tagConditions().stream(), range.conditions()).toList();
-        return new WantedSeries(new SeriesSelector(region.schema(), conditions, choice, files));
+        var selector = new SeriesSelector(region.schema(), conditions, choice, files);
+        // The decoded pages of so many series would only push each other out of the cache.
+        return hasRanges ? new WantedSeries(selector) : WantedSeries.reduced(selector);
     }
 
     /// Makes the tasks, unless they are there.
@@ -275,18 +280,14 @@ final class PieceScan {
     }
 
     private boolean isDirect(Overlap.Group part) throws IOException {
-        var memtables = part.memtables().stream().sorted().map(region.memtables()::get).toList();
+
         // Only a merge asks the filters of words.
         boolean hasSearch =
                 series.rowConditions().stream()
                         .anyMatch(each -> WordSearch.of(each, region.schema()).isPresent());
         // Memtables of metrics are not sorted into blocks.
-        boolean hasRecords = !memtables.isEmpty() && SeriesFilter.hasLabels(region.schema());
-        if (hasSearch
-                || (hasTexts() && SeriesFilter.hasLabels(region.schema()))
-                || hasRecords
-                || part.hasDeletes(region.memtables())
-                || !memtables.stream().allMatch(MemtableSnapshot::needsNoMerge)) {
+        boolean hasRecords = !part.memtables().isEmpty() && SeriesFilter.hasLabels(region.schema());
+        if (hasSearch || (hasTexts() && SeriesFilter.hasLabels(region.schema())) || hasRecords) {
             return false;
         }
         for (var file : part.files()) {
@@ -295,10 +296,8 @@ final class PieceScan {
                 return false;
             }
         }
-        var dataFiles = part.files().stream().map(AggregateScanner::local).toList();
-        return region.schema().mergeMode() == MergeMode.APPEND
-                || part.isUnique(region.memtables())
-                || separation.holds(dataFiles, memtables);
+        return DirectParts.hasNoVersions(part, region, separation)
+                || hidden.find(RowScanner.slice(part, region.memtables()));
     }
 
     private boolean hasTexts() {
@@ -322,7 +321,8 @@ final class PieceScan {
         }
         for (var part : MemtableRows.parts(memtable, times)) {
             var own = intersection(times, part.records().times());
-            if (!part.isBlock()) {
+            var leftOut = hidden.ofBlock(part);
+            if (!part.isBlock() && leftOut.isEmpty()) {
                 addMerged(new SeriesSlice(own, List.of(), List.of(part.records()), false));
                 continue;
             }
@@ -333,7 +333,8 @@ final class PieceScan {
                             own,
                             worker -> {
                                 try (var rows = part.rows(region.schema(), files.pages())) {
-                                    worker.read(rows, numbers, range);
+                                    worker.read(
+                                            rows, numbers, range, leftOut.orElse(RowRanges.NONE));
                                 }
                             }));
         }
@@ -348,6 +349,7 @@ final class PieceScan {
         int[] numbers = wanted.of(index.series()).stream().toArray();
         int timeId = region.schema().timeIndex().id();
         var all = file.file().times();
+        var leftOut = hidden.ofFile(file.file().name());
         var range = intersection(times, all).equals(all) ? TimeRange.ALL : times;
         // The tasks of all files wait together, and must not keep the tags of millions of series.
         var kept =
@@ -372,7 +374,7 @@ final class PieceScan {
                                                 kept.isPresent() ? kept.get() : index(file),
                                                 timeId,
                                                 files.pages())) {
-                                    worker.read(source, some, range);
+                                    worker.read(source, some, range, leftOut);
                                 }
                             }));
             from = to;

@@ -198,7 +198,10 @@ public final class RowScanner implements AutoCloseable {
                 Overlap.groups(request.rows().times(), region.files(), region.memtables())) {
             var slice = slice(group, region.memtables());
             boolean hasBlocks = request.selection() instanceof Selection.All && slice.hasBlocks();
-            slices.addAll(hasBlocks ? List.of(slice) : slice.withoutBlocks().divide(memtableRows));
+            // Records with late rows reach into many slices, each of which would read them all.
+            boolean isInOrder = slice.memtables().stream().allMatch(MemtableSnapshot::needsNoMerge);
+            var divisible = isInOrder ? slice.withoutBlocks() : slice;
+            slices.addAll(hasBlocks ? List.of(slice) : divisible.divide(memtableRows));
         }
         return slices;
     }
@@ -220,7 +223,7 @@ public final class RowScanner implements AutoCloseable {
         return slices(part, memtables, rows);
     }
 
-    private static SeriesSlice slice(Overlap.Group part, List<MemtableSnapshot> all) {
+    static SeriesSlice slice(Overlap.Group part, List<MemtableSnapshot> all) {
         var files =
                 part.files().stream()
                         .map(file -> new SeriesSlice.LocalFile(file.path(), file.file()))
@@ -228,9 +231,7 @@ public final class RowScanner implements AutoCloseable {
         var memtables = part.memtables().stream().sorted().map(all::get).toList();
         // The blocks of metrics would take ten times the memory of their records.
         boolean hasBlocks =
-                memtables.stream()
-                        .allMatch(rows ->
-                                rows.needsNoMerge() && !SeriesFilter.hasLabels(rows.schema()));
+                memtables.stream().allMatch(rows -> !SeriesFilter.hasLabels(rows.schema()));
         return new SeriesSlice(part.times(), files, memtables, hasBlocks);
     }
 

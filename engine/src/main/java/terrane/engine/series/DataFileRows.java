@@ -13,6 +13,7 @@ import terrane.engine.page.ScanCache;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
 import terrane.engine.parquet.ColumnPage;
+import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.PageLayout;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.ParquetReader;
@@ -52,6 +53,8 @@ public final class DataFileRows implements SortedSource {
     private int pageEnd;
     private @Nullable RowGroup group;
     private final boolean isSparse;
+    private final boolean hasStates;
+    private @Nullable ValuePage states;
 
     /// By column, the undecoded page that was read last.
     private final Map<Integer, OpenPage> unpacked = new HashMap<>();
@@ -106,6 +109,7 @@ public final class DataFileRows implements SortedSource {
         this.index = index;
         this.timeId = timeId;
         this.cache = cache;
+        this.hasStates = index.footer().hasColumn(FileColumn.STATE.fieldId());
         this.isSparse = index.series().isSelection() && isSparse(index);
     }
 
@@ -164,6 +168,24 @@ public final class DataFileRows implements SortedSource {
     @Override
     public boolean hasColumn(int columnId) {
         return index.footer().hasColumn(columnId);
+    }
+
+    @Override
+    public int state(int row) throws IOException {
+        if (!hasStates) {
+            return FileColumn.ORDINARY;
+        }
+        var page = states;
+        if (page == null || !page.has(row)) {
+            page = values(FileColumn.STATE.fieldId(), row);
+            states = page;
+        }
+        return (int) page.bits(row);
+    }
+
+    @Override
+    public boolean isPlain(int series) {
+        return !hasStates;
     }
 
     @Override

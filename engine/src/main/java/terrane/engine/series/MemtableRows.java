@@ -133,14 +133,15 @@ public final class MemtableRows implements SortedSource {
         if (cache.find(key) instanceof Block known) {
             return known.rows();
         }
-        var sorted = new MemtableBlock(records);
+        var sorted = new MemtableBlock(records, schema.mergeMode());
         cache.put(key, new Block(sorted));
         return sorted;
     }
 
     /// Blocks of other lengths may begin at the same place.
     private ScanCache.Key key(Object kind) {
-        return new ScanCache.Key(records.identity(), List.of(kind, records.batchCount()), place);
+        return new ScanCache.Key(
+                records.identity(), List.of(kind, records.batchCount(), schema.mergeMode()), place);
     }
 
     @Override
@@ -156,6 +157,16 @@ public final class MemtableRows implements SortedSource {
     @Override
     public int endRow(int series) {
         return block.endRow(number(series));
+    }
+
+    @Override
+    public boolean isPlain(int series) {
+        return block.isPlain(number(series));
+    }
+
+    @Override
+    public int state(int row) {
+        return block.state(row);
     }
 
     private int number(int series) {

@@ -3,8 +3,6 @@ package terrane.engine.series;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.ColumnValues;
-import terrane.core.rows.ColumnValues.Bytes;
-import terrane.core.rows.ColumnValues.Doubles;
 import terrane.core.rows.ColumnValues.Longs;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
@@ -13,7 +11,8 @@ import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesSet;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.memtable.StoredColumn;
-import terrane.engine.memtable.TimeSort;
+import terrane.engine.merge.PlacedColumn;
+import terrane.engine.merge.TimeSort;
 import terrane.engine.parquet.FileColumn;
 
 import java.util.ArrayList;
@@ -107,7 +106,9 @@ final class MemtableSource implements SeriesSource {
                     rows[count++] = rows[i];
                 }
             }
-            parts.add(new Part(record, Arrays.copyOf(rows, count)));
+            if (count > 0) {
+                parts.add(new Part(record, Arrays.copyOf(rows, count)));
+            }
             if (record.isDelete()) {
                 deletes.set(rowCount, rowCount + count);
             }
@@ -209,80 +210,16 @@ final class MemtableSource implements SeriesSource {
     }
 
     private ColumnValues decode(Column column) {
-        var absent = new BitSet();
-        long[] longs = new long[0];
-        double[] doubles = new double[0];
-        byte[][] texts = new byte[0][];
-        switch (column.type().physical()) {
-            case LONG -> longs = new long[rowCount];
-            case DOUBLE -> doubles = new double[rowCount];
-            case BYTES -> texts = new byte[rowCount][];
-        }
+        var placed = new PlacedColumn(column.id(), column.type(), rowCount, false);
         int first = 0;
         for (var part : parts) {
-            int rows = part.rows().length;
-            var values =
-                    rows == 0
-                            ? Optional.<ColumnValues>empty()
-                            : part.record().column(StoredColumn.of(column), part.rows());
-            markNulls(values, first, rows, absent);
-            if (values.isPresent()) {
-                switch (values.get()) {
-                    case Longs from -> scatter(from.values(), first, rows, longs);
-                    case Doubles from -> scatter(from.values(), first, rows, doubles);
-                    case Bytes from -> scatter(from, first, rows, texts);
-                }
-            }
-            first += rows;
+            int end = first + part.rows().length;
+            placed.scatter(
+                    part.record().column(StoredColumn.of(column), part.rows()).orElse(null),
+                    Arrays.copyOfRange(places, first, end));
+            first = end;
         }
-        var validity = Optional.<long[]>empty();
-        if (!absent.isEmpty()) {
-            long[] words = Arrays.copyOf(absent.toLongArray(), (rowCount + 63) >> 6);
-            Arrays.setAll(words, i -> ~words[i]);
-            validity = Optional.of(words);
-        }
-        return switch (column.type().physical()) {
-            case LONG -> new Longs(column.id(), column.type(), validity, longs);
-            case DOUBLE -> new Doubles(column.id(), column.type(), validity, doubles);
-            case BYTES -> new Bytes(column.id(), column.type(), validity, texts, rowNumbers());
-        };
-    }
-
-    private void markNulls(Optional<ColumnValues> values, int first, int rows, BitSet absent) {
-        if (values.isPresent() && values.get().validity().isEmpty()) {
-            return;
-        }
-        for (int row = 0; row < rows; row++) {
-            if (values.isEmpty() || values.get().isNull(row)) {
-                absent.set(places[first + row]);
-            }
-        }
-    }
-
-    private void scatter(long[] from, int first, int rows, long[] to) {
-        for (int row = 0; row < rows; row++) {
-            to[places[first + row]] = from[row];
-        }
-    }
-
-    private void scatter(double[] from, int first, int rows, double[] to) {
-        for (int row = 0; row < rows; row++) {
-            to[places[first + row]] = from[row];
-        }
-    }
-
-    private void scatter(Bytes from, int first, int rows, byte[][] to) {
-        for (int row = 0; row < rows; row++) {
-            if (!from.isNull(row)) {
-                to[places[first + row]] = from.dictionary()[from.codes()[row]];
-            }
-        }
-    }
-
-    private int[] rowNumbers() {
-        int[] numbers = new int[rowCount];
-        Arrays.setAll(numbers, row -> row);
-        return numbers;
+        return placed.values();
     }
 
     @Override

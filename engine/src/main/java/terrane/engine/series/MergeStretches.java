@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Divides the rows that several sources have of one series by their times, so that each stretch
-/// has about one block of each source. A [MergedRun] holds all of its texts, and a series of logs
+/// has about one block of each source. A [MergedRun] holds all of its values, and a series of logs
 /// may have gigabytes.
 final class MergeStretches {
     /// From the oldest to the newest source.
@@ -58,12 +58,23 @@ final class MergeStretches {
         return stretch;
     }
 
-    /// A binary search would decode distant pages.
+    /// Goes block by block: a binary search of all rows would decode distant pages.
     private static int firstAfter(SourceRows rows, long time) throws IOException {
-        int row = rows.from();
-        while (row < rows.to() && rows.source().time(row) <= time) {
-            row++;
+        var source = rows.source();
+        int low = rows.from();
+        int end = low;
+        while (low == end && low < rows.to()) {
+            end = Math.min(rows.to(), source.blockEnd(low));
+            int high = end;
+            while (low < high) {
+                int middle = (low + high) >>> 1;
+                if (source.time(middle) <= time) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
+                }
+            }
         }
-        return row;
+        return low;
     }
 }

@@ -14,7 +14,6 @@ import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesSet;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.ScanCache;
-import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.RangeReader;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
@@ -75,9 +74,11 @@ final class OpenSlice implements Closeable {
     private final @Nullable RowConditions early;
 
     private final boolean hasFewPages;
+    private final boolean hasTexts;
 
     private OpenSlice(SeriesRequest request, SeriesSlice slice) {
         this.hasFewPages = slice.files().size() * request.columns().size() <= SHARED_PAGES_MAX;
+        this.hasTexts = SeriesRequest.textIds(request.columns()).length > 0;
         this.request = request;
         this.early =
                 !request.rowConditions().isEmpty() && hidesNoRows(request, slice)
@@ -109,9 +110,7 @@ final class OpenSlice implements Closeable {
             throws IOException {
         var opened = new OpenSlice(request, slice);
         try {
-            var inOrder = new ArrayList<>(slice.files());
-            inOrder.sort(Comparator.comparing(file -> file.file().lastOffset()));
-            for (var file : inOrder) {
+            for (var file : slice.filesByAge()) {
                 opened.add(file, slice.times(), series, files);
             }
             for (var memtable : slice.memtables()) {
@@ -142,7 +141,6 @@ final class OpenSlice implements Closeable {
         var times = slice.times();
         boolean hasBlocks =
                 slice.hasBlocks()
-                        && memtable.needsNoMerge()
                         && memtable.rowCount() >= BLOCK_ROWS_MIN * memtable.series().count();
         if (!hasBlocks) {
             add(memtable, times, selection.get(), chosen);
@@ -200,7 +198,7 @@ final class OpenSlice implements Closeable {
                 return;
             }
         }
-        if (!slice.hasBlocks() || !memtable.needsNoMerge()) {
+        if (!slice.hasBlocks()) {
             wanted.add(chosen);
             sources.add(
                     new MemtableSource(
@@ -237,7 +235,9 @@ final class OpenSlice implements Closeable {
         var rows = new DataFileRows(name, local.path(), index, timeId, files.pages());
         // A scan that returns most rows of a file adds no pages to the cache.
         boolean isSelective =
-                hasFewTimes(local.file().times(), times) || !request.rowConditions().isEmpty();
+                series.areReduced()
+                        || hasFewTimes(local.file().times(), times)
+                        || !request.rowConditions().isEmpty();
         boolean isShared =
                 series.isReadAgain() || hasFewSeries(index, chosen) || (isSelective && hasFewPages);
         var source =
@@ -305,9 +305,7 @@ final class OpenSlice implements Closeable {
 
     /// Whether [DataFileRows] can read all columns as they are now.
     private boolean hasSharedPages(ParquetFooter footer) {
-        if (footer.hasColumn(FileColumn.STATE.fieldId())) {
-            return false;
-        }
+
         for (var column : request.columns()) {
             boolean hasTexts =
                     column.type().physical() == Physical.BYTES && footer.hasColumn(column.id());
@@ -466,7 +464,7 @@ final class OpenSlice implements Closeable {
     }
 
     boolean hasTexts() {
-        return SeriesRequest.textIds(request.columns()).length > 0;
+        return hasTexts;
     }
 
     MergedRun merged(List<SourceRows> rows) throws IOException {

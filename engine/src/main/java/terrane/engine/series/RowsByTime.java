@@ -6,7 +6,7 @@ import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
-import terrane.engine.memtable.TimeSort;
+import terrane.engine.merge.TimeSort;
 import terrane.engine.text.WordSearch;
 
 import java.io.IOException;
@@ -52,6 +52,10 @@ public final class RowsByTime {
     /// How many rows of files, of all series, come to one that the query finds; a guess from the
     /// last slice.
     private double rowsForOne = 1;
+
+    /// How many rows of files the last slice was narrowed to; 0 if it was not. It may have none,
+    /// where only memtables reach, and the next one must still be longer.
+    private double plannedRows;
 
     /// @param slices in the order of the result
     /// @param limit how many rows are wanted at most
@@ -112,7 +116,11 @@ public final class RowsByTime {
         }
         var _ = keepFirst(rows, wanted);
         left -= rows.count();
-        rowsForOne = Math.max(1, slice.guessFileRows() / Math.max(FOUND_MIN, rows.count()));
+        rowsForOne =
+                Math.max(
+                        1,
+                        Math.max(plannedRows, slice.guessFileRows())
+                                / Math.max(FOUND_MIN, rows.count()));
         return new Part(rows.values().subList(0, columns.size() - 1), rows.count(), rowsRead);
     }
 
@@ -137,12 +145,14 @@ public final class RowsByTime {
     /// its filters again for each.
     private SeriesSlice narrowFiles(SeriesSlice slice) {
         double wanted = rowsForOne * Math.min(2.0 * Math.max(left, GROWTH), 0.75 * ROWS_MAX);
+        plannedRows = 0;
         double share = wanted / slice.guessFileRows();
         var times = slice.times();
         long length = (long) (share * ((double) times.to() - times.from()));
         if (share > 0.5 || times.from() == times.to() || searchesWords()) {
             return slice;
         }
+        plannedRows = wanted;
         long cut = isDescending ? times.to() - length : times.from() + length + 1;
         putBackParts(slice, Math.clamp(cut, times.from() + 1, times.to()));
         return slices.removeFirst();

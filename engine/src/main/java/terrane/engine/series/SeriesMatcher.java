@@ -12,14 +12,14 @@ import java.util.List;
 
 /// Gives the series of several sources common numbers: series with the same values of some tags get
 /// the same one. Each distinct value is looked up once for each source.
-final class SeriesMatcher implements WantedSeries.CommonNumbers {
+public final class SeriesMatcher implements WantedSeries.CommonNumbers {
     private final List<Column> tags;
     private final Dictionary[] values;
 
     /// The codes of the values, four bytes for each tag. Not needed for one tag.
     private final Dictionary groups = new Dictionary();
 
-    SeriesMatcher(List<Column> tags) {
+    public SeriesMatcher(List<Column> tags) {
         this.tags = tags;
         this.values = new Dictionary[tags.size()];
         Arrays.setAll(values, _ -> new Dictionary());

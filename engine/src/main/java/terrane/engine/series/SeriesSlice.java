@@ -6,6 +6,7 @@ import terrane.engine.memtable.MemtableSnapshot;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /// A range of time, and all files and memtables of a region that may have rows of it.
@@ -25,6 +26,13 @@ public record SeriesSlice(
 
     /// A data file and the path of its local copy.
     public record LocalFile(Path path, Manifest.DataFile file) {}
+
+    /// From the oldest to the newest.
+    public List<LocalFile> filesByAge() {
+        var sorted = new ArrayList<>(files);
+        sorted.sort(Comparator.comparing(file -> file.file().lastOffset()));
+        return sorted;
+    }
 
     /// Of its sources, also of other times.
     public long rowCount() {

@@ -7,7 +7,6 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.PagedRows;
-import terrane.engine.parquet.FileColumn;
 import terrane.engine.statistics.RowGroup;
 
 import java.io.IOException;
@@ -68,7 +67,7 @@ final class SharedPageSource implements SeriesSource {
 
     @Override
     public boolean isPlain(int series) {
-        return true;
+        return rows.isPlain(series);
     }
 
     @Override
@@ -77,8 +76,8 @@ final class SharedPageSource implements SeriesSource {
     }
 
     @Override
-    public int state(int row) {
-        return FileColumn.ORDINARY;
+    public int state(int row) throws IOException {
+        return rows.state(row);
     }
 
     @Override

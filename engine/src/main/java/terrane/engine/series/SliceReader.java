@@ -21,6 +21,9 @@ public final class SliceReader implements Closeable {
     /// With fewer rows, a share saves less than it takes to open the slice again.
     private static final int SHARE_ROWS_MIN = 1 << 17;
 
+    /// A longer series is merged in stretches.
+    private static final int MERGED_ROWS_MAX = 1 << 14;
+
     private final SeriesSlice slice;
     private final OpenSlice open;
     private final Deque<SourceRows> waiting = new ArrayDeque<>();
@@ -184,11 +187,19 @@ public final class SliceReader implements Closeable {
             return Optional.empty();
         }
         var consecutive = open.consecutive(rows);
-        if (consecutive.isEmpty() && open.hasTexts()) {
+        if (consecutive.isEmpty() && (open.hasTexts() || count(rows) > MERGED_ROWS_MAX)) {
             stretches.begin(rows);
             return Optional.empty();
         }
         return mergeUnless(consecutive, rows);
+    }
+
+    private static long count(List<SourceRows> rows) {
+        long count = 0;
+        for (var each : rows) {
+            count += each.to() - each.from();
+        }
+        return count;
     }
 
     private Optional<SeriesRun> nextStretch() throws IOException {

@@ -24,6 +24,12 @@ public interface SortedSource extends PagedRows, Closeable {
     /// The row behind the series.
     int endRow(int series);
 
+    /// Whether all rows of a series are known to be ordinary.
+    boolean isPlain(int series);
+
+    /// What a file has in its column `__state`.
+    int state(int row) throws IOException;
+
     /// Whether some row may have a value.
     boolean hasColumn(int columnId) throws IOException;
 

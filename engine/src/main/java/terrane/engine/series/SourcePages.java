@@ -121,8 +121,7 @@ public final class SourcePages {
     /// The first `count` of some rows, in a run that has only those from the first to the last of
     /// them, if that spares most of the copying.
     static Chosen narrow(SeriesRun run, int[] rows, int count) {
-        var pages = run.pages();
-        if (pages == null || count == 0 || count > SharedPageSource.ROWS_AT_ONCE / PART_MIN) {
+        if (count == 0 || count > SharedPageSource.ROWS_AT_ONCE / PART_MIN) {
             return new Chosen(run, rows);
         }
         int first = rows[0];
@@ -131,22 +130,35 @@ public final class SourcePages {
             first = Math.min(first, rows[i]);
             last = Math.max(last, rows[i]);
         }
-        int all = pages.source.endRow(run.number()) - pages.source.firstRow(run.number());
-        if ((last - first + 1) * PART_MIN > Math.min(all, SharedPageSource.ROWS_AT_ONCE)) {
+        var part = part(run, first, last + 1);
+        if (part.isEmpty()) {
             return new Chosen(run, rows);
         }
         int[] moved = new int[count];
         for (int i = 0; i < count; i++) {
             moved[i] = rows[i] - first;
         }
-        return new Chosen(
-                new Stretch(
-                        pages,
-                        run.series(),
-                        run.number(),
-                        run.firstRow() + first,
-                        last - first + 1),
-                moved);
+        return new Chosen(part.get(), moved);
+    }
+
+    private static Optional<SeriesRun> part(SeriesRun run, int from, int to) {
+        long rowsMin = (long) (to - from) * PART_MIN;
+        var pages = run.pages();
+        if (pages == null) {
+            return run instanceof MergedRun merged && rowsMin <= merged.to()
+                    ? merged.part(from, to)
+                    : Optional.empty();
+        }
+        int all = pages.source.endRow(run.number()) - pages.source.firstRow(run.number());
+        return rowsMin > Math.min(all, SharedPageSource.ROWS_AT_ONCE)
+                ? Optional.empty()
+                : Optional.of(
+                        new Stretch(
+                                pages,
+                                run.series(),
+                                run.number(),
+                                run.firstRow() + from,
+                                to - from));
     }
 
     /// Copies a column each time that it is asked for.

@@ -33,6 +33,15 @@ record SourceRows(SeriesSource source, int number, int from, int to) {
         return times;
     }
 
+    /// Empty if the rows are plain.
+    byte[] states() throws IOException {
+        byte[] states = new byte[isPlain() ? 0 : to - from];
+        for (int i = 0; i < states.length; i++) {
+            states[i] = (byte) source.state(from + i);
+        }
+        return states;
+    }
+
     boolean isPlain() {
         return source.isPlain(number);
     }

@@ -19,6 +19,21 @@ public class WantedSeries {
         this.selector = selector;
     }
 
+    /// For a scan that makes a small result of their rows, as aggregates do.
+    public static WantedSeries reduced(SeriesSelector selector) {
+        return new WantedSeries(selector) {
+            @Override
+            boolean areReduced() {
+                return true;
+            }
+        };
+    }
+
+    /// Then decoding takes most of a scan's time, so it caches the pages.
+    boolean areReduced() {
+        return false;
+    }
+
     public SeriesSelector selector() {
         return selector;
     }

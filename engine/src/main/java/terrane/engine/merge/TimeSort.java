@@ -1,4 +1,4 @@
-package terrane.engine.memtable;
+package terrane.engine.merge;
 
 /// Sorts the rows of one series by time. They mostly are in order, because clients send them so.
 /// Stable, so that log order decides between equal times.
