@@ -15,6 +15,7 @@ import terrane.engine.mask.Masks;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
+import terrane.engine.parquet.FileColumn;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SortedSource;
 import terrane.engine.series.SourcePages;
@@ -202,6 +203,16 @@ class PageFilterTest {
         @Override
         public int endRow(int series) {
             return ROWS;
+        }
+
+        @Override
+        public boolean isPlain(int series) {
+            return true;
+        }
+
+        @Override
+        public int state(int row) {
+            return FileColumn.ORDINARY;
         }
 
         @Override
