@@ -34,6 +34,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -45,6 +46,10 @@ public final class Settings {
     private static final Pattern HOST_NAME = Pattern.compile("\\.?[\\w-]+(\\.[\\w-]+)*");
     private static final Pattern PERCENTAGE = Pattern.compile("([1-9]\\d?)\\s*%");
     private static final Pattern SIZE = Pattern.compile("(\\d+)\\s*(B|KiB|MiB|GiB|TiB)?");
+
+    /// Durations for which zero means not to wait.
+    private static final Set<SettingKey> MAY_BE_ZERO =
+            Set.of(SettingKey.DROP_KEEP, SettingKey.FRONTEND_DRAIN);
 
     private final Map<SettingKey, String> values;
     private final Map<String, String> kafka;
@@ -266,7 +271,9 @@ public final class Settings {
     }
 
     public Duration duration(SettingKey setting) {
-        return Durations.parse(setting.key(), required(setting));
+        return MAY_BE_ZERO.contains(setting)
+                ? Durations.parseOrZero(setting.key(), required(setting))
+                : Durations.parse(setting.key(), required(setting));
     }
 
     public int number(SettingKey setting) {

@@ -235,4 +235,12 @@ class SettingsTest {
         assertThatThrownBy(() -> flags("metasrv.members=a:h1:1").members())
                 .hasMessageContaining("3:meta-3:3001:3002:3003");
     }
+
+    @Test
+    void onlyWaitsMayBeZero() {
+        assertThat(flags("drop.keep=0s").duration(SettingKey.DROP_KEEP)).isZero();
+        assertThat(flags("frontend.drain=0s").duration(SettingKey.FRONTEND_DRAIN)).isZero();
+        assertThatThrownBy(() -> flags("lease.duration=0s").lease())
+                .hasMessageContaining("longer than zero");
+    }
 }

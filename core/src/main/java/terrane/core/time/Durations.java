@@ -20,6 +20,15 @@ public final class Durations {
     /// @param parameter name of the parameter, for the error message
     /// @throws TerraneException.Rejected if the text is not such a duration
     public static Duration parse(String parameter, String text) {
+        var duration = parseOrZero(parameter, text);
+        if (duration.isZero()) {
+            throw malformed(parameter, text, "it must be longer than zero");
+        }
+        return duration;
+    }
+
+    /// As [#parse], for a time that may be zero.
+    public static Duration parseOrZero(String parameter, String text) {
         if (text.isBlank()) {
             throw malformed(parameter, text, "it is empty");
         }
@@ -39,9 +48,6 @@ public final class Durations {
             String unit = text.substring(unitAt, end);
             total = total.add(nanos(parameter, text, unit).multiply(new BigInteger(number)));
             at = skip(text, end, c -> c == ' ');
-        }
-        if (total.signum() == 0) {
-            throw malformed(parameter, text, "it must be longer than zero");
         }
         if (total.compareTo(NANOS_MAX) > 0) {
             throw malformed(parameter, text, "it is longer than 292 years");
