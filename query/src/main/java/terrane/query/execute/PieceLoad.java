@@ -11,6 +11,7 @@ import terrane.query.plan.CutSelect;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -44,10 +45,15 @@ final class PieceLoad {
 
     private static List<PieceColumn> columns(CutSelect.Piece piece) {
         var sent = piece.request().rows().columnIds();
+        var places = new HashMap<Integer, Integer>();
+        for (int i = 0; i < sent.size(); i++) {
+            places.putIfAbsent(sent.get(i), i);
+        }
         var all = new ArrayList<PieceColumn>();
         for (var column : piece.table().schema().columns()) {
-            if (sent.contains(column.id()) || piece.namedIds().contains(column.id())) {
-                all.add(new PieceColumn(column.name(), column.type(), sent.indexOf(column.id())));
+            int place = places.getOrDefault(column.id(), -1);
+            if (place >= 0 || piece.namedIds().contains(column.id())) {
+                all.add(new PieceColumn(column.name(), column.type(), place));
             }
         }
         for (int i = 0; i < piece.partTypes().size(); i++) {

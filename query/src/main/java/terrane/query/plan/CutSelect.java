@@ -19,6 +19,9 @@ import java.util.Set;
 /// @param shared results that are computed once, for several readers
 public record CutSelect(
         String sql, List<Piece> pieces, List<Shared> shared, Optional<Guess> guess) {
+    /// See [#partName].
+    public static final String PART_PREFIX = "__partial_";
+
     public CutSelect {
         pieces = List.copyOf(pieces);
         shared = List.copyOf(shared);
@@ -164,7 +167,7 @@ public record CutSelect(
     }
 
     public static String partName(int index) {
-        return "__partial_" + index;
+        return PART_PREFIX + index;
     }
 
     /// Computes a [RowExpr.Given] when the statement runs: from `now()`, a subquery or the partner

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,6 +46,8 @@ final class AggregateCut {
 
     /// Stands in SQL for an operand that DuckDB computes from the row of a group.
     private static final String VALUE = "__value";
+
+    private static final Pattern PART_NAME = Pattern.compile(CutSelect.PART_PREFIX + "(\\d+)");
 
     private final SelectSource source;
     private final FlatRelation relation;
@@ -149,7 +152,21 @@ final class AggregateCut {
         }
 
         Expr combined() {
-            var combined = scope.binder().parse(sql());
+            // With numbers from 0, the binder knows the text from similar calls.
+            var names = new ArrayList<String>();
+            var combined =
+                    scope.binder()
+                            .parse(
+                                    PART_NAME
+                                            .matcher(sql())
+                                            .replaceAll(name -> {
+                                                names.add(name.group());
+                                                return CutSelect.partName(names.size() - 1);
+                                            }));
+            Trees.parts(combined)
+                    .filter(part -> part.is(Kind.COLUMN_REF))
+                    .toList()
+                    .forEach(part -> restoreName(part, names));
             for (var part : Trees.parts(combined).toList()) {
                 if (part.is(Kind.COLUMN_REF) && part.path().equals(List.of(VALUE))) {
                     part.become(Trees.copy(kept.orElseThrow()));
@@ -164,6 +181,13 @@ final class AggregateCut {
                 }
             }
             return Trees.copy(combined);
+        }
+
+        private static void restoreName(Expr column, List<String> names) {
+            var name = PART_NAME.matcher(column.path().getFirst());
+            if (name.matches()) {
+                column.become(Expr.column(List.of(names.get(Integer.parseInt(name.group(1))))));
+            }
         }
 
         private String sql() {

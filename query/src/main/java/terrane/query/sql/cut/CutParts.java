@@ -2,6 +2,7 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.CutSelect.ConstantQuery;
@@ -10,6 +11,8 @@ import terrane.query.sql.cut.join.JoinFilter;
 import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.RemainingNames;
+import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
@@ -27,6 +30,9 @@ import java.util.stream.Stream;
 final class CutParts {
     /// Each needs a relation in DuckDB and a scan in each region.
     private static final int PIECES_MAX = 32;
+
+    /// See [#sortAll].
+    private static final int TOP_COLUMNS_MAX = 64;
 
     private final List<Found> found = new ArrayList<>();
     private final List<JoinFilter> filters = new ArrayList<>();
@@ -84,8 +90,36 @@ final class CutParts {
         unless(isSelective || guess.isPresent(), found.getFirst().cut().reason());
         var results = shared.all(printer);
         var pieces = found.stream().map(each -> piece(each, printer)).toList();
+        if (found.size() == 1 && hasWideFirstRows(found.getFirst().cut())) {
+            sortAll(root, binder);
+        }
         String rest = printer.apply(root).sql();
         return new CutSelect(rest, pieces.stream().map(remaining::narrow).toList(), results, guess);
+    }
+
+    private static boolean hasWideFirstRows(Cut cut) {
+        return cut.request().shape() instanceof PieceRequest.Shape.Top
+                && cut.request().rows().columnIds().size() > TOP_COLUMNS_MAX;
+    }
+
+    /// DuckDB's operator for first rows takes up to 400 KB for each column, however few the rows
+    /// are, and its sort does not. It sorts if the limit is a subquery.
+    private static void sortAll(QueryNode select, Binder binder) {
+        if (select.kind() != QueryNode.Kind.SELECT_NODE) {
+            return;
+        }
+        if (select.from().kind() == RelationNode.Kind.SUBQUERY) {
+            sortAll(select.from().query(), binder);
+        }
+        if (select.isOrdered()
+                && Trees.modifier(select, "DISTINCT_MODIFIER").isEmpty()
+                && Trees.rowLimit(select).isPresent()) {
+            var limit =
+                    Expr.of(Trees.modifier(select, "LIMIT_MODIFIER").orElseThrow().path("limit"));
+            var subquery = binder.parse("(SELECT 0)");
+            subquery.subquery().replaceItems(List.of(Trees.copy(limit)));
+            limit.become(subquery);
+        }
     }
 
     /// That for the largest table of the outermost SELECT.

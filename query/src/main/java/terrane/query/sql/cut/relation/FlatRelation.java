@@ -194,7 +194,7 @@ public record FlatRelation(
 
     /// @param room how many more parts there may be
     private Expr resolve(Expr expression, QueryNode select, int[] room, int depth) {
-        unless(depth <= select.items().size(), "an alias stands for itself");
+        unless(depth == 0 || depth <= select.items().size(), "an alias stands for itself");
         var copy = Trees.copy(expression);
         for (var part : Trees.parts(copy).filter(each -> each.is(Kind.COLUMN_REF)).toList()) {
             var value =
