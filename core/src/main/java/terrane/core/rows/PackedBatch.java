@@ -42,6 +42,9 @@ public final class PackedBatch {
     /// Fewer texts are passed over so fast that their [#fieldEnds] are not worth the memory.
     private static final int MANY_TEXTS = 32;
 
+    /// Of more fields, [#readAgain] parses only those that are asked for.
+    private static final int PARSED_FIELDS_MAX = 16;
+
     private static final int[] UNKNOWN = new int[0];
 
     private final byte[] bytes;
@@ -56,7 +59,12 @@ public final class PackedBatch {
     private final int timeId;
     private final ColumnType timeType;
     private final int timeAt;
+    private final int fieldsAt;
+
+    /// Only one of these two is not empty.
     private final List<Field> fields;
+
+    private final int[] unparsedEnds;
 
     /// One tag column: the series `i` has the value `values[codes[i] - 1]`, or null if the code is
     /// 0. Values are bytes whose unsigned order is that of the type, see [TagBytes].
@@ -80,7 +88,13 @@ public final class PackedBatch {
             int encoding,
             int exponent,
             int at,
-            int end) {}
+            int end) {
+        /// Reads as a field of [#storedCount] rows.
+        public Field withoutNulls() {
+            return new Field(
+                    columnId, type, Optional.empty(), storedCount, encoding, exponent, at, end);
+        }
+    }
 
     /// @throws TerraneException.Corrupt if the bytes are no batch. Codes are checked when a column
     ///   is decoded; whether values fit their types is not checked here
@@ -122,7 +136,7 @@ public final class PackedBatch {
         return readAgain(bytes, tagsTo, UNKNOWN);
     }
 
-    /// Also leaves out the texts of fields.
+    /// Also leaves out the texts of fields, and the fields if they are many.
     ///
     /// @param fieldEnds the batch's [#fieldEnds]
     public static PackedBatch readAgain(byte[] bytes, int tagsTo, int[] fieldEnds) {
@@ -174,8 +188,10 @@ public final class PackedBatch {
         }
         timeAt = in.position();
         skipPacked(in, rowCount);
-        fields = readFields(in, knownFieldEnds);
-        in.end("row batch");
+        int fieldCount = in.count(FIELD_BYTES_MIN);
+        fieldsAt = in.position();
+        unparsedEnds = knownFieldEnds.length > PARSED_FIELDS_MAX ? knownFieldEnds : UNKNOWN;
+        fields = unparsedEnds.length > 0 ? List.of() : readFields(in, fieldCount, knownFieldEnds);
         if (knownTagsEnd < 0) {
             ids.add(timeId);
             fields.forEach(field -> ids.add(field.columnId()));
@@ -214,12 +230,12 @@ public final class PackedBatch {
         }
     }
 
-    private List<Field> readFields(ByteReader in, int[] knownEnds) {
-        int count = in.count(FIELD_BYTES_MIN);
+    private List<Field> readFields(ByteReader in, int count, int[] knownEnds) {
         var read = new ArrayList<Field>(count);
         for (int i = 0; i < count; i++) {
             read.add(readField(in, i < knownEnds.length ? knownEnds[i] : -1));
         }
+        in.end("row batch");
         return List.copyOf(read);
     }
 
@@ -349,14 +365,36 @@ public final class PackedBatch {
         return tagsEnd;
     }
 
-    /// The position behind each field; none unless one has many texts.
+    /// The position behind each field; none unless they are many, or it [#hasManyTexts].
     public int[] fieldEnds() {
-        for (var field : fields) {
-            if (field.encoding() == TEXTS && field.storedCount() >= MANY_TEXTS) {
-                return fields.stream().mapToInt(Field::end).toArray();
+        var all = fields();
+        for (int i = 1; i < all.size(); i++) {
+            if (all.get(i - 1).columnId() > all.get(i).columnId()) {
+                return UNKNOWN; // they could not be searched by halves
             }
         }
-        return UNKNOWN;
+        return all.size() > PARSED_FIELDS_MAX || hasManyTexts()
+                ? all.stream().mapToInt(Field::end).toArray()
+                : UNKNOWN;
+    }
+
+    /// In one field.
+    public boolean hasManyTexts() {
+        for (var field : fields()) {
+            if (field.encoding() == TEXTS && field.storedCount() >= MANY_TEXTS) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Of all fields, without the nulls.
+    public int valueCount() {
+        int count = 0;
+        for (var field : fields()) {
+            count += field.storedCount();
+        }
+        return count;
     }
 
     /// The same rows for a reader that knows their series by other means: without tag columns, and
@@ -364,7 +402,7 @@ public final class PackedBatch {
     public PackedBatch withoutTags() {
         var out = new ByteWriter(bytes.length - (tagsEnd - tagsAt) + 1).raw(bytes, 0, tagsAt).u8(0);
         int copied = tagsEnd;
-        for (var field : fields) {
+        for (var field : fields()) {
             if (field.encoding() != DOUBLES) {
                 continue;
             }
@@ -555,7 +593,19 @@ public final class PackedBatch {
     }
 
     public List<Field> fields() {
-        return fields;
+        return unparsedEnds.length == 0
+                ? fields
+                : readFields(unparsed(0), unparsedEnds.length, unparsedEnds);
+    }
+
+    /// How many values and nulls a read of the field gives.
+    public int placeCount(Field field) {
+        return field.validity().isPresent() ? rowCount : field.storedCount();
+    }
+
+    /// How many fields this object holds beside their bytes.
+    public int parsedFieldCount() {
+        return fields.size();
     }
 
     /// A loop: each column of each batch asks.
@@ -565,7 +615,24 @@ public final class PackedBatch {
                 return Optional.of(field);
             }
         }
+        int low = 0;
+        int high = unparsedEnds.length;
+        for (int place = 0; low < high; ) {
+            int id = unparsed(place).varint32();
+            if (id == columnId) {
+                return Optional.of(readField(unparsed(place), unparsedEnds[place]));
+            }
+            low = id < columnId ? place + 1 : low;
+            high = id < columnId ? high : place;
+            // Mostly the ids have no gaps.
+            place = place == 0 && columnId - id < high ? columnId - id : (low + high) >>> 1;
+        }
         return Optional.empty();
+    }
+
+    private ByteReader unparsed(int place) {
+        int at = place == 0 ? fieldsAt : unparsedEnds[place - 1];
+        return new ByteReader(bytes, at, end - at);
     }
 
     /// Puts the values of an integer field into `into[from]` and what follows, one for each row; 0

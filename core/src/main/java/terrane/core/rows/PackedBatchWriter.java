@@ -169,34 +169,51 @@ public final class PackedBatchWriter {
 
     /// @param values one for each row, whatever is null
     public void longs(int columnId, ColumnType type, Optional<long[]> validity, long[] values) {
-        int stored = header(columnId, type, PackedBatch.INTEGERS, validity);
-        pack(stored == rowCount ? values : present(values, validity.orElseThrow()), stored);
+        presentLongs(
+                columnId,
+                type,
+                validity,
+                validity.isEmpty() ? values : present(values, validity.get()));
+    }
+
+    /// @param present only of the rows that have a value
+    public void presentLongs(
+            int columnId, ColumnType type, Optional<long[]> validity, long[] present) {
+        pack(present, header(columnId, type, PackedBatch.INTEGERS, validity));
     }
 
     /// Doubles that were parsed as short decimals: the value is `digits / 10^exponent`.
     ///
-    /// @param digits each below 2^53, one for each row, whatever is null
+    /// @param digits each below 2^53, only of the rows that have a value
     /// @param exponent at most 22
-    public void decimals(
+    public void presentDecimals(
             int columnId, ColumnType type, Optional<long[]> validity, long[] digits, int exponent) {
         int stored = header(columnId, type, PackedBatch.DECIMALS, validity);
         out[size++] = (byte) exponent;
-        pack(stored == rowCount ? digits : present(digits, validity.orElseThrow()), stored);
+        pack(digits, stored);
     }
 
     /// @param values one for each row, whatever is null
     public void doubles(int columnId, ColumnType type, Optional<long[]> validity, double[] values) {
-        double[] present = values;
-        int stored = rowCount;
-        if (validity.isPresent()) {
-            present = new double[rowCount];
-            stored = 0;
-            for (int row = 0; row < rowCount; row++) {
-                if (has(validity.get(), row)) {
-                    present[stored++] = values[row];
-                }
-            }
+        if (validity.isEmpty()) {
+            presentDoubles(columnId, type, validity, values, rowCount);
+            return;
         }
+        int[] rows = Validity.rows(validity.get(), rowCount);
+        double[] present = new double[rows.length];
+        for (int i = 0; i < rows.length; i++) {
+            present[i] = values[rows[i]];
+        }
+        presentDoubles(columnId, type, validity, present, rows.length);
+    }
+
+    /// @param present only of the `stored` rows that have a value
+    public void presentDoubles(
+            int columnId,
+            ColumnType type,
+            Optional<long[]> validity,
+            double[] present,
+            int stored) {
         long[] digits = scratch(stored);
         int exponent = Decimals.fromDoubles(present, stored, digits);
         if (exponent >= 0) {
@@ -225,20 +242,30 @@ public final class PackedBatchWriter {
             Optional<long[]> validity,
             byte[][] dictionary,
             int[] codes) {
+        int[] present = codes;
+        if (validity.isPresent()) {
+            present = Validity.rows(validity.get(), rowCount);
+            for (int i = 0; i < present.length; i++) {
+                present[i] = codes[present[i]];
+            }
+        }
+        presentTexts(columnId, type, validity, dictionary, present);
+    }
+
+    /// @param present places in `dictionary`, only of the rows that have a value
+    public void presentTexts(
+            int columnId,
+            ColumnType type,
+            Optional<long[]> validity,
+            byte[][] dictionary,
+            int[] present) {
         int stored = header(columnId, type, PackedBatch.TEXTS, validity);
         ensure(10);
         varint(dictionary.length);
         for (byte[] value : dictionary) {
             text(value);
         }
-        long[] present = scratch(stored);
-        int next = 0;
-        for (int row = 0; row < rowCount; row++) {
-            if (validity.isEmpty() || has(validity.get(), row)) {
-                present[next++] = codes[row];
-            }
-        }
-        pack(present, stored);
+        packed(present, stored);
     }
 
     /// The bytes of the batch, an array of their own.
@@ -272,16 +299,10 @@ public final class PackedBatchWriter {
     private long[] present(long[] values, long[] validity) {
         long[] present = scratch(rowCount);
         int next = 0;
-        for (int row = 0; row < rowCount; row++) {
-            if (has(validity, row)) {
-                present[next++] = values[row];
-            }
+        for (int row : Validity.rows(validity, rowCount)) {
+            present[next++] = values[row];
         }
         return present;
-    }
-
-    private static boolean has(long[] validity, int row) {
-        return (validity[row >> 6] & (1L << row)) != 0;
     }
 
     private void column(int columnId, ColumnType type) {

@@ -13,11 +13,11 @@ import terrane.core.table.IntegerRange;
 import terrane.core.table.TableSchema;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// Turns a [RowBatch], which has a value for each row in each column, into a [PackedBatch], which
 /// has each tag set once, and back. One batch has one encoding.
@@ -49,21 +49,55 @@ public final class RowBatchCodec {
 
     /// Encodes some rows of a batch again, whatever has become of its table's columns.
     ///
-    /// @param decoded the batch
-    public static byte[] encodeSome(PackedBatch batch, RowBatch decoded, int[] rows) {
-        var some = RowBatchSplitter.select(decoded, rows);
-        var byKind =
+    /// @param keys see [#decodeKeys]
+    /// @param rows ascending
+    public static byte[] encodeSome(PackedBatch batch, RowBatch keys, int[] rows) {
+        var some = RowBatchSplitter.select(keys, rows);
+        var tags =
                 some.columns().stream()
                         .filter(column -> column.columnId() != batch.timeId())
-                        .collect(
-                                Collectors.partitioningBy(
-                                        column -> batch.field(column.columnId()).isPresent()));
-        return encode(
-                some,
-                byKind.getOrDefault(false, List.of()),
-                (Longs) some.column(batch.timeId()).orElseThrow(),
-                byKind.getOrDefault(true, List.of()),
-                batch.isDelete());
+                        .toList();
+        var out =
+                writeKeys(
+                        some,
+                        tags,
+                        (Longs) some.column(batch.timeId()).orElseThrow(),
+                        batch.isDelete());
+        int[] places = new RowSelection(rows, rows.length).places(batch.rowCount());
+        var fields = batch.fields();
+        out.fields(fields.size());
+        for (var field : fields) {
+            var values = field(batch, field.withoutNulls());
+            var chosen =
+                    field.validity()
+                            .map(bits ->
+                                    RowSelection.ofValues(
+                                            Validity.rows(bits, batch.rowCount()),
+                                            field.storedCount(),
+                                            places,
+                                            rows.length))
+                            .orElseGet(() ->
+                                    new RowSelection.OfField(
+                                            new RowSelection(rows, rows.length), Optional.empty()));
+            writeSome(out, values, chosen);
+        }
+        return out.finish();
+    }
+
+    /// @param values without nulls
+    private static void writeSome(
+            PackedBatchWriter out, ColumnValues values, RowSelection.OfField chosen) {
+        int id = values.columnId();
+        var type = values.type();
+        int count = chosen.values().count();
+        switch (RowBatchSplitter.select(values, Arrays.copyOf(chosen.values().rows(), count))) {
+            case Longs longs -> out.presentLongs(id, type, chosen.validity(), longs.values());
+            case Doubles doubles ->
+                    out.presentDoubles(id, type, chosen.validity(), doubles.values(), count);
+            case Bytes bytes ->
+                    out.presentTexts(
+                            id, type, chosen.validity(), bytes.dictionary(), bytes.codes());
+        }
     }
 
     private static byte[] encode(RowBatch batch, TableSchema schema, boolean delete) {
@@ -92,6 +126,14 @@ public final class RowBatchCodec {
             List<ColumnValues> fields,
             boolean delete) {
 
+        var out = writeKeys(batch, tags, times, delete);
+        out.fields(fields.size());
+        fields.forEach(field -> field(out, field));
+        return out.finish();
+    }
+
+    private static PackedBatchWriter writeKeys(
+            RowBatch batch, List<ColumnValues> tags, Longs times, boolean delete) {
         var series = Series.of(tags, batch.rowCount());
         var out = new PackedBatchWriter(expectedBytes(batch, series));
         out.begin(batch.schemaVersion(), delete, batch.rowCount(), series.ofRow(), series.count());
@@ -101,9 +143,7 @@ public final class RowBatchCodec {
         }
 
         out.time(times.columnId(), times.type(), times.values());
-        out.fields(fields.size());
-        fields.forEach(field -> field(out, field));
-        return out.finish();
+        return out;
     }
 
     /// Spares the writer most of its copies. A dictionary may have values that no row has.
@@ -207,6 +247,15 @@ public final class RowBatchCodec {
 
     /// @throws TerraneException.Corrupt as [#decode(byte[])]
     public static RowBatch decode(PackedBatch batch) {
+        return decode(batch, batch.fields());
+    }
+
+    /// Only the tags and the time. Sparse fields would take up to 64 times their bytes.
+    public static RowBatch decodeKeys(PackedBatch batch) {
+        return decode(batch, List.of());
+    }
+
+    private static RowBatch decode(PackedBatch batch, List<PackedBatch.Field> fields) {
         int rows = batch.rowCount();
         var columns = new ArrayList<ColumnValues>();
         long[] series = new long[rows];
@@ -217,7 +266,7 @@ public final class RowBatchCodec {
         long[] times = new long[rows];
         batch.readTimes(times, 0);
         columns.add(new Longs(batch.timeId(), batch.timeType(), Optional.empty(), times));
-        for (var field : batch.fields()) {
+        for (var field : fields) {
             columns.add(field(batch, field));
         }
         columns.sort(Comparator.comparingInt(ColumnValues::columnId));
@@ -271,7 +320,7 @@ public final class RowBatchCodec {
     }
 
     static ColumnValues field(PackedBatch batch, PackedBatch.Field field) {
-        int rows = batch.rowCount();
+        int rows = batch.placeCount(field);
         return switch (field.type().physical()) {
             case BYTES -> checked(batch.readTexts(field));
             case LONG -> {

@@ -90,6 +90,6 @@ public final class ShareFilter {
         }
         return Optional.of(
                 PackedBatch.read(
-                        RowBatchCodec.encodeSome(batch, RowBatchCodec.decode(batch), rows)));
+                        RowBatchCodec.encodeSome(batch, RowBatchCodec.decodeKeys(batch), rows)));
     }
 }

@@ -78,10 +78,15 @@ public record TableSchema(
                 .findFirst();
     }
 
+    /// Searches outwards from the column's place in a table that was never changed.
     public Optional<Column> column(int id) {
-        for (var column : columns) {
-            if (column.id() == id) {
-                return Optional.of(column);
+        int above = Math.clamp(id, 0, columns.size());
+        for (int below = above - 1; below >= 0 || above < columns.size(); below--, above++) {
+            if (below >= 0 && columns.get(below).id() == id) {
+                return Optional.of(columns.get(below));
+            }
+            if (above < columns.size() && columns.get(above).id() == id) {
+                return Optional.of(columns.get(above));
             }
         }
         return Optional.empty();

@@ -66,7 +66,7 @@ final class BatchRerouter {
         this.deadlineNanos = deadlineNanos;
         this.beganNanos = beganNanos;
         this.packed = PackedBatch.read(batch.bytes());
-        this.rows = RowBatchCodec.decode(packed);
+        this.rows = RowBatchCodec.decodeKeys(packed);
         pending.set(0, rows.rowCount());
     }
 

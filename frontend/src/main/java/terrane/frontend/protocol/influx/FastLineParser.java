@@ -4,6 +4,7 @@ import static terrane.frontend.protocol.influx.LineCursor.COMMA;
 import static terrane.frontend.protocol.influx.LineCursor.END;
 import static terrane.frontend.protocol.influx.LineCursor.SPACE;
 
+import terrane.core.HeapLimit;
 import terrane.core.RegionId;
 import terrane.core.rows.PackedBatchWriter;
 import terrane.core.rows.RegionBatch;
@@ -32,6 +33,10 @@ public final class FastLineParser {
     /// How many bytes it may read behind the last line.
     public static final int SPARE_BYTES = 64;
 
+    /// Short lines with thousands of different fields take many times their size in batches.
+    /// [LineParser] refuses a request with more.
+    private static final long NULL_BYTES_MAX = HeapLimit.of(256L << 20, 16);
+
     private final TableLookup tables;
     private final long seed;
 
@@ -53,6 +58,7 @@ public final class FastLineParser {
     private String schema = TableName.SCHEMA;
     private SeriesCache cache;
     private boolean hasMetChange;
+    private long nullBytes;
 
     /// @param seed random, for the hashes
     public FastLineParser(TableLookup tables, long seed) {
@@ -85,14 +91,18 @@ public final class FastLineParser {
         batches = new LinkedHashMap<>();
         times.begin(precision, nowNanos);
         in[length] = '\n';
+        nullBytes = 0;
+        boolean done = false;
         try {
-            boolean done = lines(in, length);
+            done = lines(in, length);
             for (var table : used) {
-                done = done && table.encode(out, batches);
+                done = done && encode(table);
             }
             return done ? Optional.of(new ArrayList<>(batches.values())) : Optional.empty();
         } finally {
-            used.forEach(KnownTable::end);
+            for (var table : used) {
+                table.end(done);
+            }
             used.clear();
         }
     }
@@ -180,29 +190,25 @@ public final class FastLineParser {
     /// @return the beginning of the next line; -1 if [LineParser] must read this one
     private int line(LineCursor cursor, int at, int entry, KnownTable table) {
         var layout = cache.layout(entry);
-        int behind = layout == null ? -1 : read(layout, table, cursor, at);
-        if (layout == null || behind < 0) {
+        var fields = table.fields();
+        int behind = layout == null ? -1 : fields.read(layout, values, cursor.in, at, cursor.end);
+        if (behind < 0) {
             cursor.at = at;
-            layout = table.learnLayout(cursor);
-            if (layout == null) {
+            behind = fields.readByNames(cursor, values);
+            if (behind < 0) {
                 return -1;
             }
-            behind = read(layout, table, cursor, at);
-            cache.setLayout(entry, layout);
-        }
-        if (behind < 0) {
-            return -1;
+            cache.setLayout(entry, fields.learn(cursor.in));
         }
         int next = times.read(cursor.in, behind, cursor.end, table.nanosPerUnit());
-        if (next > 0 && table.add(cache.series(entry), layout, times.value())) {
-            return table.encode(out, batches) ? next : -1;
+        if (next > 0 && table.add(cache.series(entry), times.value())) {
+            return encode(table) ? next : -1;
         }
         return next;
     }
 
-    private int read(LineLayout layout, KnownTable table, LineCursor cursor, int at) {
-        return table.isCurrent(layout)
-                ? table.readFields(layout, values, cursor.in, at, cursor.end)
-                : -1;
+    private boolean encode(KnownTable table) {
+        nullBytes += table.nullBytes();
+        return nullBytes <= NULL_BYTES_MAX && table.encode(out, batches);
     }
 }

@@ -2,6 +2,7 @@ package terrane.frontend.protocol.influx;
 
 import terrane.core.rows.Dictionary;
 import terrane.core.rows.PackedBatchWriter;
+import terrane.core.rows.RowSelection;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.IntegerRange;
@@ -9,17 +10,20 @@ import terrane.core.table.IntegerRange;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// The values of one field in the rows that a parser has read. Numbers with a decimal point are
-/// kept as integers with a power of ten, because that is how they are stored, and no double is
-/// made.
+/// The values of one field in the rows that a parser has read, without nulls. Numbers with a
+/// decimal point are kept as integers with a power of ten, because that is how they are stored, and
+/// no double is made.
 final class FieldValues {
     /// The exponent of a value that is no short decimal: its bits as a double stand in its place.
     static final byte DOUBLE = -1;
 
+    private static final int VALUES_MIN = 8;
+    private static final int VALUES_KEPT_MAX = 1 << 14;
     private static final long DECIMAL_MAX = 1L << 53;
 
-    /// Texts of earlier requests are kept up to here, because they tend to come again.
-    private static final int DICTIONARY_BYTES_MAX = 1 << 20;
+    /// Texts of earlier requests are kept, because they tend to come again: so many bytes for each
+    /// value that has room.
+    private static final int TEXT_BYTES_KEPT = 64;
 
     private static final long[] POWERS = new long[16];
 
@@ -33,7 +37,13 @@ final class FieldValues {
     final Column column;
 
     /// Integers, the digits of decimals, the bits of doubles, or codes of `texts`.
-    long[] values = new long[1024];
+    long[] values = new long[VALUES_MIN];
+
+    /// The row of each value.
+    private int[] rows = new int[VALUES_MIN];
+
+    /// How many values are kept. The arrays have room for one more.
+    int count;
 
     /// Of decimals: how many of the digits stand behind the point.
     byte[] exponents = {};
@@ -65,88 +75,93 @@ final class FieldValues {
         return column.type() != ColumnType.FLOAT32 || !Float.isInfinite((float) value);
     }
 
-    /// Makes room for so many rows, or gives back memory that a large request took.
-    void resize(int rows) {
-        values = Arrays.copyOf(values, rows);
-        if (exponents.length > 0) {
-            exponents = Arrays.copyOf(exponents, rows);
+    /// Keeps the value that was read last.
+    void keep(int row) {
+        rows[count++] = row;
+        if (count == rows.length) {
+            resize(2 * count);
         }
     }
 
-    void forgetTexts() {
-        if (texts.sizeBytes() > DICTIONARY_BYTES_MAX) {
+    private void resize(int length) {
+        values = Arrays.copyOf(values, length);
+        rows = Arrays.copyOf(rows, length);
+        if (exponents.length > 0) {
+            exponents = Arrays.copyOf(exponents, length);
+        }
+    }
+
+    /// Forgets the values, and keeps room for at most so many.
+    void clear(int room) {
+        int length = Math.clamp(room, VALUES_MIN, VALUES_KEPT_MAX);
+        count = 0;
+        if (values.length > length) {
+            resize(length);
+        }
+        if (texts.sizeBytes() > (long) TEXT_BYTES_KEPT * length) {
             texts = new Dictionary();
         }
     }
 
-    /// Writes the values of some rows.
-    ///
-    /// @param validity of these rows
-    void write(PackedBatchWriter out, RowSelection rows, Optional<long[]> validity) {
-        int id = column.id();
-        var type = column.type();
-        switch (type.physical()) {
-            case LONG -> out.longs(id, type, validity, rows.of(values));
-            case DOUBLE -> writeDoubles(out, rows, validity);
-            case BYTES -> writeTexts(out, rows, validity);
+    /// See [RowSelection#ofValues].
+    RowSelection.OfField select(int[] places, int rowCount) {
+        return RowSelection.ofValues(rows, count, places, rowCount);
+    }
+
+    /// @param some places among the values
+    void write(PackedBatchWriter out, RowSelection some, Optional<long[]> validity) {
+        switch (column.type().physical()) {
+            case LONG -> out.presentLongs(column.id(), column.type(), validity, some.of(values));
+            case DOUBLE -> writeDoubles(out, some, validity);
+            case BYTES -> writeTexts(out, some, validity);
         }
     }
 
-    private void writeDoubles(PackedBatchWriter out, RowSelection rows, Optional<long[]> validity) {
+    private void writeDoubles(PackedBatchWriter out, RowSelection some, Optional<long[]> validity) {
         int exponent = 0;
-        for (int i = 0; i < rows.count(); i++) {
-            int own = isPresent(validity, i) ? exponents[rows.row(i)] : 0;
+        for (int i = 0; i < some.count(); i++) {
+            int own = exponents[some.row(i)];
             exponent = own == DOUBLE ? Integer.MAX_VALUE : Math.max(exponent, own);
         }
         if (column.type() == ColumnType.FLOAT64 && exponent < POWERS.length) {
-            long[] digits = new long[rows.count()];
+            long[] digits = new long[some.count()];
             boolean isExact = true;
             for (int i = 0; i < digits.length; i++) {
-                if (isPresent(validity, i)) {
-                    int row = rows.row(i);
-                    digits[i] = values[row] * POWERS[exponent - exponents[row]];
-                    isExact &=
-                            Math.abs(values[row]) < DECIMAL_MAX / POWERS[exponent - exponents[row]];
-                }
+                int at = some.row(i);
+                digits[i] = values[at] * POWERS[exponent - exponents[at]];
+                isExact &= Math.abs(values[at]) < DECIMAL_MAX / POWERS[exponent - exponents[at]];
             }
             if (isExact) {
-                out.decimals(column.id(), column.type(), validity, digits, exponent);
+                out.presentDecimals(column.id(), column.type(), validity, digits, exponent);
                 return;
             }
         }
-        double[] doubles = new double[rows.count()];
+        double[] doubles = new double[some.count()];
         for (int i = 0; i < doubles.length; i++) {
-            if (isPresent(validity, i)) {
-                int row = rows.row(i);
-                doubles[i] =
-                        exponents[row] == DOUBLE
-                                ? Double.longBitsToDouble(values[row])
-                                : values[row] / (double) POWERS[exponents[row]];
-            }
+            int at = some.row(i);
+            doubles[i] =
+                    exponents[at] == DOUBLE
+                            ? Double.longBitsToDouble(values[at])
+                            : values[at] / (double) POWERS[exponents[at]];
         }
-        out.doubles(column.id(), column.type(), validity, doubles);
+        out.presentDoubles(column.id(), column.type(), validity, doubles, doubles.length);
     }
 
     /// With a dictionary of just the texts that these rows have.
-    private void writeTexts(PackedBatchWriter out, RowSelection rows, Optional<long[]> validity) {
+    private void writeTexts(PackedBatchWriter out, RowSelection some, Optional<long[]> validity) {
         int[] renumbered = new int[texts.size()];
-        byte[][] dictionary = new byte[Math.min(texts.size(), rows.count())][];
-        int[] codes = new int[rows.count()];
+        byte[][] dictionary = new byte[Math.min(texts.size(), some.count())][];
+        int[] codes = new int[some.count()];
         int size = 0;
         for (int i = 0; i < codes.length; i++) {
-            if (isPresent(validity, i)) {
-                int code = (int) values[rows.row(i)];
-                if (renumbered[code] == 0) {
-                    dictionary[size++] = texts.shared()[code];
-                    renumbered[code] = size;
-                }
-                codes[i] = renumbered[code] - 1;
+            int code = (int) values[some.row(i)];
+            if (renumbered[code] == 0) {
+                dictionary[size++] = texts.shared()[code];
+                renumbered[code] = size;
             }
+            codes[i] = renumbered[code] - 1;
         }
-        out.texts(column.id(), column.type(), validity, Arrays.copyOf(dictionary, size), codes);
-    }
-
-    private static boolean isPresent(Optional<long[]> validity, int i) {
-        return validity.isEmpty() || (validity.get()[i >> 6] & (1L << i)) != 0;
+        out.presentTexts(
+                column.id(), column.type(), validity, Arrays.copyOf(dictionary, size), codes);
     }
 }

@@ -5,8 +5,6 @@ import static terrane.frontend.protocol.influx.LineCursor.END;
 import static terrane.frontend.protocol.influx.LineCursor.EQUALS;
 import static terrane.frontend.protocol.influx.LineCursor.SPACE;
 
-import org.jspecify.annotations.Nullable;
-
 import terrane.core.RegionId;
 import terrane.core.bytes.Utf8;
 import terrane.core.rows.Dictionary;
@@ -14,6 +12,7 @@ import terrane.core.rows.PackedBatchWriter;
 import terrane.core.rows.RegionBatch;
 import terrane.core.rows.RegionLocator;
 import terrane.core.rows.RowBatch;
+import terrane.core.rows.RowSelection;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
@@ -25,19 +24,14 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What a parser remembers of one table: its series, what its lines looked like, and the rows of
-/// the request that it is reading. Not thread-safe.
+/// What a parser remembers of one table: its series, its [KnownFields], and the rows of the request
+/// that it is reading. Not thread-safe.
 final class KnownTable {
-    /// With more forms of lines than this, all are learned again.
-    private static final int LAYOUTS_MAX = 1_024;
-
     private static final int ROWS_AT_FIRST = 1_024;
 
     /// Larger columns are given back after the request.
@@ -66,45 +60,21 @@ final class KnownTable {
     private final long nanosPerUnit;
     private int[] regionOfSeries = new int[64];
 
-    private final Map<Integer, FieldValues> fields = new HashMap<>();
-    private final Map<String, LineLayout> layouts = new HashMap<>();
-    private int generation;
-    private @Nullable LineLayout lastLearned;
-
-    /// Of the last batch. The next one, mostly for another region, tends to have the same.
-    private @Nullable UsedLayouts lastUsed;
+    private KnownFields fields;
 
     private int rowCount;
     private int[] seriesOfRow = new int[ROWS_AT_FIRST];
-    private int[] layoutOfRow = new int[ROWS_AT_FIRST];
     private long[] times = new long[ROWS_AT_FIRST];
     private final int[] batchesOfRegion;
 
     /// For each series, 1 more than its number in the batch that is encoded; 0 again afterwards.
     private int[] numberInBatch = new int[64];
 
-    /// The forms of lines that the rows of a batch have.
-    ///
-    /// @param byNumber whether a row has the layout
-    /// @param fields those of these layouts, in the order of their ids
-    private record UsedLayouts(
-            boolean[] byNumber, List<LineLayout> layouts, List<FieldValues> fields) {
-        static UsedLayouts of(
-                boolean[] byNumber, Collection<LineLayout> all, Collection<FieldValues> allFields) {
-            var layouts = all.stream().filter(layout -> byNumber[layout.number]).toList();
-            var fields =
-                    allFields.stream()
-                            .filter(field -> layouts.stream().anyMatch(layout -> layout.has(field)))
-                            .sorted(Comparator.comparingInt(field -> field.column.id()))
-                            .toList();
-            return new UsedLayouts(byNumber, layouts, fields);
-        }
-    }
-
     /// @param tagSections all tables of a parser share them
     KnownTable(Table table, TagSections tagSections) {
         this.table = table;
         this.tagSections = tagSections;
+        this.fields = new KnownFields(table.schema());
         this.tags =
                 table.schema().tags().stream().sorted(Comparator.comparingInt(Column::id)).toList();
         this.tagValues = new Dictionary[tags.size()];
@@ -130,9 +100,8 @@ final class KnownTable {
         return table.schema().version();
     }
 
-    /// Whether the layout was learned since the table forgot its layouts last.
-    boolean isCurrent(LineLayout layout) {
-        return layout.generation == generation;
+    KnownFields fields() {
+        return fields;
     }
 
     /// Prepares for the rows of a request.
@@ -151,24 +120,13 @@ final class KnownTable {
                 return false;
             }
             if (current.schema().version() != schemaVersion()) {
-                fields.clear();
-                forgetLayouts();
+                fields = new KnownFields(current.schema());
             }
             table = current;
         }
-        if (layouts.size() > LAYOUTS_MAX) {
-            forgetLayouts();
-        }
-        fields.values().forEach(FieldValues::forgetTexts);
         Arrays.fill(batchesOfRegion, 0);
         rowCount = 0;
         return true;
-    }
-
-    private void forgetLayouts() {
-        layouts.clear();
-        lastUsed = null;
-        generation++;
     }
 
     /// Learns the series of a line.
@@ -237,133 +195,12 @@ final class KnownTable {
                                         StandardCharsets.UTF_8)));
     }
 
-    /// Learns what a line looks like behind its tags.
-    ///
-    /// @param cursor at the first field
-    /// @return null if the line must be read by [LineParser]
-    @Nullable LineLayout learnLayout(LineCursor cursor) {
-        var columns = new ArrayList<FieldValues>();
-        var kinds = new ArrayList<ValueKind>();
-        var texts = new ArrayList<byte[]>();
-        int textBegins = cursor.at;
-        while (true) {
-            cursor.token(EQUALS | COMMA | SPACE | END);
-            var column = table.schema().column(name(cursor));
-            if (!cursor.at('=') || column.isEmpty()) {
-                return null;
-            }
-            int valueBegins = cursor.at + 1;
-            var kind = kind(cursor.in, valueBegins);
-            if (!PointsBinder.fits(kind, column.get())) {
-                return null;
-            }
-            var field = fields.computeIfAbsent(column.get().id(), _ -> field(column.get()));
-            if (columns.contains(field)) {
-                return null;
-            }
-            columns.add(field);
-            kinds.add(kind);
-            int textEnds = kind == ValueKind.TEXT ? valueBegins + 1 : valueBegins;
-            texts.add(Arrays.copyOfRange(cursor.in, textBegins, textEnds));
-            textBegins = valueEnd(cursor, kind, valueBegins);
-            if (textBegins < valueBegins) {
-                return null;
-            }
-            cursor.at = kind.suffixLength() + textBegins;
-            if (!cursor.at(',')) {
-                texts.add(Arrays.copyOfRange(cursor.in, textBegins, cursor.at));
-                return complete(columns, kinds, texts);
-            }
-            cursor.at++;
-        }
-    }
-
-    /// @return null if the line lacks a field that is NOT NULL
-    private @Nullable LineLayout complete(
-            List<FieldValues> columns, List<ValueKind> kinds, List<byte[]> texts) {
-        for (var column : table.schema().columns()) {
-            if (!column.nullable()
-                    && column.semantic() == Column.Semantic.FIELD
-                    && !columns.contains(fields.get(column.id()))) {
-                return null;
-            }
-        }
-        lastLearned = layout(columns, kinds, texts);
-        return lastLearned;
-    }
-
-    /// What the first line of a new series probably looks like.
-    @Nullable LineLayout lastLearnedLayout() {
-        return lastLearned;
-    }
-
-    private FieldValues field(Column column) {
-        var field = new FieldValues(column);
-        field.resize(times.length);
-        return field;
-    }
-
-    private static ValueKind kind(byte[] in, int at) {
-        if (in[at] == '"') {
-            return ValueKind.TEXT;
-        }
-        int end = ValueReader.tokenEnd(in, at);
-        return switch (end == at ? ' ' : in[end - 1]) {
-            case '.', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> ValueKind.FLOAT;
-            case 'i' -> ValueKind.INTEGER;
-            case 'u' -> ValueKind.UNSIGNED;
-            default -> ValueKind.BOOLEAN;
-        };
-    }
-
-    private static int valueEnd(LineCursor cursor, ValueKind kind, int begin) {
-        return kind == ValueKind.TEXT
-                ? ValueReader.textEnd(cursor.in, begin + 1, cursor.end)
-                : ValueReader.tokenEnd(cursor.in, begin) - kind.suffixLength();
-    }
-
-    private LineLayout layout(
-            List<FieldValues> columns, List<ValueKind> kinds, List<byte[]> texts) {
-        var key = new StringBuilder();
-        for (int i = 0; i < texts.size(); i++) {
-            key.append(new String(texts.get(i), StandardCharsets.ISO_8859_1));
-            key.append('\n').append(i < kinds.size() ? kinds.get(i).name() : "");
-        }
-        var known = layouts.get(key.toString());
-        if (known != null) {
-            return known;
-        }
-        var layout = new LineLayout(generation, layouts.size(), columns, kinds, texts);
-        layouts.put(key.toString(), layout);
-        return layout;
-    }
-
-    /// Reads the fields of a line into the next row.
-    ///
-    /// @return the position behind them; -1 if the line has another layout, or a value does not fit
-    int readFields(LineLayout layout, ValueReader values, byte[] in, int at, int end) {
-        int position = at;
-        for (int i = 0; i < layout.fields.length; i++) {
-            if (!layout.hasText(i, in, position)) {
-                return -1;
-            }
-            position += layout.textLengths[i];
-            position = values.read(layout.kinds[i], layout.fields[i], rowCount, in, position, end);
-            if (position < 0) {
-                return -1;
-            }
-        }
-        int last = layout.fields.length;
-        int behind = position + layout.textLengths[last];
-        return layout.hasText(last, in, position) && in[behind] != ',' ? behind : -1;
-    }
-
     /// Ends a row whose fields have been read.
     ///
     /// @return whether the next row has no room: call [#encode] first
-    boolean add(int seriesNumber, LineLayout layout, long time) {
+    boolean add(int seriesNumber, long time) {
         seriesOfRow[rowCount] = seriesNumber;
-        layoutOfRow[rowCount] = layout.number;
+        fields.endRow(rowCount);
         times[rowCount] = time;
         rowCount++;
         if (rowCount == times.length && rowCount < RowBatch.ROWS_MAX) {
@@ -374,17 +211,22 @@ final class KnownTable {
 
     private void resize(int rows) {
         seriesOfRow = Arrays.copyOf(seriesOfRow, rows);
-        layoutOfRow = Arrays.copyOf(layoutOfRow, rows);
         times = Arrays.copyOf(times, rows);
-        fields.values().forEach(field -> field.resize(rows));
     }
 
     /// Ends the request: gives back the memory of a large one.
-    void end() {
+    void end(boolean isComplete) {
+        if (!isComplete) {
+            fields.clearAll();
+        }
         rowCount = 0;
         if (times.length > ROWS_KEPT) {
             resize(ROWS_KEPT);
         }
+    }
+
+    long nullBytes() {
+        return fields.nullBytes(rowCount);
     }
 
     /// Encodes the rows that were read, and forgets them.
@@ -403,6 +245,7 @@ final class KnownTable {
             }
         }
         rowCount = 0;
+        fields.clear();
         return fits;
     }
 
@@ -414,8 +257,9 @@ final class KnownTable {
         if (rows.count() == 0) {
             return true;
         }
-        byte[] bytes = encode(out, rows);
-        if (bytes.length > RegionBatch.BYTES_MAX && rows.count() > 1) {
+        boolean mayFit = fields.nullBytes(rows.count()) <= 4L * RegionBatch.BYTES_MAX;
+        byte[] bytes = mayFit ? encode(out, rows) : null;
+        if (bytes == null || (bytes.length > RegionBatch.BYTES_MAX && rows.count() > 1)) {
             int half = rows.count() / 2;
             return encode(out, rows.part(0, half), region, into)
                     && encode(out, rows.part(half, rows.count()), region, into);
@@ -440,7 +284,7 @@ final class KnownTable {
         writeTags(out, present);
         var time = table.schema().timeIndex();
         out.time(time.id(), time.type(), rows.of(times));
-        encodeFields(out, rows);
+        fields.write(out, rows, rowCount);
         return out.finish();
     }
 
@@ -510,41 +354,5 @@ final class KnownTable {
         for (int i = 0; i < ofRow.length; i++) {
             ofRow[i] = renumbered[ofRow[i]];
         }
-    }
-
-    private void encodeFields(PackedBatchWriter out, RowSelection rows) {
-        boolean[] isUsed = new boolean[layouts.size()];
-        for (int i = 0; i < rows.count(); i++) {
-            isUsed[layoutOfRow[rows.row(i)]] = true;
-        }
-        var used = lastUsed;
-        if (used == null || !Arrays.equals(used.byNumber(), isUsed)) {
-            used = UsedLayouts.of(isUsed, layouts.values(), fields.values());
-            lastUsed = used;
-        }
-        out.fields(used.fields().size());
-        for (var field : used.fields()) {
-            field.write(out, rows, validity(field, rows, used.layouts()));
-        }
-    }
-
-    /// Which rows have the field; empty if all have it.
-    private Optional<long[]> validity(FieldValues field, RowSelection rows, List<LineLayout> used) {
-        boolean[] has = new boolean[layouts.size()];
-        boolean isEverywhere = true;
-        for (var layout : used) {
-            has[layout.number] = layout.has(field);
-            isEverywhere &= has[layout.number];
-        }
-        if (isEverywhere) {
-            return Optional.empty();
-        }
-        long[] validity = new long[(rows.count() + 63) >> 6];
-        for (int i = 0; i < rows.count(); i++) {
-            if (has[layoutOfRow[rows.row(i)]]) {
-                validity[i >> 6] |= 1L << i;
-            }
-        }
-        return Optional.of(validity);
     }
 }

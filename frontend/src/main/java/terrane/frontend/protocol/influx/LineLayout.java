@@ -10,13 +10,7 @@ final class LineLayout {
     /// Each text has at least so many words, if necessary with an empty mask.
     private static final int WORDS_MIN = 2;
 
-    /// Counts how often the table has forgotten its layouts: this one is valid only in its own
-    /// generation.
-    final int generation;
-
-    /// Of this layout in its table and generation, from 0.
-    final int number;
-
+    private final Object version;
     final FieldValues[] fields;
     final ValueKind[] kinds;
 
@@ -30,16 +24,11 @@ final class LineLayout {
     private final int[] firstWords;
 
     /// @param texts one more than there are fields
-    LineLayout(
-            int generation,
-            int number,
-            List<FieldValues> fields,
-            List<ValueKind> kinds,
-            List<byte[]> texts) {
-        this.generation = generation;
-        this.number = number;
-        this.fields = fields.toArray(FieldValues[]::new);
-        this.kinds = kinds.toArray(ValueKind[]::new);
+    /// @param version stands for the fields of one version of a table
+    LineLayout(Object version, FieldValues[] fields, ValueKind[] kinds, List<byte[]> texts) {
+        this.version = version;
+        this.fields = fields;
+        this.kinds = kinds;
         textLengths = new int[texts.size()];
         firstWords = new int[texts.size() + 1];
         for (int i = 0; i < textLengths.length; i++) {
@@ -78,12 +67,7 @@ final class LineLayout {
         return true;
     }
 
-    boolean has(FieldValues field) {
-        for (var each : fields) {
-            if (each == field) {
-                return true;
-            }
-        }
-        return false;
+    boolean isOf(Object current) {
+        return version.equals(current);
     }
 }

@@ -62,7 +62,7 @@ public final class LineWriter {
     private final WriteService writes;
     private final Clock clock;
 
-    /// Of requests that [LineParser] reads, which takes about twice their size.
+    /// Of requests that [LineParser] reads, which takes about twice their size, and more for nulls.
     private final MemoryLimiter parsing =
             new MemoryLimiter("requests that are parsed", HeapLimit.of(256L << 20, 4));
 
@@ -90,7 +90,9 @@ public final class LineWriter {
             first = Optional.of(e);
         }
         boolean mayWait = parsing.waitingCount() > 0 || parsing.usedBytes() > 0;
-        try (var _ = parsing.reserve(2L * request.length(), clock, deadline.remaining())) {
+        long bytes =
+                2L * request.length() + CellBudget.nullBytes(request.bytes(), request.length());
+        try (var _ = parsing.reserve(bytes, clock, deadline.remaining())) {
             try {
                 // Another request may have created the table while this one waited.
                 var batches =

@@ -194,7 +194,7 @@ final class SeriesCache {
         entries[entry * INTS + FOLLOWER] = 0;
         entries[entry * INTS + SERIES] = seriesOfTable;
         tables[entry] = table;
-        layouts[entry] = table.lastLearnedLayout();
+        layouts[entry] = table.fields().lastLearned();
         textBytes += length;
         put((missingHash & HIGH_HALF) | count);
         entries[previous * INTS + FOLLOWER] = entry;

@@ -23,12 +23,13 @@ final class ValueReader {
     /// The position behind the digits that [#digits] has read.
     private int end;
 
-    /// Reads one value.
+    /// Reads one value into the place behind those that the field keeps.
     ///
     /// @param limit behind the last byte of the request
     /// @return the position behind the value; -1 if it is not such a value, or does not fit into
     ///   the column
-    int read(ValueKind kind, FieldValues into, int row, byte[] in, int at, int limit) {
+    int read(ValueKind kind, FieldValues into, byte[] in, int at, int limit) {
+        int row = into.count;
         return switch (kind) {
             case INTEGER -> integer(into, row, in, at);
             case FLOAT -> decimal(into, row, in, at);
@@ -153,7 +154,7 @@ final class ValueReader {
     }
 
     /// The closing quote of a string; -1 if there is none, or a backslash before it.
-    static int textEnd(byte[] in, int at, int limit) {
+    private static int textEnd(byte[] in, int at, int limit) {
         int to = at;
         while (to < limit && in[to] != '"' && in[to] != '\\') {
             to++;
