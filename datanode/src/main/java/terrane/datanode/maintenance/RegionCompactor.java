@@ -174,10 +174,8 @@ final class RegionCompactor {
         var merges =
                 firstBatch(
                         List.of(
-                                () ->
-                                        new CompactionPicker(schema.timeIndex().type())
-                                                .pick(young, quietBelow),
-                                () -> new OverlapPicker(schema.timeIndex().type()).pick(young),
+                                () -> new CompactionPicker(schema).pick(young, quietBelow),
+                                () -> new OverlapPicker(schema).pick(young),
                                 () -> periodPicker(schema, thinning).pick(young)));
         if (!merges.isEmpty()) {
             return Progress.of(replacer.merge(merges));
@@ -191,7 +189,7 @@ final class RegionCompactor {
         if (task.isPresent()) {
             return Progress.of(replacer.thin(thinning, task.get()));
         }
-        var divisions = new DivisionPicker(schema.timeIndex().type()).pick(young, quietBelow);
+        var divisions = new DivisionPicker(schema).pick(young, quietBelow);
         return divisions.isEmpty() ? Progress.DONE : Progress.of(replacer.divide(divisions));
     }
 
@@ -204,7 +202,12 @@ final class RegionCompactor {
     }
 
     private PeriodPicker periodPicker(TableSchema schema, RegionThinning thinning) {
-        var bounds = new PeriodPicker.Bounds(schema.ttl(), thinning.widthMax(), fileBytesMax);
+        var bounds =
+                new PeriodPicker.Bounds(
+                        schema.ttl(),
+                        thinning.widthMax(),
+                        fileBytesMax,
+                        CompactionPicker.rowsMax(schema));
         return new PeriodPicker(schema.timeIndex().type(), bounds, clock.now());
     }
 
@@ -229,17 +232,15 @@ final class RegionCompactor {
         var merges =
                 firstBatch(
                         List.of(
-                                () ->
-                                        new CompactionPicker(schema.timeIndex().type())
-                                                .pickAny(young),
+                                () -> new CompactionPicker(schema).pickAny(young),
                                 () -> periods.pickOverlapping(young),
-                                () -> new OverlapPicker(schema.timeIndex().type()).pick(young),
+                                () -> new OverlapPicker(schema).pick(young),
                                 () -> periods.pick(young),
                                 () -> unmerged(schema, files)));
         if (!merges.isEmpty()) {
             return Progress.of(replacer.merge(merges));
         }
-        var divisions = new DivisionPicker(schema.timeIndex().type()).pick(young, goal.upTo());
+        var divisions = new DivisionPicker(schema).pick(young, goal.upTo());
         return divisions.isEmpty()
                 ? purge(goal, files, replacer)
                 : Progress.of(replacer.divide(divisions));

@@ -9,6 +9,7 @@ import terrane.engine.merge.RowRanges;
 import terrane.engine.page.DoublePage;
 import terrane.engine.page.IntegerPage;
 import terrane.engine.page.RealPage;
+import terrane.engine.page.SparsePage;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
 import terrane.engine.parquet.PageLayout;
@@ -305,6 +306,14 @@ final class SeriesAggregation implements Closeable {
 
     /// Adds the rows between the nulls.
     private void addSome(ColumnStates column, int state, ValuePage page, int from, int to) {
+        if (page instanceof SparsePage sparse) {
+            int first = sparse.rank(from);
+            int end = sparse.rank(to);
+            if (first < end) {
+                addAll(column, state, sparse.values(), first, end);
+            }
+            return;
+        }
         int begin = page.firstValue(from, to);
         while (begin < to) {
             int end = page.firstNull(begin, to);
@@ -333,7 +342,8 @@ final class SeriesAggregation implements Closeable {
     /// With the rows behind a short run, which the next ones mostly have.
     private void decode(RealPage page, int from, int to) {
         decodedFrom = from;
-        decodedTo = Math.max(to, Math.min(from + DECODED_ROWS_MIN, spans.end(spans.count() - 1)));
+        int end = Math.min(page.endRow(), spans.end(spans.count() - 1));
+        decodedTo = Math.max(to, Math.min(from + DECODED_ROWS_MIN, end));
         doubles = doubles.length < decodedTo - from ? new double[decodedTo - from] : doubles;
         page.read(from, decodedTo, doubles);
     }

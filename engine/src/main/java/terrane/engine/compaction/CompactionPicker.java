@@ -6,6 +6,7 @@ import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Retention;
+import terrane.core.table.TableSchema;
 import terrane.engine.manifest.Manifest.DataFile;
 
 import java.util.ArrayList;
@@ -41,11 +42,26 @@ public final class CompactionPicker {
     /// three times as much while it makes room for them. Larger files are left as they are.
     static final long ROWS_MAX = HeapLimit.of(12L << 26, 6) / 12;
 
+    /// With so many columns, a footer in memory takes a byte for each row.
+    private static final int FOOTER_COLUMNS = 256;
+
     private final ColumnType timeType;
+    private final long rowsMax;
+
+    public CompactionPicker(TableSchema schema) {
+        this(schema.timeIndex().type(), rowsMax(schema));
+    }
 
     /// @param timeType the type of the time index
-    public CompactionPicker(ColumnType timeType) {
+    /// @param rowsMax of one merge
+    CompactionPicker(ColumnType timeType, long rowsMax) {
+        this.rowsMax = rowsMax;
         this.timeType = timeType;
+    }
+
+    /// How many rows one merge takes. Each query of the result reads its whole footer.
+    public static long rowsMax(TableSchema schema) {
+        return ROWS_MAX * FOOTER_COLUMNS / Math.max(FOOTER_COLUMNS, schema.columns().size());
     }
 
     /// @param files all files of the region
@@ -177,7 +193,7 @@ public final class CompactionPicker {
     }
 
     /// Divides the files of a window, so that the files of each part may become one.
-    private static List<List<DataFile>> runs(List<DataFile> own, Collection<DataFile> all) {
+    private List<List<DataFile>> runs(List<DataFile> own, Collection<DataFile> all) {
         long from = own.stream().mapToLong(DataFile::minTime).min().orElse(0);
         long to = own.stream().mapToLong(DataFile::maxTime).max().orElse(0);
         var others =
@@ -190,7 +206,7 @@ public final class CompactionPicker {
         long rows = 0;
         for (var file : own) {
             boolean isFull =
-                    run.size() == FILES_MAX || (rows > 0 && rows + file.rowCount() > ROWS_MAX);
+                    run.size() == FILES_MAX || (rows > 0 && rows + file.rowCount() > rowsMax);
             boolean isApart =
                     !run.isEmpty()
                             && others.stream().anyMatch(o -> isBetween(o, run.getLast(), file));

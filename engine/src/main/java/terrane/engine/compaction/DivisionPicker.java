@@ -3,6 +3,7 @@ package terrane.engine.compaction;
 import terrane.core.WalOffset;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.ColumnType;
+import terrane.core.table.TableSchema;
 import terrane.engine.manifest.Manifest.DataFile;
 
 import java.time.Duration;
@@ -33,6 +34,7 @@ public final class DivisionPicker {
                     new Level(TimeWindow.width(0), PeriodPicker.OF_DAY.rows()));
 
     private final ColumnType timeType;
+    private final long rowsMax;
 
     /// @param rowsMax with more rows, a time is cut where the periods of this width begin
     private record Level(Duration width, long rowsMax) {}
@@ -51,8 +53,14 @@ public final class DivisionPicker {
         }
     }
 
+    public DivisionPicker(TableSchema schema) {
+        this(schema.timeIndex().type(), CompactionPicker.rowsMax(schema));
+    }
+
     /// @param timeType the type of the time index
-    public DivisionPicker(ColumnType timeType) {
+    /// @param rowsMax of one merge
+    DivisionPicker(ColumnType timeType, long rowsMax) {
+        this.rowsMax = rowsMax;
         this.timeType = timeType;
     }
 
@@ -96,8 +104,7 @@ public final class DivisionPicker {
         var whole = large.stream().filter(other -> hasMostRows(other, group)).toList();
         boolean isStuck = FileGroup.depth(beside) > DEPTH_MAX;
         return LEVELS.stream()
-                .filter(level ->
-                        isStuck || rows > Math.min(level.rowsMax(), CompactionPicker.ROWS_MAX))
+                .filter(level -> isStuck || rows > Math.min(level.rowsMax(), rowsMax))
                 .map(level ->
                         cuts(file, filled, level.width())
                                 .filter(cut -> whole.stream().noneMatch(other -> isCut(other, cut)))

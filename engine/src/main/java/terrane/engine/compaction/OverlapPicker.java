@@ -2,6 +2,7 @@ package terrane.engine.compaction;
 
 import terrane.core.scan.TimeRange;
 import terrane.core.table.ColumnType;
+import terrane.core.table.TableSchema;
 import terrane.engine.manifest.Manifest.DataFile;
 
 import java.util.ArrayList;
@@ -28,9 +29,16 @@ public final class OverlapPicker {
     private static final int WIDENING_MAX = 3;
 
     private final ColumnType timeType;
+    private final long rowsMax;
+
+    public OverlapPicker(TableSchema schema) {
+        this(schema.timeIndex().type(), CompactionPicker.rowsMax(schema));
+    }
 
     /// @param timeType the type of the time index
-    public OverlapPicker(ColumnType timeType) {
+    /// @param rowsMax of one merge
+    OverlapPicker(ColumnType timeType, long rowsMax) {
+        this.rowsMax = rowsMax;
         this.timeType = timeType;
     }
 
@@ -64,7 +72,7 @@ public final class OverlapPicker {
     }
 
     /// Adds the next newer file of their times again and again.
-    private static Optional<List<DataFile>> longestFrom(DataFile first, List<DataFile> group) {
+    private Optional<List<DataFile>> longestFrom(DataFile first, List<DataFile> group) {
         var longest = Optional.<List<DataFile>>empty();
         var chosen = List.of(first);
         var times = first.times();
@@ -75,7 +83,7 @@ public final class OverlapPicker {
                         withThoseBetween(
                                 Stream.concat(chosen.stream(), Stream.of(next)).toList(), group);
                 if (chosen.size() > CompactionPicker.FILES_MAX
-                        || FileGroup.rowCount(chosen) > CompactionPicker.ROWS_MAX) {
+                        || FileGroup.rowCount(chosen) > rowsMax) {
                     break;
                 }
                 times = FileGroup.times(chosen);

@@ -76,8 +76,8 @@ public final class PeriodPicker {
     /// What a table and its datanode allow.
     ///
     /// @param widthMax of files that are not small
-    /// @param bytesMax of one file
-    public record Bounds(Optional<Duration> ttl, Duration widthMax, long bytesMax) {}
+    /// @param bytesMax of one file, as is `rowsMax`
+    public record Bounds(Optional<Duration> ttl, Duration widthMax, long bytesMax, long rowsMax) {}
 
     private final ColumnType timeType;
     private final Bounds bounds;
@@ -207,7 +207,7 @@ public final class PeriodPicker {
     private boolean fits(List<DataFile> files, Size max) {
         return files.size() <= CompactionPicker.FILES_MAX
                 && files.stream().mapToLong(DataFile::rowCount).sum()
-                        <= Math.min(max.rows, CompactionPicker.ROWS_MAX)
+                        <= Math.min(max.rows, bounds.rowsMax)
                 && files.stream().mapToLong(DataFile::sizeBytes).sum()
                         <= Math.min(max.bytes, bounds.bytesMax);
     }

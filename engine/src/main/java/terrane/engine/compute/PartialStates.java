@@ -8,7 +8,10 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Reduction;
 import terrane.core.table.ColumnType;
 import terrane.engine.group.Sums;
+import terrane.engine.mask.Masks;
 import terrane.engine.page.IntegerPage;
+import terrane.engine.page.SparsePage;
+import terrane.engine.page.ValuePage;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -88,6 +91,13 @@ final class PartialStates implements GroupPartial {
     public void load(RowBlock block, @Nullable RowVector passed) throws IOException {
         values = first.of(block);
         companions = isSingle ? values : last.of(block);
+        long[] bits = values.validBits();
+        long[] truths = passed == null ? bits : passed.truths();
+        if (bits != null && truths != null) {
+            Masks.and(bits, truths, mask.ownTruths(), block.count());
+            counted = mask.ofTruths(block.count());
+            return;
+        }
         long[] valid = values.validity();
         if (valid == null) {
             counted = passed;
@@ -105,6 +115,18 @@ final class PartialStates implements GroupPartial {
     public void addStretch(int group, int from, int to) {
         int count = counted == null ? to - from : counted.countTrue(from, to);
         if (count == 0) {
+            return;
+        }
+        if (counted != null
+                && values.page() instanceof SparsePage page
+                && (reduction == Reduction.SUM
+                        || reduction == Reduction.MIN
+                        || reduction == Reduction.MAX)) {
+            for (int row = counted.firstTrue(from, to);
+                    row < to;
+                    row = counted.firstTrue(row + 1, to)) {
+                addValue(group, page.bits(values.firstRow() + row));
+            }
             return;
         }
         switch (reduction) {
@@ -177,15 +199,30 @@ final class PartialStates implements GroupPartial {
         }
     }
 
+    /// To a sum or an extreme.
+    ///
+    /// @param bits an integer, or the bits of a double
+    private void addValue(int group, long bits) {
+        if (reduction != Reduction.SUM) {
+            offer(
+                    group,
+                    values.isReal() ? ValuePage.sortKey(Double.longBitsToDouble(bits)) : bits,
+                    bits,
+                    false);
+        } else if (values.isReal()) {
+            addSum(group, Double.longBitsToDouble(bits), 1);
+        } else {
+            addSum(group, bits, 1);
+        }
+    }
+
     private void addRow(int group, int row) {
         if (reduction == Reduction.SPREAD) {
             merge(group, 1, values.doubles()[row], companions.doubles()[row], 0);
         } else if (reduction != Reduction.SUM) {
             offer(group, values.sortKey(row), companions.bits(row), companions.isNull(row));
-        } else if (values.isReal()) {
-            addSum(group, values.doubles()[row], 1);
         } else {
-            addSum(group, values.longs()[row], 1);
+            addValue(group, values.bits(row));
         }
     }
 

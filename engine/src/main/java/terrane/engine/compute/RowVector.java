@@ -4,8 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.engine.group.Sums;
 import terrane.engine.mask.Masks;
-import terrane.engine.page.IntegerPage;
-import terrane.engine.page.RealPage;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
 
@@ -22,6 +20,13 @@ final class RowVector {
     private final double[] doubles;
     private long[] ownValidity = new long[0];
     private long @Nullable [] validity;
+
+    /// The same as bits, if the values are those of a page. They are spread into the array when
+    /// that is first read.
+    private final long[] validBits = new long[Masks.words(RowBlock.ROWS_MAX)];
+
+    private boolean hasValidBits;
+    private boolean isValidityPending;
     private int count;
     private long least;
     private long most;
@@ -70,11 +75,21 @@ final class RowVector {
 
     /// 1 for each row with a value and 0 for the others; null if all have one.
     long @Nullable [] validity() {
+        if (isValidityPending) {
+            Masks.spread(validBits, ownValidity, count);
+            isValidityPending = false;
+        }
         return validity;
     }
 
+    /// A bit for each row with a value; null unless it has nulls, and knows them in this form.
+    long @Nullable [] validBits() {
+        return hasValidBits ? validBits : null;
+    }
+
     boolean isNull(int row) {
-        return validity != null && validity[row] == 0;
+        return validity != null
+                && (hasValidBits ? validBits[row >> 6] & (1L << row) : validity[row]) == 0;
     }
 
     /// Whether all rows have one value, which is not null.
@@ -161,11 +176,10 @@ final class RowVector {
             Objects.requireNonNull(times).read(firstRow, firstRow + count, longs);
         } else if (pending == Pending.TRUTHS) {
             Masks.spread(ownTruths, longs, count);
+        } else if (isReal) {
+            Objects.requireNonNull(page).read(firstRow, firstRow + count, doubles);
         } else {
-            switch (Objects.requireNonNull(page)) {
-                case RealPage reals -> reals.read(firstRow, firstRow + count, doubles);
-                case IntegerPage integers -> integers.read(firstRow, firstRow + count, longs);
-            }
+            Objects.requireNonNull(page).read(firstRow, firstRow + count, longs);
         }
         pending = Pending.NOTHING;
     }
@@ -185,6 +199,8 @@ final class RowVector {
         least = lower;
         most = upper;
         validity = null;
+        hasValidBits = false;
+        isValidityPending = false;
         page = null;
         times = null;
         hasTruths = false;
@@ -223,7 +239,14 @@ final class RowVector {
     }
 
     RowVector nulls(int rows) {
-        Arrays.fill(constant(rows, 0).ownValidity(), 0, rows, 0);
+        Arrays.fill(validBits, 0);
+        return constant(rows, 0).withValidBits();
+    }
+
+    private RowVector withValidBits() {
+        var _ = ownValidity();
+        hasValidBits = true;
+        isValidityPending = true;
         return this;
     }
 
@@ -233,13 +256,11 @@ final class RowVector {
                 Pending.VALUES;
         page = values;
         firstRow = row;
-        if (values.hasNulls()) {
-            long[] valid = ownValidity();
-            for (int i = 0; i < rows; i++) {
-                valid[i] = values.isNull(row + i) ? 0 : 1;
-            }
+        if (values.firstNull(row, row + rows) == row + rows) {
+            return this;
         }
-        return this;
+        values.findValues(row, row + rows, validBits);
+        return withValidBits();
     }
 
     /// @param row the first of some rows of one series
@@ -284,13 +305,15 @@ final class RowVector {
             ownValidity = new long[RowBlock.ROWS_MAX];
         }
         validity = ownValidity;
+        hasValidBits = false;
+        isValidityPending = false;
         return ownValidity;
     }
 
     /// Makes the rows null that are null in one of two others.
     RowVector nullWhere(RowVector one, RowVector other) {
-        long[] first = one.validity;
-        long[] second = other.validity;
+        long[] first = one.validity();
+        long[] second = other.validity();
         if (first == null && second == null) {
             return this;
         }

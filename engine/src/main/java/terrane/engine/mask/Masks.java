@@ -47,6 +47,14 @@ public final class Masks {
         return to;
     }
 
+    public static void set(long[] bits, int from, int to) {
+        for (int i = from; i < to; ) {
+            int length = Math.min(Long.SIZE - (i & 63), to - i);
+            bits[i >>> 6] |= -1L >>> -length << i;
+            i += length;
+        }
+    }
+
     public static void and(long[] a, long[] b, long[] into, int rows) {
         for (int i = 0; i < words(rows); i++) {
             into[i] = a[i] & b[i];

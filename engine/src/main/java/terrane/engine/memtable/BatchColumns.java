@@ -8,6 +8,8 @@ import terrane.core.rows.ColumnValues.Longs;
 import terrane.core.rows.PackedBatch;
 import terrane.core.rows.RowBatchSplitter;
 import terrane.core.rows.TagBytes;
+import terrane.core.rows.Validity;
+import terrane.engine.mask.Masks;
 
 import java.util.Arrays;
 import java.util.Optional;
@@ -150,16 +152,29 @@ public final class BatchColumns {
         return new Longs(column.id(), column.type(), validity, values);
     }
 
+    /// The values of a field without its nulls, with the rows that have them.
+    PlacedValues present(StoredColumn column, PackedBatch.Field field) {
+        int[] rows = Validity.rows(field.validity().orElseGet(this::allRows), rowCount());
+        return new PlacedValues(field(column, field.withoutNulls()), rows);
+    }
+
+    private long[] allRows() {
+        long[] bits = new long[Masks.words(rowCount())];
+        Arrays.fill(bits, -1);
+        return bits;
+    }
+
     private ColumnValues field(StoredColumn column, PackedBatch.Field field) {
+        int count = packed.placeCount(field);
         return switch (field.type().physical()) {
             case BYTES -> packed.readTexts(field);
             case LONG -> {
-                long[] values = new long[packed.rowCount()];
+                long[] values = new long[count];
                 packed.readLongs(field, values, 0);
                 yield longs(column, field.validity(), values);
             }
             case DOUBLE -> {
-                double[] values = new double[packed.rowCount()];
+                double[] values = new double[count];
                 packed.readDoubles(field, values, 0);
                 yield new Doubles(column.id(), column.type(), field.validity(), values);
             }

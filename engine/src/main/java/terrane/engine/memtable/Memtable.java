@@ -57,6 +57,7 @@ public final class Memtable {
     private final SeriesDictionary dictionary = new SeriesDictionary();
     private TableSchema schema;
     private long rowCount;
+    private long valueCount;
     private long batchBytes;
     private long strippedBytes;
 
@@ -91,6 +92,8 @@ public final class Memtable {
             int rowCount,
             int tagsTo,
             int[] fieldEnds,
+            int valueCount,
+            boolean hasManyTexts,
             boolean isDelete,
             BatchSeries series,
             TimeRange times,
@@ -109,6 +112,8 @@ public final class Memtable {
                     rows.rowCount(),
                     rows.tagsTo(),
                     rows.fieldEnds(),
+                    rows.valueCount(),
+                    rows.hasManyTexts(),
                     rows.isDelete(),
                     new BatchSeries(series),
                     times,
@@ -251,6 +256,7 @@ public final class Memtable {
         directory.add(batch);
         addToPart(batches.size() - 1, rows, times);
         rowCount += batch.rowCount;
+        valueCount += batch.valueCount;
         batchBytes += batch.sizeBytes();
     }
 
@@ -304,6 +310,7 @@ public final class Memtable {
             int below = 0;
             while (below < batches.size() && batches.get(below).offset.isBelow(offset)) {
                 rowCount -= batches.get(below).rowCount;
+                valueCount -= batches.get(below).valueCount;
                 batchBytes -= batches.get(below).sizeBytes();
                 strippedBytes -= batches.get(below).strippedBytes;
                 below++;
@@ -431,11 +438,15 @@ public final class Memtable {
     ///
     /// A record with tags counts as it is in the log: a replay reads it all, and a datanode of an
     /// older release keeps it all.
+    ///
+    /// Other rows count at least as much as their decoded pages take: a byte for each value, or a
+    /// bit for each cell.
     public long flushWeightBytes() {
         lock.lock();
         try {
             if (batches.isEmpty() || !SeriesFilter.hasLabels(schema)) {
-                return sizeBytes();
+                long cells = rowCount * schema.columns().size();
+                return Math.max(sizeBytes(), Math.max(valueCount, cells / Byte.SIZE));
             }
             boolean hasMany = rowCount >= (long) SAMPLES_OF_SERIES * series.count();
             boolean hasFew = rowCount < (long) FEW_SAMPLES * series.count();

@@ -2,6 +2,8 @@ package terrane.engine.memtable;
 
 import terrane.core.rows.ColumnValues;
 import terrane.core.table.MergeMode;
+import terrane.engine.mask.RankedBits;
+import terrane.engine.mask.SparseColumn;
 import terrane.engine.merge.PlacedColumn;
 import terrane.engine.merge.RowPlaces;
 import terrane.engine.parquet.FileColumn;
@@ -26,6 +28,7 @@ public final class MemtableBlock {
     private final int[] places;
 
     private final boolean areShared;
+    private final FieldRecords fields;
 
     /// By place; empty without deletes.
     private final byte[] states;
@@ -33,9 +36,12 @@ public final class MemtableBlock {
     public MemtableBlock(MemtableSnapshot records, MergeMode mode) {
         int[] next = new int[records.series().count() + 1];
         places = new int[Math.toIntExact(records.rowCount())];
+        fields = new FieldRecords(records.batchCount());
         int at = 0;
         for (var batch : records.batches()) {
-            int[] series = new BatchColumns(batch, batch.packed(), records.series()).series();
+            var record = records.columns(batch);
+            fields.add(record.packed());
+            int[] series = record.series();
             System.arraycopy(series, 0, places, at, series.length);
             at += series.length;
         }
@@ -132,7 +138,24 @@ public final class MemtableBlock {
     /// @param records those of the block
     /// @return empty if the field is read as a [#column]
     public Optional<TextPlaces> longTexts(MemtableSnapshot records, StoredColumn column) {
-        return TextPlaces.of(records, column, places);
+        return TextPlaces.of(records, column, places, fields);
+    }
+
+    /// As [#column], for a field of which few rows have a value, before they are merged.
+    ///
+    /// @return empty for another field
+    public Optional<SparseColumn> sparseColumn(MemtableSnapshot records, StoredColumn column) {
+        if (!fields.isSparse(column)) {
+            return Optional.empty();
+        }
+        var parts = fields.read(column, records::columnsAt, places);
+        var rows = new RankedBits(PlacedValues.validity(parts, rowCount()), rowCount());
+        var placed = new PlacedColumn(column.id(), column.type(), rows.count(), false);
+        for (var part : parts) {
+            part.move(rows::rank);
+            placed.scatter(part.values(), part.places()); // a later one replaces an earlier one
+        }
+        return Optional.of(new SparseColumn(rows, placed.values()));
     }
 
     /// The values of a field, one for each row; empty if all are null.
@@ -151,6 +174,6 @@ public final class MemtableBlock {
     }
 
     public long sizeBytes() {
-        return 4L * (ends.length + places.length) + states.length;
+        return 4L * (ends.length + places.length) + states.length + fields.sizeBytes();
     }
 }

@@ -148,6 +148,10 @@ public final class MemtableSnapshot {
         return byHour.values();
     }
 
+    BatchColumns columnsAt(int place) {
+        return columns(batches.get(place));
+    }
+
     public int batchCount() {
         return batches.size();
     }
@@ -155,7 +159,7 @@ public final class MemtableSnapshot {
     /// The bytes of a record that has many texts; 0 for another one.
     public int bytesIfManyTexts(int place) {
         var batch = batches.get(place);
-        return batch.fieldEnds().length == 0 ? 0 : batch.bytes().length;
+        return batch.hasManyTexts() ? batch.bytes().length : 0;
     }
 
     /// Only some records, by their places.

@@ -17,23 +17,23 @@ final class ParsedRecords {
         this.snapshot = snapshot;
         long bytes = 0;
         while (first.size() < snapshot.batchCount() && bytes < bytesMax) {
-            first.add(parse(first.size()));
+            first.add(snapshot.columnsAt(first.size()));
             var rows = first.getLast().packed();
             // A field may have a bit for each row.
             bytes +=
                     RECORD_BYTES
-                            + (long) rows.fields().size() * (FIELD_BYTES + rows.rowCount() / 8);
+                            + (long) rows.parsedFieldCount() * (FIELD_BYTES + rows.rowCount() / 8);
         }
     }
 
     /// In the order of the log.
     void forEach(Consumer<BatchColumns> action) {
         for (int i = 0; i < snapshot.batchCount(); i++) {
-            action.accept(i < first.size() ? first.get(i) : parse(i));
+            action.accept(get(i));
         }
     }
 
-    private BatchColumns parse(int place) {
-        return snapshot.columns(snapshot.batches().get(place));
+    BatchColumns get(int place) {
+        return place < first.size() ? first.get(place) : snapshot.columnsAt(place);
     }
 }

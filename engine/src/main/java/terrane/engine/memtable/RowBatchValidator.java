@@ -166,11 +166,11 @@ final class RowBatchValidator {
             case DOUBLE -> {} // every bit pattern is a number
             case LONG -> checkRange(column, field);
             case BYTES -> {
-                var texts = batch.readTexts(field);
+                var texts = batch.readTexts(field.withoutNulls());
                 for (byte[] value : texts.dictionary()) {
                     checkText(column, value);
                 }
-                expandedBytes += ColumnBuffer.added(texts, 0, batch.rowCount());
+                expandedBytes += ColumnBuffer.added(texts, 0, field.storedCount());
                 checkLength();
             }
         }
@@ -181,9 +181,9 @@ final class RowBatchValidator {
         if (range.equals(TimeRange.ALL)) {
             return;
         }
-        long[] values = new long[batch.rowCount()];
-        batch.readLongs(field, values, 0);
-        for (long value : values) { // null rows are 0, which is in every range
+        long[] values = new long[field.storedCount()];
+        batch.readLongs(field.withoutNulls(), values, 0);
+        for (long value : values) {
             if (value < range.from() || value > range.to()) {
                 throw outOfRange(column, value);
             }

@@ -18,10 +18,12 @@ import terrane.engine.merge.PlacedNulls;
 import terrane.engine.merge.RowPlaces;
 import terrane.engine.parquet.FileColumn;
 
+import java.nio.IntBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 
 /// The rows of some series of a snapshot as a file has them: by series, then time, and merged as
@@ -31,6 +33,8 @@ import java.util.function.LongPredicate;
 /// A row's *number* is its place by series and then by the log. That is also its place in the file
 /// if the snapshot [is unique][MemtableSnapshot#isUnique].
 public final class SortedRows {
+    private static final int FEW_FIELDS = 4;
+
     private final MemtableSnapshot snapshot;
     private final ParsedRecords records;
 
@@ -42,6 +46,12 @@ public final class SortedRows {
 
     /// Null if the snapshot is unique.
     private final @Nullable RowPlaces places;
+
+    /// Null if sparse fields are read as all others.
+    private final @Nullable FieldRecords fields;
+
+    /// For each row, in the order of the log, its place. Empty until a sparse field needs it.
+    private int[] placesInLog = {};
 
     // Buffers that all columns share. They are so large that the
     // garbage collector would have to start for each new one. Only one of them is there at a time.
@@ -72,6 +82,15 @@ public final class SortedRows {
             ends[i] = Math.addExact(start(i), rowCounts[series[i]]);
         }
         this.places = snapshot.isUnique() ? null : merge(schema.mergeMode(), older);
+        // The places of all rows must fit beside a slice, and be worth their memory.
+        boolean hasAllRows = start(series.length) == snapshot.rowCount();
+        this.fields = hasAllRows && schema.fields().size() > FEW_FIELDS ? findFields() : null;
+    }
+
+    private FieldRecords findFields() {
+        var found = new FieldRecords(snapshot.batchCount());
+        records.forEach(record -> found.add(record.packed()));
+        return found;
     }
 
     /// The number of the first row of a series.
@@ -145,41 +164,67 @@ public final class SortedRows {
     }
 
     /// The time or a field, one value for each place. Only this column is in memory: the next call
-    /// overwrites it.
+    /// overwrites it. What stands in the place of a null is undefined.
     public ColumnValues column(Column column) {
         Invariant.check(column.semantic() != Column.Semantic.TAG, "a tag: %s", column.name());
         var stored = StoredColumn.of(column);
-        var nulls = new PlacedNulls(rowCount(), places != null && places.areShared());
         var dictionary = new Dictionary();
         var physical = column.type().physical();
         long[] integers = physical == Physical.LONG ? longBuffer() : new long[0];
         double[] floats = physical == Physical.DOUBLE ? doubleBuffer() : new double[0];
         int[] codes = new int[physical == Physical.BYTES ? rowCount() : 0];
+        BiConsumer<ColumnValues, int[]> target =
+                (values, numbers) -> {
+                    switch (values) {
+                        case Longs from -> PlacedColumn.scatter(from.values(), numbers, integers);
+                        case Doubles from -> PlacedColumn.scatter(from.values(), numbers, floats);
+                        case Bytes from -> scatter(from, numbers, dictionary, codes);
+                    }
+                };
+        var validity =
+                fields != null
+                                && column.semantic() == Column.Semantic.FIELD
+                                && fields.isSparse(stored)
+                        ? readSparse(fields, stored, target)
+                        : read(stored, target);
+        return switch (physical) {
+            case LONG -> new Longs(column.id(), column.type(), validity, integers);
+            case DOUBLE -> new Doubles(column.id(), column.type(), validity, floats);
+            case BYTES ->
+                    new Bytes(column.id(), column.type(), validity, dictionary.entries(), codes);
+        };
+    }
+
+    /// @param target gets values with their places
+    /// @return the validity
+    private Optional<long[]> read(StoredColumn column, BiConsumer<ColumnValues, int[]> target) {
+        var nulls = new PlacedNulls(rowCount(), places != null && places.areShared());
         forEachRecord((record, numbers) -> {
-            var values = record.column(stored).orElse(null);
+            var values = record.column(column).orElse(null);
             if (places != null) {
                 places.translate(numbers);
             }
             nulls.takeOut(values, numbers);
-            switch (values) {
-                case null -> {}
-                case Longs from -> PlacedColumn.scatter(from.values(), numbers, integers);
-                case Doubles from -> PlacedColumn.scatter(from.values(), numbers, floats);
-                case Bytes from -> scatter(from, numbers, dictionary, codes);
+            if (values != null) {
+                target.accept(values, numbers);
             }
         });
-        nulls.places().forEach(number -> clear(number, integers, floats));
-        return switch (physical) {
-            case LONG -> new Longs(column.id(), column.type(), nulls.validity(), integers);
-            case DOUBLE -> new Doubles(column.id(), column.type(), nulls.validity(), floats);
-            case BYTES ->
-                    new Bytes(
-                            column.id(),
-                            column.type(),
-                            nulls.validity(),
-                            dictionary.entries(),
-                            codes);
-        };
+        return nulls.validity();
+    }
+
+    private Optional<long[]> readSparse(
+            FieldRecords index, StoredColumn column, BiConsumer<ColumnValues, int[]> target) {
+        if (placesInLog.length == 0) {
+            var all = IntBuffer.allocate(start(series.length));
+            forEachRecord((_, numbers) -> all.put(numbers));
+            placesInLog = all.array();
+            if (places != null) {
+                places.translate(placesInLog);
+            }
+        }
+        var parts = index.read(column, records::get, placesInLog);
+        parts.forEach(part -> target.accept(part.values(), part.places()));
+        return Optional.of(PlacedValues.validity(parts, rowCount()));
     }
 
     private long[] longBuffer() {
@@ -192,16 +237,6 @@ public final class SortedRows {
         longs = new long[0];
         doubles = doubles.length == 0 ? new double[rowCount()] : doubles;
         return doubles;
-    }
-
-    /// A null must not show the value of the column before.
-    private static void clear(int number, long[] integers, double[] floats) {
-        if (integers.length > 0) {
-            integers[number] = 0;
-        }
-        if (floats.length > 0) {
-            floats[number] = 0;
-        }
     }
 
     private static void scatter(Bytes from, int[] numbers, Dictionary dictionary, int[] to) {

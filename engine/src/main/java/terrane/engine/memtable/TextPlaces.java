@@ -26,20 +26,13 @@ public final class TextPlaces {
 
     /// @param rows for each row, in the order of the log, its place in the block
     /// @return empty if the field has no long texts, or a value for records that are older than it
-    static Optional<TextPlaces> of(MemtableSnapshot records, StoredColumn column, int[] rows) {
+    static Optional<TextPlaces> of(
+            MemtableSnapshot records, StoredColumn column, int[] rows, FieldRecords fields) {
         if (column.type().physical() != ColumnType.Physical.BYTES
                 || column.initialValue().isPresent()) {
             return Optional.empty();
         }
-        long bytes = 0;
-        for (var batch : records.batches()) {
-            bytes +=
-                    batch.packed()
-                            .field(column.id())
-                            .map(field -> field.end() - field.at())
-                            .orElse(0);
-        }
-        if (bytes < (long) ROW_BYTES_MIN * rows.length) {
+        if (fields.storedBytes(column, records::columnsAt) < (long) ROW_BYTES_MIN * rows.length) {
             return Optional.empty();
         }
         long[] places = new long[rows.length];

@@ -20,7 +20,7 @@ public final class PlacedColumn {
     private final byte[][] texts;
     private final PlacedNulls nulls;
 
-    /// Each place must be given at least once.
+    /// Each place must be given at least once, unless they are shared.
     ///
     /// @param areShared whether a place may be given several times
     public PlacedColumn(int id, ColumnType type, int rowCount, boolean areShared) {

@@ -7,7 +7,6 @@ import terrane.core.rows.ColumnValues;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /// Finds the places of a field at which no row has a value.
 public final class PlacedNulls {
@@ -59,10 +58,6 @@ public final class PlacedNulls {
 
     int count() {
         return nulls.cardinality();
-    }
-
-    public IntStream places() {
-        return nulls.stream();
     }
 
     /// As [ColumnValues#validity].

@@ -121,7 +121,7 @@ public final class IntegerPage extends ValuePage {
         return longs.length == 0;
     }
 
-    /// Copies the integers of some rows.
+    @Override
     public void read(int from, int to, long[] into) {
         int first = from - firstRow;
         int rows = to - from;

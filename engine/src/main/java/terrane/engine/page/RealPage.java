@@ -9,9 +9,6 @@ public abstract sealed class RealPage extends ValuePage permits DecimalPage, Dou
         super(firstRow, endRow, validity);
     }
 
-    /// Copies the values of some rows.
-    public abstract void read(int from, int to, double[] into);
-
     /// @param row not null
     public abstract double value(int row);
 

@@ -54,7 +54,10 @@ public interface SamplePage {
             if (page.isNull(row)) {
                 return SampleSink.ABSENT;
             }
-            return page instanceof RealPage reals ? reals.value(row) : number(type, page.bits(row));
+            long bits = page.bits(row);
+            return type.physical() == ColumnType.Physical.DOUBLE
+                    ? Double.longBitsToDouble(bits)
+                    : number(type, bits);
         }
     }
 }

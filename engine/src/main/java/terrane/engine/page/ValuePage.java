@@ -2,14 +2,17 @@ package terrane.engine.page;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.rows.ColumnValues;
 import terrane.engine.mask.Masks;
 import terrane.engine.mask.RangeBits;
+import terrane.engine.mask.SparseColumn;
 
 import java.util.Arrays;
 import java.util.Optional;
 
 /// Decoded numbers of one column, with bounds that often spare reading them.
-public abstract sealed class ValuePage implements ScanCache.Entry permits IntegerPage, RealPage {
+public abstract sealed class ValuePage implements ScanCache.Entry
+        permits IntegerPage, RealPage, SparsePage {
     /// The least and the greatest of every so many values are kept: 6 % more memory for bytes.
     static final int BOUND_ROWS = 256;
 
@@ -40,6 +43,25 @@ public abstract sealed class ValuePage implements ScanCache.Entry permits Intege
                         firstRow, endRow, validity, Arrays.copyOf(values, endRow - firstRow));
     }
 
+    /// @param column of numbers. Its values are copied
+    public static ValuePage of(int firstRow, SparseColumn column) {
+        int count = column.rows().count();
+        boolean hasAll = count == column.rows().rowCount();
+        int first = hasAll ? firstRow : 0;
+        int end = first + Math.max(1, count);
+        var values =
+                column.values() instanceof ColumnValues.Doubles doubles
+                        ? of(first, end, null, count == 0 ? new double[1] : doubles.values())
+                        : of(
+                                first,
+                                end,
+                                null,
+                                count == 0
+                                        ? new long[1]
+                                        : ((ColumnValues.Longs) column.values()).values());
+        return hasAll ? values : new SparsePage(firstRow, column.rows(), values);
+    }
+
     public boolean has(int row) {
         return row >= firstRow && row < endRow;
     }
@@ -66,8 +88,8 @@ public abstract sealed class ValuePage implements ScanCache.Entry permits Intege
         return Masks.words(rows) + 1;
     }
 
-    /// Sets a bit for each of some rows whose value lies in a range. What stands in the place of a
-    /// null counts too. The bounds decide for most rows, which are not read then.
+    /// Sets a bit for each of some rows whose value lies in a range. The bit of a null may be
+    /// anything. The bounds decide for most rows, which are not read then.
     ///
     /// @param least of doubles a [#sortKey], as is `most`
     /// @param into see [#maskWords]
@@ -130,6 +152,16 @@ public abstract sealed class ValuePage implements ScanCache.Entry permits Intege
         long[] bits = new long[Masks.words(to - from)];
         findValues(from, to, bits);
         return Optional.of(bits);
+    }
+
+    /// Copies the values of some rows, which must be integers.
+    public void read(int from, int to, long[] into) {
+        throw new IllegalStateException("no integers");
+    }
+
+    /// Copies the values of some rows, which must be doubles.
+    public void read(int from, int to, double[] into) {
+        throw new IllegalStateException("no doubles");
     }
 
     /// The value of a row that is not null: an integer or the bits of a double.

@@ -2,9 +2,18 @@ package terrane.engine.parquet;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.rows.ColumnValues;
+import terrane.core.rows.Validity;
+import terrane.core.table.ColumnType;
+import terrane.engine.mask.Masks;
+import terrane.engine.mask.RankedBits;
+import terrane.engine.mask.SparseColumn;
+import terrane.engine.page.ValuePage;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Optional;
 
 /// Decoded rows of one column, as [terrane.core.rows.ColumnValues] has them: by the column's type
 /// [#longs], [#doubles], or [#dictionary] with [#codes]. What stands at a null row is undefined,
@@ -13,6 +22,11 @@ import java.util.Arrays;
 /// The arrays may be longer than the page. They are overwritten when the same reader reads another
 /// page of the same column; dictionaries are not.
 public final class ColumnPage {
+    private static final long[] ZEROS = new long[PageLayout.PAGE_ROWS_MAX];
+    private static final double[] REAL_ZEROS = new double[PageLayout.PAGE_ROWS_MAX];
+    private static final int[] ZERO_CODES = new int[PageLayout.PAGE_ROWS_MAX];
+    private static final byte[][] EMPTY_TEXT = {{}};
+
     int firstRow;
     int endRow;
     boolean hasNulls;
@@ -23,6 +37,16 @@ public final class ColumnPage {
     int[] codes = new int[0];
 
     ColumnPage() {}
+
+    /// As many nulls as a page can have. All columns share the arrays.
+    public static ColumnValues nulls(int id, ColumnType type) {
+        var validity = Optional.of(ZEROS);
+        return switch (type.physical()) {
+            case LONG -> new ColumnValues.Longs(id, type, validity, ZEROS);
+            case DOUBLE -> new ColumnValues.Doubles(id, type, validity, REAL_ZEROS);
+            case BYTES -> new ColumnValues.Bytes(id, type, validity, EMPTY_TEXT, ZERO_CODES);
+        };
+    }
 
     /// The page's first row in the file. It stands at index 0 of the arrays.
     public int firstRow() {
@@ -62,24 +86,80 @@ public final class ColumnPage {
         return codes;
     }
 
+    /// Copies a page that is not [#spread].
+    ValuePage toNumbers(FileColumn column, int present) {
+        if (Validity.isSparse(present, (long) endRow - firstRow)) {
+            return ValuePage.of(firstRow, withoutNulls(column));
+        }
+        spread(column.type().physical(), present);
+        long[] bits = hasNulls ? validity.clone() : null;
+        return column.type().physical() == ColumnType.Physical.DOUBLE
+                ? ValuePage.of(firstRow, endRow, bits, doubles)
+                : ValuePage.of(firstRow, endRow, bits, longs);
+    }
+
+    /// Shares the values of a page that is not [#spread], of a nullable column.
+    SparseColumn withoutNulls(FileColumn column) {
+        int rows = endRow - firstRow;
+        int id = column.fieldId();
+        var type = column.type();
+        return new SparseColumn(
+                new RankedBits(Arrays.copyOf(validity, Masks.words(rows)), rows),
+                switch (type.physical()) {
+                    case LONG -> new ColumnValues.Longs(id, type, Optional.empty(), longs);
+                    case DOUBLE -> new ColumnValues.Doubles(id, type, Optional.empty(), doubles);
+                    case BYTES ->
+                            new ColumnValues.Bytes(id, type, Optional.empty(), dictionary, codes);
+                });
+    }
+
     /// Moves the values that are not null, which stand at the begin, to their rows.
-    void spreadLongs(int rows, int present) {
-        int from = present;
-        for (int row = rows - 1; row >= 0 && from <= row; row--) {
-            from -= PageValidity.bit(validity, row);
-            longs[row] = longs[Math.max(0, from)];
+    void spread(ColumnType.Physical physical, int present) {
+        int rows = endRow - firstRow;
+        if (Validity.isSparse(present, rows)) {
+            spreadFew(physical, Validity.rows(validity, rows));
+        } else if (hasNulls) {
+            switch (physical) {
+                case LONG -> spreadLongs(rows, present);
+                case DOUBLE -> spreadDoubles(rows, present);
+                case BYTES -> spreadCodes(rows, present);
+            }
         }
     }
 
-    void spreadDoubles(int rows, int present) {
-        int from = present;
-        for (int row = rows - 1; row >= 0 && from <= row; row--) {
-            from -= PageValidity.bit(validity, row);
-            doubles[row] = doubles[Math.max(0, from)];
+    private void spreadFew(ColumnType.Physical physical, int[] rows) {
+        if (physical == ColumnType.Physical.BYTES) {
+            Arrays.fill(codes, rows.length, endRow - firstRow, 0);
+        }
+        for (int i = rows.length - 1; i >= 0 && i < rows[i]; i--) {
+            switch (physical) {
+                case LONG -> longs[rows[i]] = longs[i];
+                case DOUBLE -> doubles[rows[i]] = doubles[i];
+                case BYTES -> {
+                    codes[rows[i]] = codes[i];
+                    codes[i] = 0;
+                }
+            }
         }
     }
 
-    void spreadCodes(int rows, int present) {
+    private void spreadLongs(int rows, int present) {
+        int from = present;
+        for (int row = rows - 1; row >= 0 && from <= row; row--) {
+            from -= PageValidity.bit(validity, row);
+            longs[row] = longs[Math.min(from, present - 1)];
+        }
+    }
+
+    private void spreadDoubles(int rows, int present) {
+        int from = present;
+        for (int row = rows - 1; row >= 0 && from <= row; row--) {
+            from -= PageValidity.bit(validity, row);
+            doubles[row] = doubles[Math.min(from, present - 1)];
+        }
+    }
+
+    private void spreadCodes(int rows, int present) {
         int from = present;
         for (int row = rows - 1; row >= 0 && from <= row; row--) {
             int bit = PageValidity.bit(validity, row);

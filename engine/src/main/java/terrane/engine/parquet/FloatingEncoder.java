@@ -2,7 +2,9 @@ package terrane.engine.parquet;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.rows.Validity;
 import terrane.core.table.ColumnType;
+import terrane.engine.mask.Masks;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -50,14 +52,18 @@ final class FloatingEncoder extends DictionaryEncoder {
             values = Arrays.copyOf(values, 2 * values.length);
         }
         boolean single = column.type() == ColumnType.FLOAT32;
-        for (int i = 0; i < length; i++) {
-            double value = source[from + i];
-            values[count + i] =
-                    single
-                            ? Float.floatToRawIntBits((float) value)
-                            : Double.doubleToRawLongBits(value);
+        int valueCount = length - validity.append(present, from, length);
+        if (present != null && Validity.isSparse(valueCount, length)) {
+            for (int i = 0, row = from; i < valueCount; i++, row++) {
+                row = Masks.firstSet(present, row, from + length);
+                values[count++] = bits(source[row], single);
+            }
+            return;
         }
-        if (validity.append(present, from, length) == 0 || present == null) {
+        for (int i = 0; i < length; i++) {
+            values[count + i] = bits(source[from + i], single);
+        }
+        if (valueCount == length || present == null) {
             count += length;
             return;
         }
@@ -67,6 +73,10 @@ final class FloatingEncoder extends DictionaryEncoder {
             at += PageValidity.bit(present, from + i);
         }
         count = at;
+    }
+
+    private static long bits(double value, boolean single) {
+        return single ? Float.floatToRawIntBits((float) value) : Double.doubleToRawLongBits(value);
     }
 
     @Override

@@ -2,7 +2,9 @@ package terrane.engine.parquet;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.rows.Validity;
 import terrane.core.table.ColumnType;
+import terrane.engine.mask.Masks;
 
 import java.io.IOException;
 
@@ -19,9 +21,15 @@ final class IntegerEncoder extends ColumnEncoder {
     @Override
     void add(long[] source, long @Nullable [] present, int from, int length) {
         int first = count;
-        if (validity.append(present, from, length) == 0 || present == null) {
+        int valueCount = length - validity.append(present, from, length);
+        if (valueCount == length || present == null) {
             System.arraycopy(source, from, values, count, length);
             count += length;
+        } else if (Validity.isSparse(valueCount, length)) {
+            for (int i = 0, row = from; i < valueCount; i++, row++) {
+                row = Masks.firstSet(present, row, from + length);
+                values[count++] = source[row];
+            }
         } else {
             int at = count;
             for (int i = from; i < from + length; i++) {

@@ -2,6 +2,8 @@ package terrane.engine.parquet;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.engine.mask.Masks;
+
 import java.util.Arrays;
 
 /// Which rows of a page have a value, as bitmaps of [terrane.core.rows.ColumnValues] say it, and
@@ -120,20 +122,12 @@ final class PageValidity {
             }
             int end = Math.min(rows, row + length);
             if (bytes[at] == 1) {
-                set(validity, row, end);
+                Masks.set(validity, row, end);
                 present += end - row;
             }
             row = end;
             in.advance(1);
         }
         return present;
-    }
-
-    private static void set(long[] validity, int from, int end) {
-        for (int i = from; i < end; ) {
-            int length = Math.min(Long.SIZE - (i & 63), end - i);
-            validity[i >>> 6] |= -1L >>> -length << i;
-            i += length;
-        }
     }
 }

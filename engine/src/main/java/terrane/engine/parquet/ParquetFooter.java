@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.rows.Validity;
 import terrane.core.table.ColumnType;
 
 import java.io.IOException;
@@ -29,6 +30,10 @@ public final class ParquetFooter {
     private static final int BOUND_BYTES_MAX = 16;
 
     private FileColumn[] columns = new FileColumn[0];
+
+    /// By id, the places of the columns that do not stand at their id less one.
+    private final Map<Integer, Integer> indexes = new HashMap<>();
+
     private int[] groupEnds = new int[0];
 
     /// By column and row group.
@@ -131,6 +136,28 @@ public final class ParquetFooter {
     /// Whether a column has codes in the row group that has a row.
     public boolean hasDictionary(int fieldId, int row) {
         return chunk(index(fieldId), groupOf(row)).encoding == ColumnChunk.Encoding.RLE_DICTIONARY;
+    }
+
+    /// Whether the row group that has a row has few values of a column, and these take few bytes.
+    public boolean isSmallAndSparse(int fieldId, int row) {
+        int group = groupOf(row);
+        var chunk = chunk(index(fieldId), group);
+        int rows = groupEnd(group) - groupStart(group);
+        return Validity.isSparse((long) rows - chunk.nullCount, rows)
+                && chunk.rawBytes <= 2L * rows;
+    }
+
+    /// The part of all rows that have a value of a column, from 0 to 1.
+    public double density(int fieldId) {
+        int column = index(fieldId);
+        if (column < 0) {
+            return 0;
+        }
+        double nulls = 0;
+        for (var chunk : chunks[column]) {
+            nulls += chunk.nullCount;
+        }
+        return 1 - nulls / rowCount();
     }
 
     /// Whether two columns of the file have their pages at the same rows. Those of long texts are
@@ -253,6 +280,9 @@ public final class ParquetFooter {
                 }
             }
             columns[i] = new FileColumn(fieldId, name, ColumnType.BINARY, nullable);
+            if (fieldId != i + 1) {
+                indexes.putIfAbsent(fieldId, i);
+            }
         }
     }
 
@@ -332,6 +362,7 @@ public final class ParquetFooter {
                     }
                 }
                 case 4 -> chunk.isCompressed = in.i32() == FooterEncoder.ZSTD;
+                case 6 -> chunk.rawBytes = in.i64();
                 case 11 -> chunk.dictionaryPosition = in.i64();
                 case 12 -> decodeStatistics(in, chunk);
                 default -> in.skip();
@@ -388,6 +419,10 @@ public final class ParquetFooter {
         return List.of(columns);
     }
 
+    int columnCount() {
+        return columns.length;
+    }
+
     public int groupCount() {
         return groupEnds.length;
     }
@@ -421,12 +456,11 @@ public final class ParquetFooter {
 
     /// The position of a column, or -1 if the file is older than the column.
     public int index(int fieldId) {
-        for (int i = 0; i < columns.length; i++) {
-            if (columns[i].fieldId() == fieldId) {
-                return i;
-            }
-        }
-        return -1;
+        boolean isInOrder =
+                fieldId >= 1
+                        && fieldId <= columns.length
+                        && columns[fieldId - 1].fieldId() == fieldId;
+        return isInOrder ? fieldId - 1 : indexes.getOrDefault(fieldId, -1);
     }
 
     public boolean hasColumn(int fieldId) {

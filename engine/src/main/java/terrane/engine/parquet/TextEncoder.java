@@ -2,6 +2,8 @@ package terrane.engine.parquet;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.engine.mask.Masks;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -48,11 +50,9 @@ final class TextEncoder extends DictionaryEncoder {
             codes = Arrays.copyOf(codes, 2 * codes.length);
         }
         int[] known = codesOf(dictionary);
-        validity.append(present, from, length);
-        for (int i = from; i < from + length; i++) {
-            if (present != null && PageValidity.bit(present, i) == 0) {
-                continue;
-            }
+        int end = count + length - validity.append(present, from, length);
+        for (int i = from; count < end; i++) {
+            i = present == null ? i : Masks.firstSet(present, i, from + length);
             int code = known[source[i]];
             if (code == 0) {
                 code = number(dictionary[source[i]]) + 1;

@@ -2,9 +2,6 @@ package terrane.engine.region;
 
 import org.jspecify.annotations.Nullable;
 
-import terrane.core.rows.ColumnValues;
-import terrane.core.rows.ColumnValues.Bytes;
-import terrane.core.rows.ColumnValues.Doubles;
 import terrane.core.rows.ColumnValues.Longs;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
@@ -198,7 +195,7 @@ final class WindowFiles {
             var values = series.rows(slice).column(column);
             for (var part : parts) {
                 part.forEachRange(
-                        slice, (from, count) -> append(part.writer(), values, from, count));
+                        slice, (from, count) -> part.writer().append(values, from, count));
             }
         }
         parts.forEach(part -> part.writer().end());
@@ -222,17 +219,6 @@ final class WindowFiles {
         long[] states = new long[rowCount];
         Arrays.fill(states, FileColumn.ORDINARY);
         return states;
-    }
-
-    private static void append(ParquetWriter file, ColumnValues values, int from, int count)
-            throws IOException {
-        long[] validity = values.validity().orElse(null);
-        switch (values) {
-            case Longs longs -> file.append(longs.values(), validity, from, count);
-            case Doubles doubles -> file.append(doubles.values(), validity, from, count);
-            case Bytes texts ->
-                    file.append(texts.dictionary(), texts.codes(), validity, from, count);
-        }
     }
 
     private void writeVersions(Part part) throws IOException {

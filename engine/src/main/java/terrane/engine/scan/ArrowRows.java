@@ -13,6 +13,7 @@ import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.FieldType;
 
 import terrane.core.rows.ColumnValues;
+import terrane.core.scan.Cells;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.memtable.ColumnBuffer;
@@ -51,6 +52,14 @@ final class ArrowRows implements AutoCloseable {
         this.allocator = allocator;
         this.from = from;
         this.count = count;
+    }
+
+    /// How many rows a part should have, so that one of many columns need not be halved and encoded
+    /// again.
+    static int partRows(int rowsMax, int columnCount) {
+        return Cells.areMany(columnCount)
+                ? (int) Math.max(1, 3L * ScanParts.PART_BYTES_MAX / 2 / VALUE_BYTES / columnCount)
+                : rowsMax;
     }
 
     /// @param columns under whose names the values go

@@ -484,7 +484,7 @@ final class PieceScan {
             all.add(new Column(id, "c" + id, values.type(), Column.Semantic.FIELD, true));
         }
         var parts = new ArrayList<ScanPart>();
-        int rows = PART_ROWS;
+        int rows = ArrowRows.partRows(PART_ROWS, all.size());
         int from = 0;
         while (from < found.rowCount()) {
             int count = Math.min(rows, found.rowCount() - from);

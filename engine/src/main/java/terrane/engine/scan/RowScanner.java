@@ -149,7 +149,7 @@ public final class RowScanner implements AutoCloseable {
             return List.of(new ScanPart(0, ArrowRows.encode(allocator, columns, values, 0, 0)));
         }
         var parts = new ArrayList<ScanPart>();
-        int partRows = PART_ROWS;
+        int partRows = ArrowRows.partRows(PART_ROWS, columns.size());
         for (int from = 0; from < count; from += partRows) {
             int rowCount = Math.min(partRows, count - from);
             byte[] arrow = ArrowRows.encode(allocator, columns, values, from, rowCount);
@@ -323,7 +323,7 @@ public final class RowScanner implements AutoCloseable {
                 open = new SeriesScan(series, slices(request, region, MEMTABLE_ROWS), files);
                 scan = open;
             }
-            while (rows.count() < Math.min(left, PART_ROWS)
+            while (rows.count() < Math.min(left, ArrowRows.partRows(PART_ROWS, columns.size()))
                     && !rows.hasMuchText()
                     && !isCancelled) {
                 var run = open.next();

@@ -6,6 +6,7 @@ import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.ColumnValues;
+import terrane.core.scan.Cells;
 import terrane.core.table.Column;
 import terrane.engine.memtable.ColumnBuffer;
 import terrane.engine.memtable.StoredColumn;
@@ -80,7 +81,7 @@ final class SeriesStream extends ArrowReader {
     private boolean collect() throws IOException {
         rows.clear();
         sent = 0;
-        while (rows.count() < BATCH_ROWS && !rows.hasMuchText()) {
+        while (rows.count() < Cells.rows(BATCH_ROWS, columns.size()) && !rows.hasMuchText()) {
             var run = scan.next();
             if (run.isEmpty()) {
                 break;

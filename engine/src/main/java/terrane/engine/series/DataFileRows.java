@@ -267,16 +267,7 @@ public final class DataFileRows implements SortedSource {
         if (cache.find(key) instanceof ValuePage known) {
             return known;
         }
-        var page = reader().page(columnId, row);
-        int first = page.firstRow();
-        int end = page.endRow();
-        long[] shared = page.validity();
-        long[] validity = shared == null ? null : shared.clone();
-        boolean isDouble = type(columnId).physical() == ColumnType.Physical.DOUBLE;
-        var values =
-                isDouble
-                        ? ValuePage.of(first, end, validity, page.doubles())
-                        : ValuePage.of(first, end, validity, page.longs());
+        var values = reader().numbers(columnId, row);
         cache.put(key, values);
         return values;
     }

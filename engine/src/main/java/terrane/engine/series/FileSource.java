@@ -9,6 +9,7 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.rows.ColumnValues.Bytes;
 import terrane.core.rows.ColumnValues.Doubles;
 import terrane.core.rows.ColumnValues.Longs;
+import terrane.core.scan.Cells;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType.Physical;
@@ -40,6 +41,7 @@ final class FileSource implements SeriesSource {
     private final boolean hasState;
     private final MemoryLimiter memory;
     private final long pageBytes;
+    private final int blockRows;
     private long reservedBytes;
     private @Nullable RowGroup group;
 
@@ -73,6 +75,7 @@ final class FileSource implements SeriesSource {
                         * Math.min(
                                 PageLayout.PAGE_ROWS_MAX,
                                 index.index().endRow(index.series().count() - 1));
+        this.blockRows = Cells.rows(PageLayout.PAGE_ROWS_MAX, columns.size());
         this.name = name;
         this.file = file;
         this.index = index;
@@ -185,7 +188,7 @@ final class FileSource implements SeriesSource {
     @Override
     public int blockEnd(int row) {
         findPage(row);
-        int end = pageEnd;
+        int end = Math.min(pageEnd, row - (row - pageStart) % blockRows + blockRows);
         for (int id : textIds) {
             end = Math.min(end, index.footer().pageEnd(id, row));
         }
@@ -200,8 +203,11 @@ final class FileSource implements SeriesSource {
 
     @Override
     public ColumnValues values(int number, int row) throws IOException {
-        reserve(number);
         var column = columns.get(number);
+        if (column.initialValue().isEmpty() && !reader.footer().hasColumn(column.id())) {
+            return ColumnPage.nulls(column.id(), column.type());
+        }
+        reserve(number);
         if (!reader.footer().hasColumn(column.id())) {
             return constant(number, column);
         }
@@ -279,13 +285,10 @@ final class FileSource implements SeriesSource {
     private ColumnValues constant(int number, Column column) {
         var known = constants[number];
         if (known == null) {
-            int rows = PageLayout.PAGE_ROWS_MAX;
+            var value = column.initialValue().orElseThrow().value();
             known =
-                    column.initialValue()
-                            .map(initial ->
-                                    ColumnValues.constant(
-                                            column.id(), column.type(), initial.value(), rows))
-                            .orElseGet(() -> ColumnValues.nulls(column.id(), column.type(), rows));
+                    ColumnValues.constant(
+                            column.id(), column.type(), value, PageLayout.PAGE_ROWS_MAX);
             constants[number] = known;
         }
         return known;

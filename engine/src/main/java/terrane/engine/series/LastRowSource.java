@@ -94,7 +94,7 @@ final class LastRowSource implements SeriesSource {
             int last = file.endRow(series) - 1;
             place[0] = file.place(last);
             values.add(file.values(column, last), place, 1);
-            ValueCollector.checkLastTexts(values.textBytes());
+            ValueCollector.checkLastBytes(values.textBytes());
         }
         return values.values();
     }

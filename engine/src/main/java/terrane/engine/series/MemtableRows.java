@@ -6,12 +6,14 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
+import terrane.engine.mask.SparseColumn;
 import terrane.engine.memtable.MemtableBlock;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.memtable.StoredColumn;
 import terrane.engine.memtable.TextPlaces;
 import terrane.engine.page.ScanCache;
+import terrane.engine.page.SparseTexts;
 import terrane.engine.page.TextPage;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
@@ -42,7 +44,7 @@ public final class MemtableRows implements SortedSource {
     private @Nullable TimePage times;
 
     /// By column. The cache may have no room for all that a scan reads.
-    private final Map<Integer, ScanCache.Entry> texts = new HashMap<>();
+    private final Map<Integer, ScanCache.Entry> columns = new HashMap<>();
 
     /// @param selection null for all series
     MemtableRows(
@@ -175,7 +177,7 @@ public final class MemtableRows implements SortedSource {
 
     @Override
     public boolean hasColumn(int columnId) {
-        return texts.containsKey(columnId) || !(column(columnId) instanceof NoValues);
+        return !(column(columnId) instanceof NoValues);
     }
 
     @Override
@@ -210,9 +212,12 @@ public final class MemtableRows implements SortedSource {
 
     @Override
     public ColumnValues.Bytes texts(Column column, int from, int to) {
-        var all = texts.computeIfAbsent(column.id(), this::column);
+        var all = column(column.id());
         if (all instanceof LongTexts found) {
             return found.places().read(records, column, from, to);
+        }
+        if (all instanceof SparseTexts sparse) {
+            return sparse.read(from, to);
         }
         return all instanceof TextPage page
                 ? page.read(from, to)
@@ -220,6 +225,10 @@ public final class MemtableRows implements SortedSource {
     }
 
     private ScanCache.Entry column(int columnId) {
+        return columns.computeIfAbsent(columnId, this::load);
+    }
+
+    private ScanCache.Entry load(int columnId) {
         var key = key(columnId);
         var known = cache.find(key);
         if (known != null) {
@@ -229,10 +238,21 @@ public final class MemtableRows implements SortedSource {
         var entry =
                 block.longTexts(records, column)
                         .<ScanCache.Entry>map(places -> new LongTexts(places, places.sizeBytes()))
+                        .or(() ->
+                                block.sparseColumn(records, column).map(MemtableRows::sparseEntry))
                         .or(() -> block.column(records, column).map(this::entry))
                         .orElseGet(NoValues::new);
         cache.put(key, entry);
         return entry;
+    }
+
+    private static ScanCache.Entry sparseEntry(SparseColumn column) {
+        if (column.rows().count() == 0) {
+            return new NoValues();
+        }
+        return column.values() instanceof ColumnValues.Bytes
+                ? new SparseTexts(0, column)
+                : ValuePage.of(0, column);
     }
 
     private ScanCache.Entry entry(ColumnValues values) {

@@ -4,14 +4,15 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.ColumnValues.Longs;
+import terrane.core.scan.Cells;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.engine.memtable.BatchColumns;
 import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.memtable.RecordRows;
 import terrane.engine.memtable.SeriesSet;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.memtable.StoredColumn;
-import terrane.engine.merge.PlacedColumn;
 import terrane.engine.merge.TimeSort;
 import terrane.engine.parquet.FileColumn;
 
@@ -23,20 +24,25 @@ import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 
 /// Some rows of a memtable, sorted when it is made. Rows with equal tags and times stay in the
-/// order of the log. A column is decoded for all of them at once.
+/// order of the log. A column is decoded for all of them at once, or in blocks if the columns are
+/// many.
 final class MemtableSource implements SeriesSource {
+    private static final int WIDE_BLOCK_ROWS = 1 << 14;
+
     private final SeriesTable.View series;
     private final List<Column> columns;
-    private final List<Part> parts = new ArrayList<>();
+    private final int blockRows;
+    private final List<List<RecordRows>> blocks;
+
+    /// By column, the block that was asked for last, and its number.
     private final @Nullable ColumnValues[] decoded;
+
+    private final int[] decodedBlocks;
 
     /// The row behind each series.
     private final int[] ends;
 
     private long[] times = new long[256];
-
-    /// For each row, counted in the order of the log, where it stands here.
-    private final int[] places;
 
     /// Rows that delete others.
     private final BitSet deletes = new BitSet();
@@ -45,9 +51,6 @@ final class MemtableSource implements SeriesSource {
     private final BitSet mixed = new BitSet();
 
     private int rowCount;
-
-    /// The rows of one record that are wanted.
-    private record Part(BatchColumns record, int[] rows) {}
 
     /// The rows that a source has.
     ///
@@ -83,7 +86,9 @@ final class MemtableSource implements SeriesSource {
         this.series = series;
         this.columns = columns;
         this.decoded = new ColumnValues[columns.size()];
+        this.decodedBlocks = new int[columns.size()];
         this.ends = new int[series.count()];
+        var parts = new ArrayList<RecordRows>();
         int[] seriesOfRow = new int[times.length];
         for (var record : records) {
             int[] rows = wanted.rows(record);
@@ -107,14 +112,24 @@ final class MemtableSource implements SeriesSource {
                 }
             }
             if (count > 0) {
-                parts.add(new Part(record, Arrays.copyOf(rows, count)));
+                parts.add(new RecordRows(record, Arrays.copyOf(rows, count), new int[count]));
             }
             if (record.isDelete()) {
                 deletes.set(rowCount, rowCount + count);
             }
             rowCount += count;
         }
-        this.places = sort(seriesOfRow);
+        int[] places = sort(seriesOfRow);
+        int first = 0;
+        for (var part : parts) {
+            System.arraycopy(places, first, part.places(), 0, part.rows().length);
+            first += part.rows().length;
+        }
+        this.blockRows =
+                Cells.areMany(columns.size())
+                        ? Cells.rows(WIDE_BLOCK_ROWS, columns.size())
+                        : Math.max(1, rowCount);
+        this.blocks = RecordRows.blocks(parts, rowCount, blockRows);
     }
 
     /// Sorts the times, and finds the place of each row.
@@ -186,40 +201,40 @@ final class MemtableSource implements SeriesSource {
 
     @Override
     public int blockEnd(int row) {
-        return rowCount;
+        return Math.min(rowCount, row - place(row) + blockRows);
     }
 
     @Override
     public int place(int row) {
-        return row;
+        return row % blockRows;
     }
 
     @Override
     public ColumnValues values(int column, int row) {
         var known = decoded[column];
-        if (known == null) {
-            known = column == SeriesRequest.TIME ? times() : decode(columns.get(column));
+        int block = row / blockRows;
+        if (known == null || decodedBlocks[column] != block) {
+            known = decode(column, block * blockRows, blockEnd(row));
             decoded[column] = known;
+            decodedBlocks[column] = block;
         }
         return known;
     }
 
-    private ColumnValues times() {
-        var time = columns.get(SeriesRequest.TIME);
-        return new Longs(time.id(), time.type(), Optional.empty(), times);
-    }
-
-    private ColumnValues decode(Column column) {
-        var placed = new PlacedColumn(column.id(), column.type(), rowCount, false);
-        int first = 0;
-        for (var part : parts) {
-            int end = first + part.rows().length;
-            placed.scatter(
-                    part.record().column(StoredColumn.of(column), part.rows()).orElse(null),
-                    Arrays.copyOfRange(places, first, end));
-            first = end;
+    private ColumnValues decode(int place, int from, int to) {
+        var column = columns.get(place);
+        if (place == SeriesRequest.TIME) {
+            return new Longs(
+                    column.id(),
+                    column.type(),
+                    Optional.empty(),
+                    from == 0 ? times : Arrays.copyOfRange(times, from, to));
         }
-        return placed.values();
+        return RecordRows.column(
+                blocks.get(from / blockRows),
+                StoredColumn.of(column),
+                to - from,
+                Cells.areMany(columns.size()));
     }
 
     @Override

@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
+import terrane.core.rows.Validity;
+import terrane.core.scan.Cells;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType.Physical;
@@ -238,10 +240,14 @@ final class OpenSlice implements Closeable {
                 series.areReduced()
                         || hasFewTimes(local.file().times(), times)
                         || !request.rowConditions().isEmpty();
+        boolean isSparse = isSparse(index.footer());
         boolean isShared =
-                series.isReadAgain() || hasFewSeries(index, chosen) || (isSelective && hasFewPages);
+                isSparse
+                        || series.isReadAgain()
+                        || hasFewSeries(index, chosen)
+                        || (isSelective && hasFewPages);
         var source =
-                isShared && hasSharedPages(index.footer())
+                isShared && hasSharedPages(index.footer(), isSparse)
                         ? new SharedPageSource(rows, request.columns(), range)
                         : new FileSource(
                                 name,
@@ -289,6 +295,19 @@ final class OpenSlice implements Closeable {
         }
     }
 
+    /// Whether the columns are many, and mostly null. A [FileSource] would hold a place for each
+    /// cell of their pages.
+    private boolean isSparse(ParquetFooter footer) {
+        var columns = request.columns();
+        return Cells.areMany(columns.size())
+                && Validity.isSparse(
+                        (long)
+                                columns.stream()
+                                        .mapToDouble(column -> footer.density(column.id()))
+                                        .sum(),
+                        columns.size());
+    }
+
     /// These few rows may still lie in all pages.
     private static boolean hasFewTimes(TimeRange own, TimeRange wanted) {
         return SERIES_SHARE * own.shareIn(wanted) < 1;
@@ -304,12 +323,12 @@ final class OpenSlice implements Closeable {
     }
 
     /// Whether [DataFileRows] can read all columns as they are now.
-    private boolean hasSharedPages(ParquetFooter footer) {
+    private boolean hasSharedPages(ParquetFooter footer, boolean isSparse) {
 
         for (var column : request.columns()) {
             boolean hasTexts =
                     column.type().physical() == Physical.BYTES && footer.hasColumn(column.id());
-            if ((hasTexts && !canShareTexts(footer, column))
+            if ((hasTexts && !isSparse && !canShareTexts(footer, column))
                     || !DataFileRows.hasAsItIs(footer, column)) {
                 return false;
             }
@@ -461,6 +480,10 @@ final class OpenSlice implements Closeable {
             }
         }
         return spans.stream().map(Span::rows).toList();
+    }
+
+    int columnCount() {
+        return request.columns().size();
     }
 
     boolean hasTexts() {

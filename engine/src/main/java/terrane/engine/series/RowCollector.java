@@ -8,6 +8,7 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.memtable.SeriesTable.TagView;
+import terrane.engine.page.SparsePage;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ public final class RowCollector {
     /// @param columns of the result
     public RowCollector(SeriesRequest request, List<Column> columns) {
         this.columns = columns;
-        this.places = columns.stream().mapToInt(column -> request.place(column.id())).toArray();
+        this.places = request.places(columns);
         this.conditions = new RowConditions(request);
         this.values = columns.stream().map(ValueCollector::new).toArray(ValueCollector[]::new);
     }
@@ -89,6 +90,7 @@ public final class RowCollector {
 
     /// Adds the last row of each run, whether it meets the conditions or not.
     void addLast(List<SeriesRun> runs) throws IOException {
+        ValueCollector.checkLastBytes(cellBytes(count + runs.size()));
         var tagsOfRun = new ArrayList<@Nullable Tag[]>();
         var narrowed = new ArrayList<SeriesRun>();
         for (var run : runs) {
@@ -96,12 +98,12 @@ public final class RowCollector {
             tagsOfRun.add(tagsOfSource.computeIfAbsent(run.series(), this::tags));
         }
         for (int i = 0; i < places.length; i++) {
-            long ofOthers = textBytes() - values[i].textBytes();
+            long ofOthers = values[i].hasTexts() ? textBytes() - values[i].textBytes() : 0;
             for (int number = 0; number < runs.size(); number++) {
                 var run = narrowed.get(number);
                 if (places[i] >= 0) {
                     values[i].add(run.values(places[i]), run.to() - 1);
-                    ValueCollector.checkLastTexts(ofOthers + values[i].textBytes());
+                    ValueCollector.checkLastBytes(ofOthers + values[i].textBytes());
                 } else {
                     addTag(values[i], tagsOfRun.get(number)[i], run.number(), 1);
                 }
@@ -120,13 +122,30 @@ public final class RowCollector {
             var texts = places[i] < 0 ? null : SourcePages.texts(run, places[i]);
             if (texts != null) {
                 values[i].add(texts, run.firstRow(), rows, rowCount);
-            } else if (places[i] >= 0) {
-                values[i].add(chosen.run().values(places[i]), chosen.rows(), rowCount);
-            } else {
+            } else if (places[i] < 0) {
                 addTag(values[i], tags[i], run.number(), rowCount);
+            } else if (!addIfSparse(i, run, rows, rowCount)) {
+                values[i].add(chosen.run().values(places[i]), chosen.rows(), rowCount);
             }
         }
         count += rowCount;
+    }
+
+    private boolean addIfSparse(int column, SeriesRun run, int[] rows, int rowCount)
+            throws IOException {
+        var pages = run.pages();
+        if (pages == null
+                || rowCount == 0
+                || places[column] == SeriesRequest.TIME
+                || values[column].hasTexts()) {
+            return false;
+        }
+        var page = pages.page(places[column], run.firstRow() + rows[0]);
+        boolean isSparse = page == null || page instanceof SparsePage;
+        if (isSparse) {
+            values[column].add(page, run.firstRow(), rows, rowCount);
+        }
+        return isSparse;
     }
 
     private @Nullable Tag[] tags(SeriesTable.View series) {
@@ -163,6 +182,11 @@ public final class RowCollector {
             bytes += column.textBytes();
         }
         return bytes;
+    }
+
+    /// What so many rows take beside the texts of their fields.
+    long cellBytes(int rowCount) {
+        return (long) Long.BYTES * rowCount * values.length;
     }
 
     /// Whether the rows should be passed on, however few they are.

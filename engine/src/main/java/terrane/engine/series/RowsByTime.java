@@ -23,8 +23,10 @@ public final class RowsByTime {
     /// Sorted at once. If a slice has more, it is divided.
     private static final int ROWS_MAX = 1 << 17;
 
-    /// The same for the texts of their fields.
-    private static final long TEXT_BYTES_MAX = HeapLimit.of(256L << 20, 16);
+    /// The same for the texts of their fields, and for their cells.
+    private static final long BYTES_MAX = HeapLimit.of(256L << 20, 16);
+
+    private static final long TIED_CELL_BYTES_MAX = HeapLimit.of(Long.MAX_VALUE, 6);
 
     /// So few rows are the newest ones of a dashboard, which asks for them again.
     private static final int FEW_ROWS = 1_024;
@@ -44,6 +46,7 @@ public final class RowsByTime {
     /// The wanted columns, then the time index.
     private final List<Column> columns;
 
+    private final int rowsMax;
     private long left;
 
     /// About how many rows of memtables the next slice may have.
@@ -71,12 +74,18 @@ public final class RowsByTime {
         this.columns.add(request.schema().timeIndex());
         this.slices = new ArrayDeque<>(slices);
         this.isDescending = isDescending;
+        this.rowsMax = (int) Math.min(ROWS_MAX, BYTES_MAX / Long.BYTES / this.columns.size());
         this.left = limit;
         this.rowsInMemory =
                 limit <= FEW_ROWS
                         ? GROWTH * Math.max(limit, GROWTH)
-                        : 2 * Math.min(limit, ROWS_MAX);
+                        : Math.min(2 * Math.min(limit, ROWS_MAX), memtableRowsMax());
         this.files = files;
+    }
+
+    /// The slices that are given already fit the limit for few columns.
+    private long memtableRowsMax() {
+        return rowsMax < ROWS_MAX ? rowsMax / 2 : ROWS_MAX;
     }
 
     public boolean isAtEnd() {
@@ -94,6 +103,7 @@ public final class RowsByTime {
         var wanted = slice.times();
         long rowsRead = 0;
         boolean isFew = left <= FEW_ROWS;
+        long heldMax = 2 * Math.min(left, rowsMax / 2);
         try (var scan = new SeriesScan(request, List.of(slice), files, isFew)) {
             // No time is wanted any more once enough rows have the slice's very first or last.
             for (var run = scan.next(); run.isPresent() && !wanted.isEmpty(); run = scan.next()) {
@@ -103,13 +113,15 @@ public final class RowsByTime {
                 } else {
                     rows.add(run.get(), wanted);
                 }
-                if (rows.count() > 2 * Math.min(left, ROWS_MAX / 2)) {
-                    if (left > ROWS_MAX / 2 && divide(slice, rows)) {
+                if (rows.count() > heldMax) {
+                    if (left > rowsMax / 2 && divide(slice, rows)) {
                         return new Part(List.of(), 0, rowsRead);
                     }
                     wanted = keepFirst(rows, wanted);
+                    checkSize(rows.cellBytes(rows.count()), TIED_CELL_BYTES_MAX, "too many cells");
+                    heldMax = Math.max(heldMax, rows.count() + rows.count() / 4L);
                 }
-                if (rows.textBytes() > TEXT_BYTES_MAX && divideForTexts(slice, rows)) {
+                if (rows.textBytes() > BYTES_MAX && divideForTexts(slice, rows)) {
                     return new Part(List.of(), 0, rowsRead);
                 }
             }
@@ -134,7 +146,7 @@ public final class RowsByTime {
         if (cuts.isEmpty()) {
             return slice;
         }
-        rowsInMemory *= GROWTH;
+        rowsInMemory = Math.min(GROWTH * rowsInMemory, memtableRowsMax());
         long cut = isDescending ? cuts.getLast() : cuts.getFirst();
         putBackParts(slice, cut);
         return slices.removeFirst();
@@ -144,7 +156,7 @@ public final class RowsByTime {
     /// about twice as many as are wanted spares reading the others. A search for words would ask
     /// its filters again for each.
     private SeriesSlice narrowFiles(SeriesSlice slice) {
-        double wanted = rowsForOne * Math.min(2.0 * Math.max(left, GROWTH), 0.75 * ROWS_MAX);
+        double wanted = rowsForOne * Math.min(2.0 * Math.max(left, GROWTH), 0.75 * rowsMax);
         plannedRows = 0;
         double share = wanted / slice.guessFileRows();
         var times = slice.times();
@@ -179,27 +191,31 @@ public final class RowsByTime {
     private boolean divide(SeriesSlice slice, RowCollector rows) {
         long[] sorted = Arrays.copyOf(times(rows), rows.count());
         Arrays.sort(sorted);
-        long middle = sorted[sorted.length / 2];
-        if (middle == sorted[0]) {
+        if (sorted[0] == sorted[sorted.length - 1]) {
             return false;
         }
-        putBackParts(slice, middle);
+        putBackParts(slice, Math.max(sorted[sorted.length / 2], sorted[0] + 1));
         return true;
     }
 
-    /// Rows that have one time cannot be divided, and may have twice as much text.
     private boolean divideForTexts(SeriesSlice slice, RowCollector rows) {
         if (divide(slice, rows)) {
             return true;
         }
-        if (rows.textBytes() > 2 * TEXT_BYTES_MAX) {
+        checkSize(rows.textBytes(), 2 * BYTES_MAX, "too much text");
+        return false;
+    }
+
+    /// Rows that have one time cannot be divided, and may take more.
+    private static void checkSize(long bytes, long bytesMax, String what) {
+        if (bytes > bytesMax) {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
-                    "rows with one time have too much text to be sorted; leave out ORDER BY, or"
+                    "rows with one time have %s to be sorted; leave out ORDER BY, or"
                             + " give the datanode more heap: limit_bytes=%d",
-                    2 * TEXT_BYTES_MAX);
+                    what,
+                    bytesMax);
         }
-        return false;
     }
 
     /// Sorts the rows and keeps as many as are wanted.

@@ -62,7 +62,7 @@ public final class RunWriter {
         this.out = out;
         this.isCancelled = isCancelled;
         this.columns = columns;
-        this.places = columns.stream().mapToInt(column -> request.place(column.id())).toArray();
+        this.places = request.places(columns);
         this.conditions = new RowConditions(request);
         this.fields = new ColumnValues[places.length];
     }

@@ -48,15 +48,26 @@ public record SeriesRequest(
         Stream.concat(
                         rows.columnIds().stream(),
                         ofRows.stream().map(predicate -> predicate.columnId()))
-                .filter(id -> !isTag(schema, id))
+                .distinct()
+                .filter(id -> id != columns.getFirst().id() && !isTag(schema, id))
                 .map(id -> schema.column(id).orElseThrow())
-                .filter(column -> !columns.contains(column))
                 .forEach(columns::add);
         return new SeriesRequest(schema, List.copyOf(columns), ofTags, ofRows);
     }
 
     private static boolean isTag(TableSchema schema, int id) {
         return schema.column(id).orElseThrow().semantic() == Column.Semantic.TAG;
+    }
+
+    /// As [#place] for each of some columns, which mostly are in the same order.
+    int[] places(List<Column> wanted) {
+        int[] places = new int[wanted.size()];
+        int next = TIME + 1;
+        for (int i = 0; i < places.length; i++) {
+            int id = wanted.get(i).id();
+            places[i] = next < columns.size() && columns.get(next).id() == id ? next++ : place(id);
+        }
+        return places;
     }
 
     /// The place of a column among [#columns], or -1 for a tag.

@@ -3,6 +3,7 @@ package terrane.engine.series;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.ColumnValues;
+import terrane.core.scan.Cells;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.engine.memtable.SeriesTable;
@@ -26,6 +27,7 @@ final class SharedPageSource implements SeriesSource {
     private final @Nullable Copied[] copied;
 
     private final int[] textIds;
+    private final int blockRows;
 
     /// The rows that are copied together with the one that was asked for last.
     private int blockStart;
@@ -39,6 +41,7 @@ final class SharedPageSource implements SeriesSource {
     SharedPageSource(SortedSource rows, List<Column> columns, TimeRange range) {
         this.rows = rows;
         this.range = range;
+        this.blockRows = Math.min(ROWS_AT_ONCE, Cells.rows(4 * ROWS_AT_ONCE, columns.size()));
         this.pages = new SourcePages(rows, columns);
         this.copied = new Copied[columns.size()];
         this.textIds = SeriesRequest.textIds(columns);
@@ -101,8 +104,8 @@ final class SharedPageSource implements SeriesSource {
             return;
         }
         var page = rows.times(row);
-        blockStart = row - (row - page.firstRow()) % ROWS_AT_ONCE;
-        blockEnd = Math.min(page.endRow(), blockStart + ROWS_AT_ONCE);
+        blockStart = row - (row - page.firstRow()) % blockRows;
+        blockEnd = Math.min(page.endRow(), blockStart + blockRows);
         for (int id : textIds) {
             blockStart = Math.max(blockStart, rows.textsStart(id, row));
             blockEnd = Math.min(blockEnd, rows.textsEnd(id, row));

@@ -2,6 +2,7 @@ package terrane.engine.series;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.scan.Cells;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.statistics.RowGroup;
 
@@ -187,7 +188,9 @@ public final class SliceReader implements Closeable {
             return Optional.empty();
         }
         var consecutive = open.consecutive(rows);
-        if (consecutive.isEmpty() && (open.hasTexts() || count(rows) > MERGED_ROWS_MAX)) {
+        if (consecutive.isEmpty()
+                && (open.hasTexts()
+                        || count(rows) > Cells.rows(MERGED_ROWS_MAX, open.columnCount()))) {
             stretches.begin(rows);
             return Optional.empty();
         }

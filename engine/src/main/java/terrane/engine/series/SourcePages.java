@@ -6,8 +6,6 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.memtable.SeriesTable;
-import terrane.engine.page.IntegerPage;
-import terrane.engine.page.RealPage;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
 import terrane.engine.text.FileTexts;
@@ -87,24 +85,23 @@ public final class SourcePages {
         if (isText && source.hasColumn(column.id())) {
             return source.texts(column, from, to);
         }
-        return switch (isText ? null : page(place, from)) {
-            case null -> ColumnValues.nulls(column.id(), column.type(), count);
-            case IntegerPage page -> {
-                long[] values = longs(spare, count);
-                page.read(from, to, values);
-                yield new ColumnValues.Longs(
-                        column.id(), column.type(), page.validity(from, to), values);
-            }
-            case RealPage page -> {
-                double[] values =
-                        spare instanceof ColumnValues.Doubles old && old.values().length >= count
-                                ? old.values()
-                                : new double[count];
-                page.read(from, to, values);
-                yield new ColumnValues.Doubles(
-                        column.id(), column.type(), page.validity(from, to), values);
-            }
-        };
+        var page = isText ? null : page(place, from);
+        if (page == null) {
+            return ColumnValues.nulls(column.id(), column.type(), count);
+        }
+        if (column.type().physical() == ColumnType.Physical.LONG) {
+            long[] values = longs(spare, count);
+            page.read(from, to, values);
+            return new ColumnValues.Longs(
+                    column.id(), column.type(), page.validity(from, to), values);
+        }
+        double[] values =
+                spare instanceof ColumnValues.Doubles old && old.values().length >= count
+                        ? old.values()
+                        : new double[count];
+        page.read(from, to, values);
+        return new ColumnValues.Doubles(
+                column.id(), column.type(), page.validity(from, to), values);
     }
 
     private static long[] longs(@Nullable ColumnValues spare, int count) {

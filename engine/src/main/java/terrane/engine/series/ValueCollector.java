@@ -1,5 +1,7 @@
 package terrane.engine.series;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
@@ -10,6 +12,8 @@ import terrane.core.rows.ColumnValues.Longs;
 import terrane.core.rows.Dictionary;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType.Physical;
+import terrane.engine.mask.Masks;
+import terrane.engine.page.ValuePage;
 import terrane.engine.text.FileTexts;
 
 import java.io.IOException;
@@ -21,7 +25,7 @@ final class ValueCollector {
     private static final int ROWS_MIN = 64;
     private static final byte[] NOTHING = new byte[0];
 
-    private static final long LAST_TEXT_BYTES_MAX = HeapLimit.of(Long.MAX_VALUE, 8);
+    private static final long LAST_BYTES_MAX = HeapLimit.of(Long.MAX_VALUE, 8);
 
     private final Column column;
     private final Physical physical;
@@ -59,12 +63,12 @@ final class ValueCollector {
     }
 
     /// For the last rows of all series, which cannot be sent in parts.
-    static void checkLastTexts(long bytes) {
-        if (bytes > LAST_TEXT_BYTES_MAX) {
+    static void checkLastBytes(long bytes) {
+        if (bytes > LAST_BYTES_MAX) {
             throw TerraneException.rejected(
                     ErrorCode.UNSUPPORTED,
-                    "the last rows have too much text: limit_bytes=%d",
-                    LAST_TEXT_BYTES_MAX);
+                    "the last rows are too large: limit_bytes=%d",
+                    LAST_BYTES_MAX);
         }
     }
 
@@ -114,13 +118,40 @@ final class ValueCollector {
             }
         }
         if (values.validity().isPresent()) {
-            for (int i = 0; i < rowCount; i++) {
-                if (values.isNull(rows[i])) {
-                    setNull(count + i);
-                }
-            }
+            addNulls(values.validity().get(), rows, rowCount);
         }
         count += rowCount;
+    }
+
+    private void addNulls(long[] validity, int[] rows, int rowCount) {
+        long any = 0;
+        for (int i = 0; i < rowCount; i++) {
+            long isNull = (~validity[rows[i] >> 6] >>> rows[i]) & 1;
+            nulls[(count + i) >> 6] |= isNull << (count + i);
+            any |= isNull;
+        }
+        hasNulls |= any != 0;
+    }
+
+    /// The same for a page of numbers, which is not copied first.
+    ///
+    /// @param page null if all are
+    /// @param rows counted from `firstRow`
+    void add(@Nullable ValuePage page, int firstRow, int[] rows, int rowCount) {
+        int first = count;
+        addNulls(rowCount);
+        for (int i = 0; page != null && i < rowCount; i++) {
+            if (page.isNull(firstRow + rows[i])) {
+                continue;
+            }
+            long bits = page.bits(firstRow + rows[i]);
+            nulls[(first + i) >> 6] &= ~(1L << (first + i));
+            if (physical == Physical.LONG) {
+                longs[first + i] = bits;
+            } else {
+                doubles[first + i] = Double.longBitsToDouble(bits);
+            }
+        }
     }
 
     /// The same for a field of texts in a file.
@@ -149,6 +180,10 @@ final class ValueCollector {
         } else {
             repeat(values, row, 1);
         }
+    }
+
+    boolean hasTexts() {
+        return physical == Physical.BYTES && !hasCodes;
     }
 
     boolean hasCodes() {
@@ -188,14 +223,13 @@ final class ValueCollector {
 
     void addNulls(int rowCount) {
         reserve(rowCount);
-        for (int row = count; row < count + rowCount; row++) {
-            if (hasCodes) {
-                codes[row] = dictionary.code(NOTHING, 0, 0);
-            } else if (physical == Physical.BYTES) {
-                texts[row] = NOTHING;
-            }
-            setNull(row);
+        if (hasCodes) {
+            Arrays.fill(codes, count, count + rowCount, dictionary.code(NOTHING, 0, 0));
+        } else if (physical == Physical.BYTES) {
+            Arrays.fill(texts, count, count + rowCount, NOTHING);
         }
+        Masks.set(nulls, count, count + rowCount);
+        hasNulls |= rowCount > 0;
         count += rowCount;
     }
 
@@ -248,7 +282,7 @@ final class ValueCollector {
 
     void clear() {
         Arrays.fill(nulls, 0);
-        Arrays.fill(texts, NOTHING);
+        Arrays.fill(texts, 0, Math.min(count, texts.length), NOTHING);
         dictionary = new Dictionary();
         hasNulls = false;
         textBytes = 0;

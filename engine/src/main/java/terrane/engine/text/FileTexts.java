@@ -7,6 +7,7 @@ import terrane.core.table.Column;
 import terrane.engine.mask.Masks;
 import terrane.engine.page.PlainTexts;
 import terrane.engine.page.ScanCache;
+import terrane.engine.page.SparseTexts;
 import terrane.engine.page.TextPage;
 import terrane.engine.parquet.ColumnPage;
 import terrane.engine.parquet.ParquetFooter;
@@ -20,7 +21,8 @@ import java.util.Optional;
 /// One field of texts in a data file, for one thread. When it leaves a page that it has unpacked,
 /// the cache gets what the same query would need again:
 ///
-/// - the codes, if the page has a small dictionary;
+/// - the texts, if the page is small and mostly null;
+/// - else the codes, if the page has a small dictionary;
 /// - else the *stretches* of rows that were read, if these are few;
 /// - else the whole page, if the cache [admits][ScanCache#admits] it.
 public final class FileTexts implements AutoCloseable {
@@ -46,7 +48,8 @@ public final class FileTexts implements AutoCloseable {
 
     private int endRow;
 
-    // At most one of these three has that page.
+    // At most one of these four has that page.
+    private @Nullable SparseTexts sparse;
     private @Nullable TextPage coded;
     private @Nullable PlainTexts plain;
     private @Nullable ColumnPage decoded;
@@ -126,6 +129,9 @@ public final class FileTexts implements AutoCloseable {
     /// Copies some rows of one page.
     public ColumnValues.Bytes read(int from, int to) throws IOException {
         use(from, to);
+        if (sparse != null) {
+            return sparse.read(from, to);
+        }
         if (coded != null) {
             return coded.read(from, to);
         }
@@ -166,7 +172,7 @@ public final class FileTexts implements AutoCloseable {
     }
 
     private boolean hasPage() {
-        return coded != null || plain != null || decoded != null;
+        return sparse != null || coded != null || plain != null || decoded != null;
     }
 
     private void moveTo(int row) {
@@ -177,6 +183,7 @@ public final class FileTexts implements AutoCloseable {
         firstRow = footer.pageStart(column.id(), row);
         endRow = footer.pageEnd(column.id(), row);
         var known = cache.find(pageKey());
+        sparse = known instanceof SparseTexts page ? page : null;
         coded = known instanceof TextPage page ? page : null;
         if (known instanceof CodedPage page
                 && cache.find(dictionaryKey()) instanceof LargeDictionary all) {
@@ -195,11 +202,17 @@ public final class FileTexts implements AutoCloseable {
     }
 
     private void unpack() throws IOException {
+        if (footer.isSmallAndSparse(column.id(), firstRow)) {
+            sparse = new SparseTexts(firstRow, opener.reader().withoutNulls(column.id(), firstRow));
+            cache.put(pageKey(), sparse);
+            return;
+        }
         if (footer.hasDictionary(column.id(), firstRow)) {
             var page = opener.reader().page(column.id(), firstRow);
             coded = TextPage.of(firstRow, endRow, values(column, page)).orElse(null);
             if (coded != null) {
                 cache.put(pageKey(), coded);
+                opener.reader().release(column.id());
                 return;
             }
             decoded = page;
@@ -210,6 +223,9 @@ public final class FileTexts implements AutoCloseable {
     }
 
     private byte @Nullable [] textInPage(int row) {
+        if (sparse != null) {
+            return sparse.text(row);
+        }
         if (coded != null) {
             return coded.text(row);
         }

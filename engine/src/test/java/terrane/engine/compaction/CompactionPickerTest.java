@@ -23,14 +23,16 @@ class CompactionPickerTest {
     private static final WalOffset NEVER = WalOffset.ZERO;
     private static final WalOffset ALL = new WalOffset(Long.MAX_VALUE);
     private static final CompactionPicker PICKER =
-            new CompactionPicker(ColumnType.TIMESTAMP_SECOND);
+            new CompactionPicker(ColumnType.TIMESTAMP_SECOND, CompactionPicker.ROWS_MAX);
 
     private final List<DataFile> files = new ArrayList<>();
     private long rewritten;
     private Optional<PeriodPicker> periods = Optional.empty();
 
     private static PeriodPicker periodPicker(Optional<Duration> ttl) {
-        var bounds = new PeriodPicker.Bounds(ttl, Duration.ofDays(7), Long.MAX_VALUE);
+        var bounds =
+                new PeriodPicker.Bounds(
+                        ttl, Duration.ofDays(7), Long.MAX_VALUE, CompactionPicker.ROWS_MAX);
         return new PeriodPicker(
                 ColumnType.TIMESTAMP_SECOND, bounds, Instant.parse("2030-01-01T00:00:00Z"));
     }

@@ -74,7 +74,10 @@ class LateFilesTest {
         for (int flush = 1; flush <= 200; flush++) {
             flush(flush, rows(Order.SOME_VERY_LATE, START + flush * INTERVAL, 10_000, random));
             if (flush % 10 == 0) {
-                var _ = merge(new CompactionPicker(TYPE).pickAny(files.keySet()));
+                var _ =
+                        merge(
+                                new CompactionPicker(TYPE, CompactionPicker.ROWS_MAX)
+                                        .pickAny(files.keySet()));
             }
         }
         assertThat(FileGroup.depth(files.keySet())).isGreaterThan(24);
@@ -159,15 +162,24 @@ class LateFilesTest {
     }
 
     private void compact(int flush) {
-        var bounds = new PeriodPicker.Bounds(Optional.empty(), Duration.ofDays(7), Long.MAX_VALUE);
+        var bounds =
+                new PeriodPicker.Bounds(
+                        Optional.empty(),
+                        Duration.ofDays(7),
+                        Long.MAX_VALUE,
+                        CompactionPicker.ROWS_MAX);
         var periods =
                 new PeriodPicker(TYPE, bounds, Instant.ofEpochSecond(START + flush * INTERVAL));
         var quiet = new WalOffset(10L * Math.max(0, flush - 2));
         int steps = 0;
-        while (merge(new CompactionPicker(TYPE).pick(files.keySet(), quiet))
-                || merge(new OverlapPicker(TYPE).pick(files.keySet()))
+        while (merge(
+                        new CompactionPicker(TYPE, CompactionPicker.ROWS_MAX)
+                                .pick(files.keySet(), quiet))
+                || merge(new OverlapPicker(TYPE, CompactionPicker.ROWS_MAX).pick(files.keySet()))
                 || merge(periods.pick(files.keySet()))
-                || divide(new DivisionPicker(TYPE).pick(files.keySet(), quiet))) {
+                || divide(
+                        new DivisionPicker(TYPE, CompactionPicker.ROWS_MAX)
+                                .pick(files.keySet(), quiet))) {
             assertThat(steps++).as("merges and divisions come to an end").isLessThan(1_000);
         }
     }

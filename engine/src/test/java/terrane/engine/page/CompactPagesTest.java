@@ -6,6 +6,9 @@ import org.junit.jupiter.api.Test;
 
 import terrane.core.rows.ColumnValues;
 import terrane.core.table.ColumnType;
+import terrane.engine.mask.Masks;
+import terrane.engine.mask.RankedBits;
+import terrane.engine.mask.SparseColumn;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -114,5 +117,40 @@ class CompactPagesTest {
                                             all.dictionary()[row]));
         }
         assertThat(TextPage.ofRepeated(texts(ROWS, 100))).isEmpty();
+    }
+
+    @Test
+    void sparsePagesAnswerAsThoseWithAPlaceForEachNull() {
+        for (int round = 0; round < 300; round++) {
+            int oneIn = 1 << random.nextInt(14);
+            int[] rows = IntStream.range(0, ROWS).filter(_ -> random.nextInt(oneIn) == 0).toArray();
+            long[] bits = new long[Masks.words(ROWS)];
+            Arrays.stream(rows).forEach(row -> Masks.set(bits, row, row + 1));
+            long[] values = random.longs(rows.length, 5, 100).toArray();
+            var present = new ColumnValues.Longs(1, ColumnType.INT64, Optional.empty(), values);
+            var page = ValuePage.of(FIRST, new SparseColumn(new RankedBits(bits, ROWS), present));
+            int from = FIRST + random.nextInt(ROWS);
+            int to = random.nextInt(from, FIRST + ROWS) + 1;
+            long[] read = new long[to - from];
+            long[] found = new long[ValuePage.maskWords(ROWS)];
+            page.read(from, to, read);
+            page.findBetween(from, to, 20, 60, found);
+
+            assertThat(Arrays.stream(read).min().orElseThrow())
+                    .isGreaterThanOrEqualTo(page.lowerBound(from, to));
+            assertThat(Arrays.stream(read).max().orElseThrow())
+                    .isLessThanOrEqualTo(page.upperBound(from, to));
+            assertThat(page.sizeBytes()).isLessThan(800 + 2L * rows.length);
+            assertThat(IntStream.range(0, to - from))
+                    .allMatch(at -> {
+                        int rank = Arrays.binarySearch(rows, from - FIRST + at);
+                        return rank < 0
+                                ? page.isNull(from + at)
+                                : read[at] == values[rank]
+                                        && page.bits(from + at) == read[at]
+                                        && (Masks.count(found, at, at + 1) == 1)
+                                                == (read[at] >= 20 && read[at] <= 60);
+                    });
+        }
     }
 }

@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Clients send more, and ask for more, than a heap can hold. No process ends, no row is lost, and
 /// queries work again once these clients have left.
@@ -42,6 +44,8 @@ class OverloadE2E {
     @Tag("soak")
     void aSmallDatanodeSurvives() throws Exception {
         try (var cluster = start("datanode")) {
+            writeSparseRows(cluster);
+            readSparseRows(cluster);
             stallReaders(cluster);
             checkProcesses(cluster);
         }
@@ -51,6 +55,7 @@ class OverloadE2E {
     void aSmallFrontendSurvives() throws Exception {
         try (var cluster = start("frontend")) {
             writeAtOnce(cluster);
+            writeSparseRows(cluster);
             askForTooMuch(cluster);
             abandonQuery(cluster);
             stallReaders(cluster);
@@ -98,6 +103,47 @@ class OverloadE2E {
         assertThat(ingest(cluster, 800_000).body()).contains("TRN-005", "send several");
         assertThat(written).isPositive();
         assertThat(cluster.sql("SELECT count(*) FROM w")).contains("[[" + written + "]]");
+    }
+
+    /// Each request has 60 KB and four million cells. A key takes it to the parser that has a place
+    /// for each.
+    private static void writeSparseRows(TestCluster cluster) throws Exception {
+        var url = "http://" + cluster.frontendHttp() + "/v1/influxdb/write";
+        var writes = new ArrayList<Callable<HttpCalls.Response>>();
+        for (int first = 0; first < 24_000; first += 4_000) {
+            var lines = sparseLines(first, first + 4_000);
+            var key = Map.of("Idempotency-Key", "sparse-" + first);
+            writes.add(() -> cluster.calls().post(url, lines, key));
+        }
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var reply : threads.invokeAll(writes)) {
+                assertThat(reply.get().status()).as(reply.get().body()).isEqualTo(204);
+            }
+        }
+        assertThat(cluster.calls().post(url, sparseLines(24_000, 90_000), Map.of()).status())
+                .isEqualTo(204);
+        assertThat(cluster.sql("SELECT count(*), count(f7) FROM s")).contains("[[90000,90]]");
+    }
+
+    private static String sparseLines(int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(i -> "s f%d=1 %d\n".formatted(i % 1_000, i))
+                .collect(Collectors.joining());
+    }
+
+    private static void readSparseRows(TestCluster cluster)
+            throws IOException, InterruptedException {
+        for (var step : List.of("SELECT 1", "ADMIN flush_table('s')")) {
+            cluster.sql(step);
+            for (var rest :
+                    List.of(
+                            "LIMIT 90",
+                            "WHERE f7 = 1",
+                            "ORDER BY f7 LIMIT 90",
+                            "ORDER BY greptime_timestamp DESC LIMIT 90")) {
+                assertThat(cluster.sql("SELECT * FROM s " + rest)).contains("\"total_rows\":90");
+            }
+        }
     }
 
     private static HttpCalls.Response ingest(TestCluster cluster, int logs)
