@@ -91,7 +91,7 @@ record Documents(Map<String, String> texts, Predicate<String> exists) {
         if (path.equals("docs/style.md")) {
             return STYLE_LINES_MAX;
         }
-        return path.startsWith("docs/decisions/") ? DECISION_LINES_MAX : Integer.MAX_VALUE;
+        return DECISION.matcher(path).matches() ? DECISION_LINES_MAX : Integer.MAX_VALUE;
     }
 
     private void checkLinks(String path, String text, List<Finding> found) {

@@ -3,6 +3,7 @@ package terrane.cli.bench;
 import picocli.CommandLine.Command;
 
 import terrane.cli.bench.metrics.MetricsCommand;
+import terrane.cli.bench.query.WideCommand;
 import terrane.cli.bench.split.PartitionsCommand;
 import terrane.cli.bench.split.SplitCommand;
 import terrane.cli.importing.bench.ImportBenchCommand;
@@ -21,6 +22,7 @@ import terrane.cli.process.ExitCode;
             IngestCommand.class,
             MetricsCommand.class,
             QueryCommand.class,
+            WideCommand.class,
             MetasrvCommand.class,
             ImportBenchCommand.class,
             AllCommand.class

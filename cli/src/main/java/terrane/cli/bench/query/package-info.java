@@ -1,3 +1,4 @@
-/// Parts of `terrane bench query`: its ordinary queries, and the slow storage of `--cold`.
+/// Parts of `terrane bench query`: its ordinary queries, and the slow storage of `--cold`. Also
+/// `terrane bench wide`.
 @org.jspecify.annotations.NullMarked
 package terrane.cli.bench.query;

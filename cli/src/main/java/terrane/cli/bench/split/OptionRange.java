@@ -4,10 +4,10 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 
 /// Checks the numbers on a command line.
-final class OptionRange {
+public final class OptionRange {
     private OptionRange() {}
 
-    static int check(String option, int value, int min, int max) {
+    public static int check(String option, int value, int min, int max) {
         if (value < min || value > max) {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_ARGUMENT,
