@@ -29,10 +29,6 @@ class WideTablePropertyTest {
     private static final int FIELDS = 240;
     private static final int HOSTS = 5;
 
-    private static final String CREATE =
-            "CREATE TABLE t (h STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, %s) %s"
-                    + " WITH (merge_mode = '%s')";
-
     /// A field has the type of its number modulo 4.
     private static final List<String> TYPES = List.of("DOUBLE", "BIGINT", "STRING", "BOOLEAN");
 
@@ -65,12 +61,14 @@ class WideTablePropertyTest {
         boolean fillsNulls = mode.equals("last_non_null");
         try (var session = cluster.open("wide_" + mode)) {
             session.execute(
-                    CREATE.formatted(
-                            IntStream.range(0, FIELDS)
-                                    .mapToObj(i -> "f" + i + " " + TYPES.get(i % 4))
-                                    .collect(Collectors.joining(", ")),
-                            fillsNulls ? "" : "PARTITION BY HASH (h) PARTITIONS 2",
-                            mode));
+                    ("CREATE TABLE t (h STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, %s) %s"
+                                    + " WITH (merge_mode = '%s')")
+                            .formatted(
+                                    IntStream.range(0, FIELDS)
+                                            .mapToObj(i -> "f" + i + " " + TYPES.get(i % 4))
+                                            .collect(Collectors.joining(", ")),
+                                    fillsNulls ? "" : "PARTITION BY HASH (h) PARTITIONS 2",
+                                    mode));
             for (int round = 0; round < Dice.rounds(2); round++) {
                 for (int request = 0; request < 10; request++) {
                     write(

@@ -5,7 +5,6 @@ import java.util.Optional;
 /// Some rows of a batch, in their order.
 ///
 /// @param rows their numbers; empty for the first `count` rows
-
 public record RowSelection(int[] rows, int count) {
     private static final int[] FIRST = {};
 

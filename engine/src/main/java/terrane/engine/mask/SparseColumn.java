@@ -6,5 +6,4 @@ import terrane.core.rows.ColumnValues;
 ///
 /// @param rows those that have a value
 /// @param values one for each of these, and perhaps more
-
 public record SparseColumn(RankedBits rows, ColumnValues values) {}

@@ -10,7 +10,6 @@ import java.util.function.IntUnaryOperator;
 /// Values of one field of one record, none of them null.
 ///
 /// @param places one for each value, or [RowPlaces#HIDDEN]
-
 record PlacedValues(ColumnValues values, int[] places) {
     /// Replaces each place that is not hidden.
     void move(IntUnaryOperator target) {

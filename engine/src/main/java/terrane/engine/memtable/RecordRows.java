@@ -12,7 +12,6 @@ import java.util.List;
 /// Some rows of one record, and their places among sorted rows.
 ///
 /// @param rows ascending
-
 public record RecordRows(BatchColumns record, int[] rows, int[] places) {
     /// Divides the rows of some records into blocks of neighbouring places. In each, the places are
     /// counted from 0.

@@ -3,7 +3,6 @@ package terrane.engine.page;
 import org.jspecify.annotations.Nullable;
 
 /// Floating-point numbers.
-
 public abstract sealed class RealPage extends ValuePage permits DecimalPage, DoublePage {
     RealPage(int firstRow, int endRow, long @Nullable [] validity) {
         super(firstRow, endRow, validity);

@@ -6,12 +6,12 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.rows.Dictionary;
 import terrane.core.rows.Validity;
 import terrane.engine.mask.Masks;
-/// Texts of which a null takes only its bit. Immutable.
 import terrane.engine.mask.RankedBits;
 import terrane.engine.mask.SparseColumn;
 
 import java.util.Optional;
 
+/// Texts of which a null takes only its bit. Immutable.
 public final class SparseTexts implements ScanCache.Entry {
     private static final byte[] NOTHING = new byte[0];
 

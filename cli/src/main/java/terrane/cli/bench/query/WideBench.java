@@ -5,10 +5,7 @@ import terrane.cli.client.LineProtocolClient;
 import terrane.cli.client.QueryClient;
 import terrane.cli.client.SqlClient;
 import terrane.core.Address;
-/// Writes rows of a hundred devices that each have some fields of a table, and times queries over
 // them.
-///
-/// @param values in each row
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
@@ -22,6 +19,9 @@ import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+/// Writes rows of a hundred devices that each have some fields of a table, and times queries over
+///
+/// @param values in each row
 public record WideBench(Address frontend, Clock clock, int rows, int values) {
     private static final int DEVICES = 100;
     private static final int REQUEST_VALUES = 25_000;
