@@ -1,7 +1,6 @@
 package terrane.engine.memtable;
 
 import terrane.core.rows.PackedBatch;
-// values. Not changed once it has all records.
 import terrane.core.rows.Validity;
 
 import java.util.BitSet;
@@ -12,6 +11,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /// Which of some records have each field, so that a sparse one is read in a step for each of its
+/// values. Not changed once it has all records.
 final class FieldRecords {
     private static final int FIELD_BYTES = 112;
 

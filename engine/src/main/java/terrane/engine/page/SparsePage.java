@@ -3,12 +3,12 @@ package terrane.engine.page;
 import org.jspecify.annotations.Nullable;
 
 import terrane.engine.mask.Masks;
-// one, so nulls widen no bounds beyond the page's.
 import terrane.engine.mask.RankedBits;
 
 import java.util.Arrays;
 
 /// Numbers of which a null takes only its bit. In its place stands the next value, or else the last
+/// one, so nulls widen no bounds beyond the page's.
 public final class SparsePage extends ValuePage {
     private final RankedBits rows;
 

@@ -5,7 +5,6 @@ import terrane.cli.client.LineProtocolClient;
 import terrane.cli.client.QueryClient;
 import terrane.cli.client.SqlClient;
 import terrane.core.Address;
-// them.
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
@@ -20,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Writes rows of a hundred devices that each have some fields of a table, and times queries over
+/// them.
 ///
 /// @param values in each row
 public record WideBench(Address frontend, Clock clock, int rows, int values) {
