@@ -31,6 +31,7 @@
     <module>frontend</module>
     <module>testing/sim</module>
     <module>testing/fuzz</module>
+    <module>testing/lint</module>
     <module>cli</module>
     <module>testing/e2e</module>
   </modules>
@@ -111,14 +112,12 @@
     <!-- Arrow and DuckDB need the first four wherever our code runs; bin/terrane passes the same. -->
     <terrane.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED -Xss8m</terrane.jvm>
     <!-- Most tests end before the optimizing compiler has earned what it costs. -->
-    <terrane.test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</terrane.test.jvm>
+    <terrane.test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m -XX:ReservedCodeCacheSize=240m</terrane.test.jvm>
     <!-- Minutes of broken brokers, storage and networks, and long searches: only with terrane.soak. -->
     <terrane.groups.excluded>soak</terrane.groups.excluded>
-    <!-- bin/verify runs the tests with processes in a stage of their own. -->
+    <!-- bin/verify runs the simulation and the tests with processes in stages of their own. -->
     <terrane.unit.skip>false</terrane.unit.skip>
-    <terrane.warnings>-Werror</terrane.warnings>
-    <!-- MissingSummary: `@param` lines alone may say all there is to say (docs/style.md, comments). -->
-    <errorprone.off>-Xep:MissingSummary:OFF</errorprone.off>
+    <terrane.sim.skip>${terrane.unit.skip}</terrane.sim.skip>
   </properties>
 
   <dependencyManagement>
@@ -889,45 +888,9 @@
           <version>3.16.0</version>
           <configuration>
             <release>25</release>
-            <!-- Forked, because the toolchain's javac is used and Maven itself may run on an older JDK. -->
-            <fork>true</fork>
             <proc>none</proc>
-            <showWarnings>true</showWarnings>
-            <compilerArgs>
-              <!-- serial: nothing of ours is serialized by Java. classfile, path: about jars, not about us.
-                   restricted: native access is granted on the command line. -->
-              <arg>-Xlint:all,-serial,-processing,-classfile,-path,-options,-restricted</arg>
-              <arg>${terrane.warnings}</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:NullAway:ERROR -Xep:AnnotateFormatMethod:OFF -Xep:ArrayRecordComponent:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true ${errorprone.off}</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              <!-- javac ends before the optimizing compiler pays off: half the time (measured). -->
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
+            <!-- bin/lint reports them, with those of Error Prone and NullAway. -->
+            <showWarnings>false</showWarnings>
           </configuration>
         </plugin>
         <plugin>
@@ -1056,44 +1019,13 @@
         <terrane.test.jvm>-Xmx1g</terrane.test.jvm>
       </properties>
     </profile>
-    <!-- Lists the warnings of all files; javac stops at the first file that has any otherwise. -->
-    <profile>
-      <id>warnings</id>
-      <properties>
-        <terrane.warnings>-Xdiags:compact</terrane.warnings>
-      </properties>
-    </profile>
-    <!-- For bin/test: compiles several times as fast. -->
-    <profile>
-      <id>unchecked</id>
-      <properties>
-        <terrane.warnings>-Xdiags:compact</terrane.warnings>
-        <errorprone.off>-XepDisableAllChecks</errorprone.off>
-      </properties>
-    </profile>
-    <!-- For bin/terrane: no tests and no checks, and one compiler for all modules, in Maven's own JVM. -->
+    <!-- For bin/terrane. -->
     <profile>
       <id>run</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <terrane.unit.skip>true</terrane.unit.skip>
       </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <fork>false</fork>
-                <showWarnings>false</showWarnings>
-                <compilerArgs combine.self="override" />
-                <annotationProcessorPaths combine.self="override" />
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
     </profile>
     <profile>
       <id>linux-arm64</id>

@@ -38,9 +38,8 @@ build() {
         echo "building terrane; the first build also downloads its libraries ..." >&2
         touch "$stamp.started"
         rm -rf "$cli/lib"
-        mkdir -p "$root/target" && touch "$root/target/unchecked" # for bin/verify
         export_jdk
-        if ! (cd "$root" && JAVA_HOME="$JDK" mvn -B -ntp -Prun -pl cli -am package) 2>&1 | tee "$log" | show_progress; then
+        if ! (cd "$root" && mvn -B -ntp -Prun -pl cli -am package) 2>&1 | tee "$log" | show_progress; then
             grep -m 20 '^\[ERROR\]' "$log" >&2 || tail -n 20 "$log" >&2
             echo "the build failed; see its output in $log" >&2
             exit 1

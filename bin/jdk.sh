@@ -29,10 +29,7 @@ MESSAGE
     return 2
 }
 
-# Maven itself can run on any JDK from 17 on. Its toolchains plugin finds our JDK by this variable.
+# On our JDK, Maven compiles all modules in its own JVM. On an older one it would start a compiler for each.
 export_jdk() {
-    export JAVA25_HOME="$JDK"
-    if [ -z "${JAVA_HOME:-}" ] && ! command -v java >/dev/null 2>&1; then
-        export JAVA_HOME="$JDK"
-    fi
+    export JAVA_HOME="$JDK"
 }

@@ -55,7 +55,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>${terrane.jvm} ${terrane.sim.jvm} -Xmx1g -Xmn400m -XX:+UseSerialGC</argLine>
-          <!-- A simulation has one thread, and the end-to-end tests wait for this module. -->
+          <skip>${terrane.sim.skip}</skip>
+          <!-- A simulation has one thread. -->
           <forkCount>2</forkCount>
           <systemPropertyVariables>
             <terrane.seed>${terrane.seed}</terrane.seed>

@@ -20,6 +20,7 @@ record Modules(Map<String, String> poms) {
     static final Map<String, Set<String>> EDGES =
             Map.ofEntries(
                     Map.entry("core", Set.of()),
+                    Map.entry("lint", Set.of()),
                     Map.entry("duckdb", Set.of("core")),
                     Map.entry("wire", Set.of("core")),
                     Map.entry("engine", Set.of("core", "duckdb")),

@@ -22,7 +22,8 @@ final class Dice {
     private final Random random = new Random(seed);
 
     static int rounds(int usual) {
-        return usual * Integer.getInteger("terrane.rounds", 1);
+        return usual
+                * Integer.getInteger("terrane.rounds", Boolean.getBoolean("terrane.soak") ? 3 : 1);
     }
 
     <T> T pick(List<T> choices) {

@@ -24,6 +24,7 @@ final class JvmCommand {
                     "-XX:+UseSerialGC",
                     "-XX:TieredStopAtLevel=1",
                     "-XX:MetaspaceSize=128m",
+                    "-XX:SweeperThreshold=100",
                     "--sun-misc-unsafe-memory-access=allow",
                     "--enable-native-access=ALL-UNNAMED",
                     "--add-opens=java.base/java.nio=ALL-UNNAMED");
@@ -75,7 +76,9 @@ final class JvmCommand {
             var folder = TestCluster.emptyFolder("aot-cache");
             var file = folder.resolve("classes.aot");
             train(folder, file);
-            return Files.exists(file) ? using(file) : List.of();
+            return Files.exists(file)
+                    ? List.of("-XX:AOTCache=" + file, "-Xlog:aot*=off")
+                    : List.of();
         } catch (IOException e) {
             throw new IllegalStateException(e);
         } catch (InterruptedException e) {
@@ -84,20 +87,12 @@ final class JvmCommand {
         }
     }
 
-    /// As `use_learned` in `bin/terrane`.
-    private static List<String> using(Path cache) {
-        var options = new ArrayList<>(List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off"));
-        if (Runtime.version().feature() == 25) {
-            options.add("-XX:+UnlockDiagnosticVMOptions");
-            options.add("-XX:Tier0ProfileDelayFactor=1");
-        }
-        return options;
-    }
-
     /// Starts a whole cluster in one process, uses it once, and ends it in order.
     private static void train(Path folder, Path file) throws IOException, InterruptedException {
         int offset = UpCluster.freeOffset();
-        var command = command(List.of(), "-Xmx1g", "-XX:AOTCacheOutput=" + file);
+        // With profiles, each process would begin by compiling the methods of all roles.
+        var noProfiles = List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTRecordTraining");
+        var command = command(noProfiles, "-Xmx1g", "-XX:AOTCacheOutput=" + file);
         command.addAll(List.of("up", "--with-parent", "--data", folder.resolve("data").toString()));
         command.addAll(List.of("--port-offset", Integer.toString(offset)));
         var log = folder.resolve("up.log");

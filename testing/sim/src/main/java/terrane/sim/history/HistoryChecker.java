@@ -65,13 +65,13 @@ public final class HistoryChecker {
 
     /// Without a read of the whole table after all writes, lost rows could go unnoticed.
     private void checkCompleteness(String table, List<Read> reads) {
+        var writes = history.writes().stream().filter(write -> isAbout(write, table)).toList();
         boolean whole =
                 reads.stream()
                         .filter(read -> read.scope().table().equals(table))
                         .filter(read -> read.scope().isEverything())
                         .anyMatch(read ->
-                                history.writes().stream()
-                                        .filter(write -> isAbout(write, table))
+                                writes.stream()
                                         .allMatch(write -> write.span().isBefore(read.span())));
         if (!whole) {
             found(Violation.Kind.INCOMPLETE, "no client read all of %s at the end", table);
@@ -207,9 +207,10 @@ public final class HistoryChecker {
     private void checkAbsent(Read read, String key, Set<Long> before) {
         var table = read.scope().table();
         var writes = written.of(table, key);
+        var newestFirst = writes.reversed().values(); // so a later write is found at once
         var deletes =
-                writes.values().stream()
-                        .filter(write -> canBeLast(write, read, writes.values()))
+                written.deletes(table, key).stream()
+                        .filter(delete -> canBeLast(delete, read, newestFirst))
                         .toList();
         if (deletes.isEmpty()) {
             writes.forEach((serial, write) -> {
@@ -235,9 +236,7 @@ public final class HistoryChecker {
 
     /// Whether a read can see the key as this delete left it.
     private static boolean canBeLast(Write delete, Read read, Collection<Write> writes) {
-        if (!delete.isDelete()
-                || delete.outcome() == WriteOutcome.REFUSED
-                || read.span().isBefore(delete.span())) {
+        if (delete.outcome() == WriteOutcome.REFUSED || read.span().isBefore(delete.span())) {
             return false;
         }
         // One with an unknown outcome may land at any time.

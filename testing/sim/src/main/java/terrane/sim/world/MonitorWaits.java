@@ -18,8 +18,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 /// Needs `--add-opens java.base/java.lang=ALL-UNNAMED`, as [VirtualThreads] does.
 final class MonitorWaits {
     /// In real time. A thread outside of the world releases a monitor soon. A thread of the world
-    /// that holds one while it waits would never release it.
-    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
+    /// that holds one while it waits would never release it. In a build, the simulation gets only
+    /// the processor time that other tests leave.
+    private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(3);
 
     private static final Field STATE = state();
     private static final Set<Integer> AT_MONITOR =
