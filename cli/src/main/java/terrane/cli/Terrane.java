@@ -44,8 +44,11 @@ import terrane.core.TerraneException;
 import terrane.core.time.SystemClock;
 
 import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /// The main class: its commands, and how it reports their failures.
 @Command(
@@ -68,31 +71,26 @@ public final class Terrane {
         var damage = StandardText.damage(arguments);
         damage.ifPresent(advice -> System.err.println("terrane: " + advice));
         shutdownHandler.exit(
-                damage.isPresent() ? ExitCode.USAGE : commands(shutdownHandler).execute(arguments));
+                damage.isPresent()
+                        ? ExitCode.USAGE
+                        : commandsFor(List.of(arguments), shutdownHandler).execute(arguments));
     }
 
+    /// Returns all commands.
     static CommandLine commands(ShutdownHandler shutdownHandler) {
+        return commandsFor(List.of(), shutdownHandler);
+    }
+
+    /// Returns only the command that the arguments begin with, if there is one: picocli takes up to
+    /// a second to read the options of all.
+    static CommandLine commandsFor(List<String> arguments, ShutdownHandler shutdownHandler) {
         var line = new CommandLine(new Terrane());
         line.getCommandSpec().version("terrane " + FormatLevel.PROGRAM_VERSION);
-        line.addSubcommand(new DemoCommand(shutdownHandler));
-        line.addSubcommand(new UpCommand(shutdownHandler));
-        line.addSubcommand(new BenchCommand());
-        line.addSubcommand(new SqlCommand());
-        line.addSubcommand(new ImportCommand());
-        line.addSubcommand(new RegionCommand());
-        line.addSubcommand(new BalanceCommand());
-        line.addSubcommand(new ProcedureCommand());
-        line.addSubcommand(new NodeCommand());
-        line.addSubcommand(new SnapshotCommand());
-        line.addSubcommand(new BackupCommand());
-        line.addSubcommand(new UpgradeCommand());
-        line.addSubcommand(new MaintenanceCommand());
-        line.addSubcommand(new UserCommand());
-        line.addSubcommand(new CertCommand());
-        line.addSubcommand(new StorageCommand());
-        line.addSubcommand(new RecoverCommand());
-        line.addSubcommand(new ServiceCommand());
-        addRoles(line, shutdownHandler);
+        var subcommands = subcommands(shutdownHandler);
+        if (!arguments.isEmpty() && subcommands.containsKey(arguments.getFirst())) {
+            subcommands.keySet().retainAll(List.of(arguments.getFirst()));
+        }
+        subcommands.forEach((name, command) -> line.addSubcommand(name, command.get()));
         line.registerConverter(int.class, Terrane::parseInteger);
         line.registerConverter(Integer.class, Terrane::parseInteger);
         line.setExecutionExceptionHandler((e, at, _) -> printFailure(e, at));
@@ -101,6 +99,30 @@ public final class Terrane {
         line.setCaseInsensitiveEnumValuesAllowed(true);
         CommandHelp.improve(line);
         return line;
+    }
+
+    private static Map<String, Supplier<Object>> subcommands(ShutdownHandler shutdownHandler) {
+        var all = new LinkedHashMap<String, Supplier<Object>>();
+        all.put("demo", () -> new DemoCommand(shutdownHandler));
+        all.put("up", () -> new UpCommand(shutdownHandler));
+        all.put("bench", BenchCommand::new);
+        all.put("sql", SqlCommand::new);
+        all.put("import", ImportCommand::new);
+        all.put("region", RegionCommand::new);
+        all.put("balance", BalanceCommand::new);
+        all.put("procedure", ProcedureCommand::new);
+        all.put("node", NodeCommand::new);
+        all.put("snapshot", SnapshotCommand::new);
+        all.put("backup", BackupCommand::new);
+        all.put("upgrade", UpgradeCommand::new);
+        all.put("maintenance", MaintenanceCommand::new);
+        all.put("user", UserCommand::new);
+        all.put("cert", CertCommand::new);
+        all.put("storage", StorageCommand::new);
+        all.put("recover", RecoverCommand::new);
+        all.put("service", ServiceCommand::new);
+        addRoles(all, shutdownHandler);
+        return all;
     }
 
     private static int parseInteger(String text) {
@@ -112,7 +134,8 @@ public final class Terrane {
                                                 .formatted(TerraneException.quoted(text))));
     }
 
-    private static void addRoles(CommandLine line, ShutdownHandler shutdownHandler) {
+    private static void addRoles(
+            Map<String, Supplier<Object>> all, ShutdownHandler shutdownHandler) {
         var metasrv =
                 SettingKey.of(
                         "metasrv",
@@ -124,46 +147,46 @@ public final class Terrane {
                         "wal",
                         "kafka",
                         "storage");
-        addRole(
-                        line,
-                        "metasrv",
-                        "Runs a metasrv, which decides which datanode leads each region.",
-                        metasrv,
-                        new RoleCommand(StandaloneRole::metasrv, shutdownHandler))
-                .addSubcommand(new MetasrvBackup())
-                .addSubcommand(new MetasrvRestore());
+        all.put(
+                "metasrv",
+                () ->
+                        role(
+                                        "Runs a metasrv, which decides which datanode leads each"
+                                            + " region.",
+                                        metasrv,
+                                        new RoleCommand(StandaloneRole::metasrv, shutdownHandler))
+                                .addSubcommand(new MetasrvBackup())
+                                .addSubcommand(new MetasrvRestore()));
         var datanode =
                 SettingKey.of(
                         "datanode", "http", "tls.nodes", "metasrv.members", "kafka", "storage");
-        addRole(
-                line,
+        all.put(
                 "datanode",
-                "Runs a datanode, which stores regions.",
-                datanode,
-                new RoleCommand(StandaloneRole::datanode, shutdownHandler));
+                () ->
+                        role(
+                                "Runs a datanode, which stores regions.",
+                                datanode,
+                                new RoleCommand(StandaloneRole::datanode, shutdownHandler)));
         var frontend = SettingKey.of("frontend", "http", "security", "tls", "metasrv.members");
-        addRole(
-                line,
+        all.put(
                 "frontend",
-                "Runs a frontend, which serves clients: SQL and line protocol.",
-                frontend,
-                new RoleCommand(StandaloneRole::frontend, shutdownHandler));
+                () ->
+                        role(
+                                "Runs a frontend, which serves clients: SQL and line protocol.",
+                                frontend,
+                                new RoleCommand(StandaloneRole::frontend, shutdownHandler)));
         var broker = SettingKey.of("broker");
-        addRole(
-                line,
+        all.put(
                 "broker",
-                "Runs a Kafka broker for a cluster on one machine.",
-                broker,
-                new RoleCommand(BrokerRole::start, shutdownHandler));
+                () ->
+                        role(
+                                "Runs a Kafka broker for a cluster on one machine.",
+                                broker,
+                                new RoleCommand(BrokerRole::start, shutdownHandler)));
     }
 
-    /// @return the command of the role
-    private static CommandLine addRole(
-            CommandLine line,
-            String name,
-            String description,
-            List<SettingKey> settings,
-            RoleCommand command) {
+    private static CommandLine role(
+            String description, List<SettingKey> settings, RoleCommand command) {
         var own = new CommandLine(command);
         own.getCommandSpec()
                 .usageMessage()
@@ -174,7 +197,6 @@ public final class Terrane {
                             + " and from --set. --set overrides the environment, which overrides"
                             + " the files.")
                 .footer(SettingTable.help(settings), ExitCode.HELP);
-        line.addSubcommand(name, own);
         return own;
     }
 

@@ -61,6 +61,22 @@ class TerraneTest {
     }
 
     @Test
+    void aCommandIsTheSameWithoutTheOthers() {
+        var handler = ShutdownHandler.withoutSignals(new SystemClock());
+        commands()
+                .getSubcommands()
+                .forEach((name, command) -> {
+                    var alone = Terrane.commandsFor(List.of(name), handler).getSubcommands();
+                    assertThat(command.getCommandName()).isEqualTo(name);
+                    assertThat(alone.values())
+                            .extracting(CommandLine::getUsageMessage)
+                            .containsExactly(command.getUsageMessage());
+                });
+        assertThat(Terrane.commandsFor(List.of("regoin"), handler).getSubcommands())
+                .containsKey("region");
+    }
+
+    @Test
     void helpOfARoleListsItsSettings() {
         assertThat(commands().execute("datanode", "--help")).isZero();
 

@@ -19,7 +19,8 @@ public final class InProcessCli {
         var output = new ByteArrayOutputStream();
         System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
         try {
-            var commands = Terrane.commands(ShutdownHandler.withoutSignals(new SystemClock()));
+            var commands =
+                    Terrane.commandsFor(words, ShutdownHandler.withoutSignals(new SystemClock()));
             int code = commands.execute(words.toArray(String[]::new));
             return new Cli.Outcome(code, output.toString(StandardCharsets.UTF_8));
         } finally {
