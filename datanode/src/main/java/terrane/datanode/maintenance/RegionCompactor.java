@@ -1,5 +1,7 @@
 package terrane.datanode.maintenance;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.table.AppendSwitch;
 import terrane.core.table.TableSchema;
@@ -29,6 +31,11 @@ import java.util.stream.Collectors;
 /// Chooses the next step of one region's compaction: inherited files first, then merges, expired
 /// rows, [RegionThinning] and the division of wide files. For one thread at a time.
 final class RegionCompactor {
+    private static final System.Logger LOG = System.getLogger(RegionCompactor.class.getName());
+
+    /// See [#fittingRows]. Later files may have fewer series.
+    private static final Duration FITTING_TIME = Duration.ofDays(1);
+
     /// After a failed merge. A damaged file fails every time.
     private static final Duration FAILED_DELAY = Duration.ofMinutes(1);
 
@@ -57,6 +64,11 @@ final class RegionCompactor {
 
     private int siftedSchema;
     private long pausedUntilNanos;
+
+    /// How many rows a merge may take, after one had too many series, and until when.
+    private long fittingRows = Long.MAX_VALUE;
+
+    private long fittingUntilNanos;
 
     private record Flush(long nanos, WalOffset flushed) {}
 
@@ -174,11 +186,11 @@ final class RegionCompactor {
         var merges =
                 firstBatch(
                         List.of(
-                                () -> new CompactionPicker(schema).pick(young, quietBelow),
-                                () -> new OverlapPicker(schema).pick(young),
+                                () -> windowPicker(schema).pick(young, quietBelow),
+                                () -> overlapPicker(schema).pick(young),
                                 () -> periodPicker(schema, thinning).pick(young)));
         if (!merges.isEmpty()) {
-            return Progress.of(replacer.merge(merges));
+            return merge(merges, replacer);
         }
         var obsolete = new ObsoleteRows(replica.region().table(), schema, clock.now());
         var expired = obsolete.pickExpired(replica.data().files());
@@ -201,13 +213,48 @@ final class RegionCompactor {
                 .orElse(List.of());
     }
 
+    /// Only the attempt shows how many series the files have together.
+    private Progress merge(List<List<DataFile>> merges, FileReplacer replacer)
+            throws InterruptedException {
+        try {
+            return Progress.of(replacer.merge(merges));
+        } catch (TerraneException.Rejected e) {
+            long rows =
+                    merges.stream()
+                            .mapToLong(files -> files.stream().mapToLong(DataFile::rowCount).sum())
+                            .max()
+                            .orElseThrow();
+            if (e.code() != ErrorCode.TOO_LARGE || rows > rowsMax(replacer.schema())) {
+                throw e;
+            }
+            fittingRows = rows / 2;
+            fittingUntilNanos = clock.nanosAfter(FITTING_TIME);
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "merges take fewer rows for a day: region=%s rows=%d cause=%s"
+                            .formatted(replica.region(), fittingRows, e.text()));
+            return Progress.ADVANCED;
+        }
+    }
+
+    private long rowsMax(TableSchema schema) {
+        return Math.min(
+                CompactionPicker.rowsMax(schema),
+                clock.passed(fittingUntilNanos) ? Long.MAX_VALUE : fittingRows);
+    }
+
+    private CompactionPicker windowPicker(TableSchema schema) {
+        return new CompactionPicker(schema.timeIndex().type(), rowsMax(schema));
+    }
+
+    private OverlapPicker overlapPicker(TableSchema schema) {
+        return new OverlapPicker(schema.timeIndex().type(), rowsMax(schema));
+    }
+
     private PeriodPicker periodPicker(TableSchema schema, RegionThinning thinning) {
         var bounds =
                 new PeriodPicker.Bounds(
-                        schema.ttl(),
-                        thinning.widthMax(),
-                        fileBytesMax,
-                        CompactionPicker.rowsMax(schema));
+                        schema.ttl(), thinning.widthMax(), fileBytesMax, rowsMax(schema));
         return new PeriodPicker(schema.timeIndex().type(), bounds, clock.now());
     }
 
@@ -232,13 +279,13 @@ final class RegionCompactor {
         var merges =
                 firstBatch(
                         List.of(
-                                () -> new CompactionPicker(schema).pickAny(young),
+                                () -> windowPicker(schema).pickAny(young),
                                 () -> periods.pickOverlapping(young),
-                                () -> new OverlapPicker(schema).pick(young),
+                                () -> overlapPicker(schema).pick(young),
                                 () -> periods.pick(young),
                                 () -> unmerged(schema, files)));
         if (!merges.isEmpty()) {
-            return Progress.of(replacer.merge(merges));
+            return merge(merges, replacer);
         }
         var divisions = new DivisionPicker(schema).pick(young, goal.upTo());
         return divisions.isEmpty()

@@ -6,6 +6,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import terrane.core.ErrorCode;
 import terrane.core.ProcedureId;
@@ -182,5 +184,21 @@ class CompactionSchedulerTest {
         node.compactor.start();
         node.compactor.compactNow(node.leader.replica, FlushFixture.EPOCH, Duration.ofMinutes(1));
         assertThat(node.named()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2", "99, 8"})
+    void mergesShrinkUntilTheirSeriesFit(int refusals, int filesLeft) throws Exception {
+        var begun = new AtomicInteger();
+        node.duringMerge =
+                () -> {
+                    if (begun.incrementAndGet() <= refusals) {
+                        throw TerraneException.rejected(ErrorCode.TOO_LARGE, "too many series");
+                    }
+                };
+        node.compactor.start();
+        node.compactor.compactNow(node.leader.replica, FlushFixture.EPOCH, Duration.ofMinutes(1));
+        assertThat(node.named()).hasSize(filesLeft);
+        assertThat(node.leader.replica.data().rowCount()).isEqualTo(FILES);
     }
 }

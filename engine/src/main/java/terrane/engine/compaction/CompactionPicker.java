@@ -48,13 +48,9 @@ public final class CompactionPicker {
     private final ColumnType timeType;
     private final long rowsMax;
 
-    public CompactionPicker(TableSchema schema) {
-        this(schema.timeIndex().type(), rowsMax(schema));
-    }
-
     /// @param timeType the type of the time index
     /// @param rowsMax of one merge
-    CompactionPicker(ColumnType timeType, long rowsMax) {
+    public CompactionPicker(ColumnType timeType, long rowsMax) {
         this.rowsMax = rowsMax;
         this.timeType = timeType;
     }

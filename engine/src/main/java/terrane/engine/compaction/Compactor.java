@@ -34,6 +34,7 @@ import java.util.Optional;
 public final class Compactor implements Closeable {
     private final TableSchema schema;
     private final List<Input> inputs = new ArrayList<>();
+    private final MergeTags tags;
     private final MergeSteps steps = new MergeSteps();
 
     /// Of the rows that were written, once the time index was.
@@ -112,6 +113,8 @@ public final class Compactor implements Closeable {
     /// @param lastOffset the greatest of the files
     /// @param target must not exist. Nothing is left of it when this fails
     /// @throws terrane.core.TerraneException.Corrupt if a file is damaged
+    /// @throws terrane.core.TerraneException.Rejected with code TOO_LARGE if they have too many
+    ///   series
     public static Output merge(
             List<Path> files,
             List<TimeRange> older,
@@ -145,12 +148,11 @@ public final class Compactor implements Closeable {
     private Optional<Output> sift(RowSieve sieve, WalOffset lastOffset, Path target)
             throws IOException {
         var input = inputs.getFirst();
-        var index = SeriesIndex.read(input.reader, tagIds());
-        var kept = sieve.choose(input.reader, index, schema);
-        if (kept.cardinality() == index.firstRow(index.seriesCount())) {
+        var kept = sieve.choose(input.reader, SeriesIndex.read(input.reader, tagIds()), schema);
+        if (kept.cardinality() == input.reader.footer().rowCount()) {
             return Optional.empty();
         }
-        var series = new MergedSeries(List.of(index), schema.tags(), List.of(input.file.name()));
+        var series = readSeries();
         int[] ends = order(series, each -> addKept(kept, each.firstRow(0), each.endRow(0)));
         return Optional.of(write(series, ends, lastOffset, target));
     }
@@ -177,21 +179,25 @@ public final class Compactor implements Closeable {
 
     private Compactor(TableSchema schema) {
         this.schema = schema;
+        this.tags = new MergeTags(schema.tags(), MergeTags.BYTES_MAX);
+    }
+
+    private MergedSeries readSeries() throws IOException {
+        for (var input : inputs) {
+            tags.read(input.reader);
+        }
+        return tags.merge(inputs.stream().map(input -> input.file.name()).toList());
     }
 
     private Output write(List<TimeRange> older, WalOffset lastOffset, Path target)
             throws IOException {
-        int[] tagIds = tagIds();
-        var indexes = new ArrayList<SeriesIndex>();
         var cursors = new ArrayList<TimeMerge.TimeCursor>();
         for (var input : inputs) {
-            indexes.add(SeriesIndex.read(input.reader, tagIds));
             int timeId = schema.timeIndex().id();
             cursors.add(
                     new TimeMerge.TimeCursor(cursors.size(), input.reader, input.ahead, timeId));
         }
-        var names = inputs.stream().map(input -> input.file.name()).toList();
-        var series = new MergedSeries(indexes, schema.tags(), names);
+        var series = readSeries();
         int[] ends = order(series, new TimeMerge(cursors, schema.mergeMode(), older, steps)::add);
         return write(series, ends, lastOffset, target);
     }
@@ -328,6 +334,7 @@ public final class Compactor implements Closeable {
 
     @Override
     public void close() throws IOException {
+        tags.close();
         for (var input : inputs) {
             input.close();
         }

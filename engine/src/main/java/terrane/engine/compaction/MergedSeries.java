@@ -2,10 +2,7 @@ package terrane.engine.compaction;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.rows.Dictionary;
 import terrane.core.rows.TagBytes;
-import terrane.core.table.Column;
-import terrane.core.table.ColumnType;
 import terrane.engine.parquet.SeriesIndex;
 
 import java.util.Arrays;
@@ -42,19 +39,20 @@ final class MergedSeries {
 
     private int chosenCount;
 
+    /// @param tags for each tag its distinct values, by the codes that all files have
     /// @param names of the files, for messages
-    MergedSeries(List<SeriesIndex> files, List<Column> tags, List<String> names) {
-        this.files = files;
+    MergedSeries(List<SeriesIndex> files, List<byte[][]> tags, List<String> names) {
+        this.files = files.stream().map(SeriesIndex::withoutTags).toList();
         this.values = new byte[tags.size()][][];
         this.words = new int[tags.size()];
         this.shifts = new int[tags.size()];
         this.widths = new int[tags.size()];
         this.next = new int[files.size()];
         this.sharers = new int[files.size()];
-        int[][][] ranks = new int[tags.size()][][];
+        int[][] ranks = new int[tags.size()][];
         int free = Long.SIZE;
         for (int tag = 0; tag < tags.size(); tag++) {
-            ranks[tag] = rank(tag, tags.get(tag).type());
+            ranks[tag] = rank(tag, tags.get(tag));
             widths[tag] = Integer.SIZE - Integer.numberOfLeadingZeros(values[tag].length);
             if (widths[tag] > free) {
                 wordCount++;
@@ -66,28 +64,17 @@ final class MergedSeries {
         }
         this.keys = new long[files.size()][];
         for (int file = 0; file < keys.length; file++) {
-            keys[file] = keys(file, ranks);
+            keys[file] = keys(files.get(file), ranks);
             checkSorted(file, names.get(file));
         }
     }
 
     /// Sorts the distinct values of a tag in all files.
     ///
-    /// @return by file: for each of its codes the rank, from 1
-    private int[][] rank(int tag, ColumnType type) {
-        var dictionary = new Dictionary();
-        int[][] codes = new int[files.size()][];
-        for (int file = 0; file < codes.length; file++) {
-            var own = files.get(file).tags().get(tag);
-            codes[file] = new int[Math.max(own.texts().length, own.numbers().length)];
-            for (int i = 0; i < codes[file].length; i++) {
-                byte[] value = own.texts().length > 0 ? own.texts()[i] : of(type, own.numbers()[i]);
-                codes[file][i] = dictionary.code(value, 0, value.length);
-            }
-        }
-        byte[][] distinct = dictionary.shared();
+    /// @return for each code the rank, from 1
+    private int[] rank(int tag, byte[][] distinct) {
         int[] sorted =
-                IntStream.range(0, dictionary.size())
+                IntStream.range(0, distinct.length)
                         .boxed()
                         .sorted((a, b) -> Arrays.compareUnsigned(distinct[a], distinct[b]))
                         .mapToInt(Integer::intValue)
@@ -98,25 +85,15 @@ final class MergedSeries {
             values[tag][i] = distinct[sorted[i]];
             ranks[sorted[i]] = i + 1;
         }
-        for (int[] ofFile : codes) {
-            Arrays.setAll(ofFile, i -> ranks[ofFile[i]]);
-        }
-        return codes;
+        return ranks;
     }
 
-    private static byte[] of(ColumnType type, long number) {
-        return type.physical() == ColumnType.Physical.DOUBLE
-                ? TagBytes.of(Double.longBitsToDouble(number))
-                : TagBytes.of(type, number);
-    }
-
-    private long[] keys(int file, int[][][] ranks) {
-        var index = files.get(file);
+    private long[] keys(SeriesIndex index, int[][] ranks) {
         long[] keys = new long[index.seriesCount() * wordCount];
         for (int tag = 0; tag < ranks.length; tag++) {
             int[] codes = index.tags().get(tag).codes();
             for (int series = 0; series < codes.length; series++) {
-                long rank = codes[series] < 0 ? 0 : ranks[tag][file][codes[series]];
+                long rank = codes[series] < 0 ? 0 : ranks[tag][codes[series]];
                 // A shift by 64 would be one by 0; then there is no value, and the rank is 0.
                 keys[series * wordCount + words[tag]] |= rank << shifts[tag];
             }

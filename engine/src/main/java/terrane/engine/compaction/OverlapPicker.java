@@ -2,7 +2,6 @@ package terrane.engine.compaction;
 
 import terrane.core.scan.TimeRange;
 import terrane.core.table.ColumnType;
-import terrane.core.table.TableSchema;
 import terrane.engine.manifest.Manifest.DataFile;
 
 import java.util.ArrayList;
@@ -31,13 +30,9 @@ public final class OverlapPicker {
     private final ColumnType timeType;
     private final long rowsMax;
 
-    public OverlapPicker(TableSchema schema) {
-        this(schema.timeIndex().type(), CompactionPicker.rowsMax(schema));
-    }
-
     /// @param timeType the type of the time index
     /// @param rowsMax of one merge
-    OverlapPicker(ColumnType timeType, long rowsMax) {
+    public OverlapPicker(ColumnType timeType, long rowsMax) {
         this.rowsMax = rowsMax;
         this.timeType = timeType;
     }

@@ -438,7 +438,9 @@ class RegionScannerTest {
 
         /// Merges some files, if there are any that may be merged.
         private void compact() throws InterruptedException {
-            var picker = new CompactionPicker(schema);
+            var picker =
+                    new CompactionPicker(
+                            schema.timeIndex().type(), CompactionPicker.rowsMax(schema));
             var picked =
                     picker.pickAny(files.stream().map(SourceFile::file).toList()).stream()
                             .findFirst();
