@@ -4,11 +4,14 @@ import static terrane.frontend.protocol.influx.LineCursor.COMMA;
 import static terrane.frontend.protocol.influx.LineCursor.END;
 import static terrane.frontend.protocol.influx.LineCursor.SPACE;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.HeapLimit;
 import terrane.core.RegionId;
 import terrane.core.rows.PackedBatchWriter;
 import terrane.core.rows.RegionBatch;
 import terrane.core.table.TableName;
+import terrane.frontend.write.series.CacheBudget;
 import terrane.query.plan.TableLookup;
 
 import java.nio.charset.StandardCharsets;
@@ -44,6 +47,7 @@ public final class FastLineParser {
     private final Map<String, SeriesCache> caches = new HashMap<>();
 
     private final Map<TableName, KnownTable> known = new HashMap<>();
+    private final CacheBudget budget = new CacheBudget(CacheBudget.BYTES_MAX);
     private final ValueReader values = new ValueReader();
     private final TimeReader times = new TimeReader();
     private final PackedBatchWriter out = new PackedBatchWriter();
@@ -75,7 +79,9 @@ public final class FastLineParser {
     ///   [LineParser] must read this request
     public Optional<List<List<RegionBatch>>> parse(
             String database, byte[] in, int length, Precision precision, long nowNanos) {
-        if (SeriesCache.areFull(caches.values())) {
+        if (budget.mustForget(
+                caches.values().stream().mapToLong(SeriesCache::count).sum(),
+                caches.values().stream().mapToLong(SeriesCache::sizeBytes).sum())) {
             forget();
         }
         hasMetChange = false;
@@ -122,9 +128,10 @@ public final class FastLineParser {
                 at++;
                 continue;
             }
+            budget.countLine();
             int entry = cache.find(in, at, end);
             if (entry < 0) {
-                entry = learnSeries(cursor, at);
+                entry = learnSeries(cursor, at, previous);
             }
             if (entry < 0) {
                 return false;
@@ -154,8 +161,9 @@ public final class FastLineParser {
         return true;
     }
 
+    /// @param previous of the line before
     /// @return the entry in the cache; -1 if [LineParser] must read the line
-    private int learnSeries(LineCursor cursor, int at) {
+    private int learnSeries(LineCursor cursor, int at, @Nullable KnownTable previous) {
         cursor.at = at;
         if (cursor.atByteOrderMark()) {
             return -1;
@@ -164,25 +172,25 @@ public final class FastLineParser {
         if (cursor.length == 0 || cursor.in[at] == '#') {
             return -1;
         }
-        var name =
-                TableName.of(
-                        schema,
-                        new String(
-                                cursor.text, cursor.from, cursor.length, StandardCharsets.UTF_8));
-        var table = known.get(name);
+        var table = previous != null && previous.isNamedBy(cursor) ? previous : table(cursor);
         if (table == null) {
-            var created =
-                    tables.stored(name)
-                            .filter(found -> !found.isPhysical())
-                            .map(found -> new KnownTable(found, tagSections));
-            if (created.isEmpty()) {
-                return -1;
-            }
-            table = created.get();
-            known.put(name, table);
+            return -1;
         }
         int series = table.learnSeries(cursor);
         return series < 0 ? -1 : cache.add(cursor.in, at, cursor.at - at, table, series);
+    }
+
+    private @Nullable KnownTable table(LineCursor cursor) {
+        return known.computeIfAbsent(
+                TableName.of(
+                        schema,
+                        new String(
+                                cursor.text, cursor.from, cursor.length, StandardCharsets.UTF_8)),
+                name ->
+                        tables.stored(name)
+                                .filter(found -> !found.isPhysical())
+                                .map(found -> new KnownTable(found, tagSections))
+                                .orElse(null));
     }
 
     /// Reads a line from its first field on.

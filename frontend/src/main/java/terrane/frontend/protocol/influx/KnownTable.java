@@ -5,6 +5,8 @@ import static terrane.frontend.protocol.influx.LineCursor.END;
 import static terrane.frontend.protocol.influx.LineCursor.EQUALS;
 import static terrane.frontend.protocol.influx.LineCursor.SPACE;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.RegionId;
 import terrane.core.bytes.Utf8;
 import terrane.core.rows.Dictionary;
@@ -51,6 +53,11 @@ final class KnownTable {
 
     private final Dictionary[] tagValues;
 
+    private final byte[] measurement;
+
+    /// Null for a tag that no line can give.
+    private final byte[] @Nullable [] tagNames;
+
     /// Numbers the series. Its entries are their codes: four bytes for each tag, 0 for null,
     /// otherwise 1 more than the code in `tagValues`.
     private final Dictionary series = new Dictionary();
@@ -77,6 +84,13 @@ final class KnownTable {
         this.fields = new KnownFields(table.schema());
         this.tags =
                 table.schema().tags().stream().sorted(Comparator.comparingInt(Column::id)).toList();
+        this.measurement = table.name().table().getBytes(StandardCharsets.UTF_8);
+        this.tagNames = new byte[tags.size()][];
+        for (int i = 0; i < tagNames.length; i++) {
+            if (PointsBinder.fits(ValueKind.TAG, tags.get(i))) {
+                tagNames[i] = tags.get(i).name().getBytes(StandardCharsets.UTF_8);
+            }
+        }
         this.tagValues = new Dictionary[tags.size()];
         Arrays.setAll(tagValues, _ -> new Dictionary());
         this.nanosPerUnit =
@@ -135,10 +149,12 @@ final class KnownTable {
     /// @return the number of the series; -1 if the line must be read by [LineParser]
     int learnSeries(LineCursor cursor) {
         Arrays.fill(codes, (byte) 0);
+        int expected = 0;
         while (cursor.at(',')) {
             cursor.at++;
             cursor.token(EQUALS | COMMA | SPACE | END);
-            int tag = tag(name(cursor));
+            int tag = tag(cursor, expected);
+            expected = tag + 1;
             if (!cursor.at('=') || tag < 0 || (int) INT.get(codes, 4 * tag) != 0) {
                 return -1;
             }
@@ -169,8 +185,31 @@ final class KnownTable {
         return cursor.at(' ') ? number : -1;
     }
 
-    private static String name(LineCursor cursor) {
-        return new String(cursor.text, cursor.from, cursor.length, StandardCharsets.UTF_8);
+    /// Whether the cursor's token is the name of this table.
+    boolean isNamedBy(LineCursor cursor) {
+        return isToken(measurement, cursor);
+    }
+
+    private static boolean isToken(byte @Nullable [] name, LineCursor cursor) {
+        return name != null
+                && Arrays.equals(
+                        name,
+                        0,
+                        name.length,
+                        cursor.text,
+                        cursor.from,
+                        cursor.from + cursor.length);
+    }
+
+    /// @param first is tried first
+    private int tag(LineCursor cursor, int first) {
+        for (int i = first; i < first + tagNames.length; i++) {
+            int tag = i < tagNames.length ? i : i - tagNames.length;
+            if (isToken(tagNames[tag], cursor)) {
+                return tag;
+            }
+        }
+        return -1;
     }
 
     private int tag(String name) {

@@ -2,10 +2,7 @@ package terrane.frontend.protocol.influx;
 
 import org.jspecify.annotations.Nullable;
 
-import terrane.core.HeapLimit;
-
 import java.util.Arrays;
-import java.util.Collection;
 
 /// Finds the series of a line by the text of its measurement and tags, as a client wrote it. The
 /// text is only a key: two spellings of the same tags have two entries with one series.
@@ -15,9 +12,6 @@ import java.util.Collection;
 /// search for the end of the tags. If the series come in no order, it soon stops to guess. Not
 /// thread-safe.
 final class SeriesCache {
-    /// What a parser may remember: the texts of about 250,000 hosts of the TSBS shape.
-    private static final long BYTES_MAX = HeapLimit.of(64L << 20, 12);
-
     /// Memory of an entry beside its text.
     private static final int ENTRY_BYTES = 48;
 
@@ -85,12 +79,12 @@ final class SeriesCache {
         layouts[entry] = layout;
     }
 
-    static boolean areFull(Collection<SeriesCache> caches) {
-        long bytes = 0;
-        for (var cache : caches) {
-            bytes += cache.textBytes + (long) cache.count * ENTRY_BYTES;
-        }
-        return bytes > BYTES_MAX;
+    int count() {
+        return count;
+    }
+
+    long sizeBytes() {
+        return textBytes + (long) count * ENTRY_BYTES;
     }
 
     /// @param end behind the last line
