@@ -71,6 +71,8 @@ public final class QueryPlanner {
 
     private static final String NO_LEADER = "a region has no leader at the moment";
 
+    private static final String DIRECT_SCAN_OFF = "direct_scan is off";
+
     private static final String NEEDLESS_ROWS = "a piece would have more rows than it needs";
     private static final String NOT_ONLY_TABLES = "it reads something else than stored tables";
 
@@ -195,8 +197,8 @@ public final class QueryPlanner {
             throws InterruptedException {
         boolean isDirect = session.directScan().orElse(hasDirectScan);
         if (!isDirect) {
-            excludeDirectScan("direct_scan is off", excluded);
-            excluded.putIfAbsent(Method.PUSHDOWN, "direct_scan is off");
+            excludeDirectScan(DIRECT_SCAN_OFF, excluded);
+            excluded.putIfAbsent(Method.PUSHDOWN, DIRECT_SCAN_OFF);
         }
         var direct = direct(select, session, excluded);
         if (direct.isPresent()) {
@@ -292,6 +294,12 @@ public final class QueryPlanner {
         }
         var plan = planner.plan(analyzed);
         var remote = onDatanodes(plan, excluded);
+        // Several datanodes can share the work of DISTINCT ON, but not that of every window.
+        if (remote.filter(QueryPlan.Distributed.class::isInstance).isEmpty()
+                && !DIRECT_SCAN_OFF.equals(excluded.get(Method.PUSHDOWN))) {
+            plan = planner.plan(planner.limits().withoutDistinctOn(analyzed));
+            remote = remote.isPresent() ? onDatanodes(plan, excluded) : remote;
+        }
         if (remote.isPresent()) {
             return remote.get();
         }

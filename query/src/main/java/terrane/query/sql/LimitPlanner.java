@@ -6,6 +6,7 @@ import terrane.query.plan.KeysetSearch;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.limit.DistinctOn;
 import terrane.query.sql.limit.Keyset;
 import terrane.query.sql.limit.NamedColumns;
 import terrane.query.sql.limit.Normalization;
@@ -15,6 +16,7 @@ import terrane.query.sql.tree.QueryNode;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -39,21 +41,33 @@ public final class LimitPlanner {
         if (known == null) {
             known =
                     select.readsOnlyTables() && Normalization.isPossible(select.root().node())
-                            ? normalize(select)
+                            ? rewrite(select, Normalization::rewrite)
                             : select;
             select.normalized = known;
         }
         return known;
     }
 
+    /// The SELECT after [DistinctOn], for DuckDB on one node.
+    public AnalyzedSelect withoutDistinctOn(AnalyzedSelect select) throws InterruptedException {
+        return select.readsOnlyTables() && DistinctOn.isIn(select.root())
+                ? rewrite(select, DistinctOn::rewrite)
+                : select;
+    }
+
+    private interface Rewrite {
+        Optional<QueryNode> apply(QueryNode statement, Map<String, TableScan> scans, Binder binder);
+    }
+
     /// Keeps a statement with a mistake, so that the error speaks of what was written.
-    private AnalyzedSelect normalize(AnalyzedSelect select) throws InterruptedException {
+    private AnalyzedSelect rewrite(AnalyzedSelect select, Rewrite rewrite)
+            throws InterruptedException {
         var scans = new LinkedHashMap<String, TableScan>();
         select.scans().forEach(scan -> scans.put(scan.relation(), scan));
         return planner.bind(
                         scans.values(),
                         (binder, describer) ->
-                                Normalization.rewrite(select.root(), scans, binder)
+                                rewrite.apply(select.root(), scans, binder)
                                         .filter(root ->
                                                 haveSameColumns(select.root(), root, describer)))
                 .map(root -> select.with(root, scans.values()))
