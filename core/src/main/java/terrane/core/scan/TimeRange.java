@@ -11,6 +11,11 @@ import java.util.List;
 public record TimeRange(long from, long to) {
     public static final TimeRange ALL = new TimeRange(Long.MIN_VALUE, Long.MAX_VALUE);
 
+    /// Empty if they do not overlap.
+    public TimeRange intersection(TimeRange other) {
+        return new TimeRange(Math.max(from, other.from), Math.min(to, other.to));
+    }
+
     public boolean isEmpty() {
         return from > to;
     }

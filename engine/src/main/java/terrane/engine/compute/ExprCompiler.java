@@ -8,11 +8,14 @@ import terrane.core.TerraneException;
 import terrane.core.cardinality.SeriesHash;
 import terrane.core.rows.Dictionary;
 import terrane.core.rows.TagBytes;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.MetricTables;
+import terrane.engine.flat.FlatRequest;
+import terrane.engine.flat.SpanNumbers;
 import terrane.engine.index.LabelText;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.statistics.ExprRanges;
@@ -26,6 +29,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -78,6 +82,39 @@ final class ExprCompiler {
 
     int timeId() {
         return request.schema().timeIndex().id();
+    }
+
+    /// The spans by which a block is cut into stretches. None for a flat source, whose times do not
+    /// ascend.
+    Optional<PieceRequest.TimeSpans> stretches(Optional<PieceRequest.TimeSpans> spans) {
+        return spans.filter(_ -> !FlatRequest.isFlat(request));
+    }
+
+    /// Those keys of groups that may differ within such a stretch.
+    List<CompiledExpr> rowKeys(Stream<RowExpr> keys, Optional<PieceRequest.TimeSpans> spans) {
+        var ofTimes = spans.filter(_ -> FlatRequest.isFlat(request)).map(this::spanNumbers);
+        return Stream.concat(
+                        keys.filter(key -> !readsOnlyTags(key)).map(this::compile),
+                        ofTimes.stream())
+                .toList();
+    }
+
+    private CompiledExpr spanNumbers(PieceRequest.TimeSpans spans) {
+        check(spans.length() > 0, spans);
+        var times = compile(new RowExpr.Stored(request.columns().get(FlatRequest.TIME).id()));
+        var numbers = new SpanNumbers(spans, PieceWorker.BYTES_MAX);
+        var out = new RowVector(false);
+        return new CompiledExpr(
+                false,
+                block -> {
+                    if (!numbers.find(
+                            times.of(block).longs(),
+                            out.begin(block.count()).longs(),
+                            block.count())) {
+                        throw PieceWorker.tooLarge("groups");
+                    }
+                    return out.measure();
+                });
     }
 
     /// The place of a column in runs.

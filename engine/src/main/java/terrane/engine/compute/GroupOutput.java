@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// Keeps the first row and the partial aggregates of each group. Groups by tags and spans of time
 /// are stretches of a block, which are reduced at once. Only other keys need a look at each row.
@@ -79,10 +78,8 @@ final class GroupOutput implements PieceOutput {
             ExprCompiler compiler,
             RowCollector rows,
             int rowBytes) {
-        var keys =
-                shape.keys().stream().collect(Collectors.partitioningBy(compiler::readsOnlyTags));
-        this.rowKeys = keys.getOrDefault(false, List.of()).stream().map(compiler::compile).toList();
-        this.spans = shape.spans();
+        this.rowKeys = compiler.rowKeys(shape.keys().stream(), shape.spans());
+        this.spans = compiler.stretches(shape.spans());
         ExprCompiler.check(
                 shape.keys().size() <= Long.SIZE && spans.stream().allMatch(s -> s.length() > 0),
                 shape);
@@ -99,7 +96,11 @@ final class GroupOutput implements PieceOutput {
         this.groupsMax = PieceWorker.BYTES_MAX / (rowBytes + 32L * (1 + partials.size()));
 
         this.key = new long[VALUES + rowKeys.size()];
-        this.tagGroups = new TagGroups(keys.getOrDefault(true, List.of()), compiler, groupsMax);
+        this.tagGroups =
+                new TagGroups(
+                        shape.keys().stream().filter(compiler::readsOnlyTags).toList(),
+                        compiler,
+                        groupsMax);
         this.groups = new KeyTable(key.length);
         this.values = new RowVector[rowKeys.size()];
     }

@@ -1,6 +1,7 @@
 package terrane.engine.compute;
 
-import terrane.core.scan.RowExpr;
+import org.jspecify.annotations.Nullable;
+
 import terrane.engine.group.KeyTable;
 
 import java.io.IOException;
@@ -14,19 +15,30 @@ final class GroupParts {
     private static final int NULLS = 2;
     private static final int VALUES = 3;
 
+    private static final int SMALL_VALUES = 1 << 12;
+
     private final List<CompiledExpr> fields;
     private final long partsMax;
     private final RowVector[] values;
     private final long[] key;
     private final KeyTable parts;
 
-    GroupParts(List<RowExpr> fields, ExprCompiler compiler, long partsMax) {
-        ExprCompiler.check(fields.size() <= Long.SIZE, fields);
-        this.fields = fields.stream().map(compiler::compile).toList();
+    /// For one field with small integers, as the numbers of texts are: 1 more than the part of each
+    /// in the first group and span, or 0.
+    private final int[] ofSmallValues;
+
+    /// Of the block, if [#ofSmallValues] has them.
+    private long @Nullable [] small;
+
+    GroupParts(List<CompiledExpr> fields, long partsMax) {
+        ExprCompiler.check(fields.size() <= Long.SIZE, fields.size() + " keys");
+        this.fields = fields;
         this.partsMax = partsMax;
         this.values = new RowVector[fields.size()];
         this.key = new long[VALUES + values.length];
         this.parts = new KeyTable(key.length);
+        this.ofSmallValues =
+                new int[values.length == 1 && !fields.getFirst().isReal() ? SMALL_VALUES : 0];
     }
 
     /// If not, all rows between two moves have one part.
@@ -40,9 +52,28 @@ final class GroupParts {
         for (int i = 0; i < values.length; i++) {
             values[i] = fields.get(i).of(block);
         }
+        boolean areSmall =
+                ofSmallValues.length > 0
+                        && group == 0
+                        && span == 0
+                        && values[0].least() >= 0
+                        && values[0].most() < SMALL_VALUES
+                        && values[0].validity() == null;
+        small = areSmall ? values[0].longs() : null;
     }
 
     int of(int row) {
+        if (small == null) {
+            return find(row);
+        }
+        int value = (int) small[row];
+        if (ofSmallValues[value] == 0) {
+            ofSmallValues[value] = 1 + find(row);
+        }
+        return ofSmallValues[value] - 1;
+    }
+
+    private int find(int row) {
         key[NULLS] = 0;
         for (int i = 0; i < values.length; i++) {
             boolean isNull = values[i].isNull(row);

@@ -1,5 +1,7 @@
 package terrane.engine.compute;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
@@ -12,6 +14,9 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.filter.PageFilter;
 import terrane.engine.filter.PageFilterBuilder;
+import terrane.engine.flat.FlatFilter;
+import terrane.engine.flat.FlatPart;
+import terrane.engine.flat.FlatRequest;
 import terrane.engine.mask.Masks;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.merge.RowRanges;
@@ -25,6 +30,7 @@ import terrane.engine.statistics.RowGroupMemo;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -64,6 +70,11 @@ public final class PieceWorker {
     /// Whether a block may have the rows of several series, because nothing tells them apart.
     private final boolean canJoinSeries;
 
+    /// Present if it reads flat sources.
+    private final Optional<FlatFilter> flatFilter;
+
+    private @Nullable FlatPart flatPart;
+
     private long rowsRead;
 
     /// The columns of the request, followed by those of its partial aggregates.
@@ -81,14 +92,31 @@ public final class PieceWorker {
     /// @param columns of the result
     public PieceWorker(
             PieceRequest request, SeriesRequest series, List<Column> columns, Spill spill) {
+        this(request, series, Optional.empty(), columns, spill);
+    }
+
+    /// For [FlatPart]s only.
+    public PieceWorker(PieceRequest request, FlatRequest flat, List<Column> columns, Spill spill) {
+        this(request, flat.series(), Optional.of(new FlatFilter(flat)), columns, spill);
+    }
+
+    private PieceWorker(
+            PieceRequest request,
+            SeriesRequest series,
+            Optional<FlatFilter> flatFilter,
+            List<Column> columns,
+            Spill spill) {
         this.series = series;
+        this.flatFilter = flatFilter;
         var compiler = new ExprCompiler(series);
         this.onTags = all(request.filters().stream().filter(compiler::readsOnlyTags), compiler);
         var filters = request.filters().stream().filter(f -> !compiler.readsOnlyTags(f)).toList();
-        this.onRows = all(filters.stream(), compiler);
+        this.onRows = afterFlatFilter(all(filters.stream(), compiler));
         this.mayPass =
                 new RowGroupMemo<>(group ->
-                        filters.stream().allMatch(each -> compiler.range(each, group).mayBeTrue()));
+                        flatFilter.stream().allMatch(each -> each.mayHold(group))
+                                && filters.stream()
+                                        .allMatch(each -> compiler.range(each, group).mayBeTrue()));
         var builder = new PageFilterBuilder(series);
         var parts =
                 filters.stream()
@@ -97,34 +125,45 @@ public final class PieceWorker {
                 parts.getOrDefault(true, List.of()).stream()
                         .reduce(RowExpr.Operation.AND::of)
                         .flatMap(builder::build);
-        this.afterPages = after(all(parts.getOrDefault(false, List.of()).stream(), compiler));
+        this.afterPages =
+                after(
+                        _ -> passedInPage,
+                        afterFlatFilter(
+                                all(parts.getOrDefault(false, List.of()).stream(), compiler)));
         this.canJoinSeries = canJoinSeries(request, compiler);
-        var rows = new RowCollector(series, columns);
+        var collected =
+                flatFilter.isEmpty()
+                        ? columns
+                        : columns.stream().map(FlatRequest::asField).toList();
         this.output =
-                switch (request.shape()) {
-                    case Shape.Grouped shape ->
-                            new GroupOutput(
-                                    shape,
-                                    request.rows().limit(),
-                                    compiler,
-                                    rows,
-                                    rowBytes(columns));
-                    case Shape.TopOfGroups shape ->
-                            new TopOutput(shape, compiler, rows, rowBytes(columns));
-                    case Shape.Top shape ->
-                            new TopOutput(
-                                    new Shape.TopOfGroups(List.of(), shape),
-                                    compiler,
-                                    rows,
-                                    rowBytes(columns));
-                    case Shape.Filtered _ ->
-                            new FilteredOutput(
-                                    series,
-                                    request.rows().limit(),
-                                    rows,
-                                    BYTES_MAX / 4 / rowBytes(columns),
-                                    spill);
-                };
+                output(request, compiler, new RowCollector(series, collected), columns, spill);
+    }
+
+    private PieceOutput output(
+            PieceRequest request,
+            ExprCompiler compiler,
+            RowCollector rows,
+            List<Column> columns,
+            Spill spill) {
+        return switch (request.shape()) {
+            case Shape.Grouped shape ->
+                    new GroupOutput(
+                            shape, request.rows().limit(), compiler, rows, rowBytes(columns));
+            case Shape.TopOfGroups shape -> new TopOutput(shape, compiler, rows, rowBytes(columns));
+            case Shape.Top shape ->
+                    new TopOutput(
+                            new Shape.TopOfGroups(List.of(), shape),
+                            compiler,
+                            rows,
+                            rowBytes(columns));
+            case Shape.Filtered _ ->
+                    new FilteredOutput(
+                            series,
+                            request.rows().limit(),
+                            rows,
+                            BYTES_MAX / 4 / rowBytes(columns),
+                            spill);
+        };
     }
 
     /// Tags count only in the filters that choose series, and times not at all: they ascend only
@@ -149,8 +188,26 @@ public final class PieceWorker {
         return conditions.reduce(RowExpr.Operation.AND::of).map(compiler::compile);
     }
 
-    private CompiledExpr after(Optional<CompiledExpr> others) {
-        var first = new CompiledExpr(false, _ -> passedInPage);
+    private Optional<CompiledExpr> afterFlatFilter(Optional<CompiledExpr> others) {
+        if (flatFilter.isEmpty()) {
+            return others;
+        }
+        var counted = new RowVector(false);
+        CompiledExpr.Step test =
+                rows -> {
+                    flatFilter
+                            .orElseThrow()
+                            .test(
+                                    Objects.requireNonNull(flatPart),
+                                    rows.run(),
+                                    counted.ownTruths());
+                    return counted.ofTruths(rows.count());
+                };
+        return Optional.of(after(test, others));
+    }
+
+    private static CompiledExpr after(CompiledExpr.Step test, Optional<CompiledExpr> others) {
+        var first = new CompiledExpr(false, test);
         var out = new RowVector(false);
         return others.map(rest ->
                         new CompiledExpr(false, b -> ConditionLoops.and(first, rest, out, b)))
@@ -217,6 +274,17 @@ public final class PieceWorker {
                     readForward(run, number, row, to, times);
                 }
                 row = to < end ? hidden.skip(to) : end;
+            }
+        }
+    }
+
+    public void read(FlatPart part) throws IOException {
+        flatPart = part;
+        try (var source = part.source().get()) {
+            int end = part.endIn(source);
+            if (wants(source.series(), 0)) {
+                var run = new PageRun(source, series.columns());
+                readForward(run, 0, skip(source, part.from(), end), end, TimeRange.ALL);
             }
         }
     }

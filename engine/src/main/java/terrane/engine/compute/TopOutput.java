@@ -148,13 +148,9 @@ final class TopOutput implements PieceOutput {
                         grouped.keys().filter(compiler::readsOnlyTags).toList(),
                         compiler,
                         groupsMax);
-        this.parts =
-                new GroupParts(
-                        grouped.keys().filter(key -> !compiler.readsOnlyTags(key)).toList(),
-                        compiler,
-                        groupsMax);
+        this.parts = new GroupParts(compiler.rowKeys(grouped.keys(), grouped.spans()), groupsMax);
         this.hasParts = grouped.spans().isPresent() || parts.hasFields();
-        this.spans = grouped.spans().orElse(null);
+        this.spans = compiler.stretches(grouped.spans()).orElse(null);
         ExprCompiler.check(spans == null || spans.length() > 0, grouped);
         this.keys = shape.keys().stream().map(key -> key(key, compiler)).toList();
         this.ranges =

@@ -33,7 +33,21 @@ public final class MemtableBlock {
     /// By place; empty without deletes.
     private final byte[] states;
 
+    /// By place, the series of a [#flat] block's rows; otherwise empty.
+    private final int[] seriesOfRows;
+
+    private MemtableBlock(MemtableBlock sorted, int[] seriesOfRows) {
+        this.seriesOfRows = seriesOfRows;
+        textPageRows = sorted.textPageRows;
+        ends = new int[] {sorted.rowCount()};
+        places = sorted.places;
+        areShared = sorted.areShared;
+        fields = sorted.fields;
+        states = sorted.states;
+    }
+
     public MemtableBlock(MemtableSnapshot records, MergeMode mode) {
+        seriesOfRows = new int[0];
         int[] next = new int[records.series().count() + 1];
         places = new int[Math.toIntExact(records.rowCount())];
         fields = new FieldRecords(records.batchCount());
@@ -83,6 +97,25 @@ public final class MemtableBlock {
                         mode);
         merged.translate(numbers);
         return merged;
+    }
+
+    /// The same rows in the same order, as one series. It takes no memory for the memtable's other
+    /// series.
+    public MemtableBlock flat() {
+        int[] numbers = new int[rowCount()];
+        int series = 0;
+        for (int row = 0; row < numbers.length; row++) {
+            while (ends[series] <= row) {
+                series++;
+            }
+            numbers[row] = series;
+        }
+        return new MemtableBlock(this, numbers);
+    }
+
+    /// Of a [#flat] block. Not to be changed.
+    public int[] seriesOfRows() {
+        return seriesOfRows;
     }
 
     public int rowCount() {
@@ -174,6 +207,8 @@ public final class MemtableBlock {
     }
 
     public long sizeBytes() {
-        return 4L * (ends.length + places.length) + states.length + fields.sizeBytes();
+        return 4L * (ends.length + places.length + seriesOfRows.length)
+                + states.length
+                + fields.sizeBytes();
     }
 }

@@ -86,6 +86,9 @@ public final class SeriesTable {
     /// A view equals only itself. Scans use views as weak keys, so that they do not keep the series
     /// of all files that they have passed.
     public static final class View {
+        /// Of a flat source: one series without tags.
+        public static final View FLAT = new View(1, List.of());
+
         private final int count;
         private final List<TagView> tags;
 

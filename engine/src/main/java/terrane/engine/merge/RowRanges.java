@@ -90,6 +90,16 @@ public final class RowRanges {
         return next < bounds.length ? Math.min(end, bounds[next]) : end;
     }
 
+    /// Clears the bits of these rows, in a mask of some rows.
+    public void clear(long[] bits, int from, int to) {
+        for (int range = boundAfter(from) / 2; range < count() && from(range) < to; range++) {
+            int end = Math.min(to, to(range)) - from;
+            for (int at = Math.max(0, from(range) - from); at < end; at++) {
+                bits[at >> 6] &= ~(1L << at);
+            }
+        }
+    }
+
     private int boundAfter(int row) {
         return Math.abs(Arrays.binarySearch(bounds, row) + 1);
     }

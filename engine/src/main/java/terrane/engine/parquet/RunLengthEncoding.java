@@ -60,7 +60,12 @@ final class RunLengthEncoding {
             if ((head & 1) == 0) {
                 end = Math.min(count, done + length);
                 int value = PageBuffer.getInt(bytes, at) & ((1 << width) - 1);
-                Arrays.fill(values, done, end, value);
+                // The tags of short series have runs of one row.
+                if (length == 1) {
+                    values[done] = value;
+                } else {
+                    Arrays.fill(values, done, end, value);
+                }
                 in.advance(bytesFor(width));
             } else {
                 end = Math.min(count, done + length * Byte.SIZE);

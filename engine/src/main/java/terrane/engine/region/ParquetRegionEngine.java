@@ -105,9 +105,9 @@ public final class ParquetRegionEngine implements RegionEngine {
     @Override
     public TextRows text(
             RowRequest request, RegionSources region, Function<List<Column>, RowWriter> writer) {
-        return request.selection() instanceof RowRequest.Selection.All
-                ? texts.scan(request.rows(), region, writer)
-                : rows.text(request, region, writer);
+        return rows.isForText(request, region)
+                ? rows.text(request, region, writer)
+                : texts.scan(request.rows(), region, writer);
     }
 
     @Override

@@ -83,7 +83,8 @@ public final class AggregateScanner implements AutoCloseable {
                             pool ->
                                     await(
                                             pool.submit(() ->
-                                                    compute(request, region, isCancelled, pool)),
+                                                    computeLarge(
+                                                            request, region, isCancelled, pool)),
                                             isCancelled));
         } finally {
             places.release();
@@ -92,6 +93,9 @@ public final class AggregateScanner implements AutoCloseable {
 
     private boolean isShort(AggregateRequest request, RegionEngine.RegionSources region)
             throws IOException {
+        if (isFasterFlat(request, region)) {
+            return true; // it will be refused
+        }
         var selector =
                 new SeriesSelector(
                         region.schema(), onTags(request, region.schema()), SeriesChoice.ALL, files);
@@ -273,6 +277,23 @@ public final class AggregateScanner implements AutoCloseable {
         };
     }
 
+    private boolean isFasterFlat(AggregateRequest request, RegionEngine.RegionSources region)
+            throws IOException {
+        return FlatPlanner.choice(request.columns(region.schema()), region, files).isFaster();
+    }
+
+    private List<AggregateGroups> computeLarge(
+            AggregateRequest request,
+            RegionEngine.RegionSources region,
+            AtomicBoolean isCancelled,
+            Executor threads)
+            throws IOException, InterruptedException {
+        if (isFasterFlat(request, region)) {
+            throw FlatPlanner.refusal();
+        }
+        return compute(request, region, isCancelled, threads);
+    }
+
     private List<AggregateGroups> compute(
             AggregateRequest request,
             RegionEngine.RegionSources region,
@@ -283,6 +304,7 @@ public final class AggregateScanner implements AutoCloseable {
         if (parts.isEmpty()) {
             return List.of();
         }
+
         if (request.newestGroups() == 0 || request.bucketLength() == 0) {
             var aggregation = prepare(request, region, isCancelled, parts, times(parts));
             return result(aggregation, region, threads);

@@ -15,6 +15,8 @@ import terrane.core.table.ColumnType;
 import terrane.engine.aggregate.SourceSeparation;
 import terrane.engine.compute.PieceWorker;
 import terrane.engine.filter.LabelChoice;
+import terrane.engine.flat.FlatChoice;
+import terrane.engine.flat.FlatRequest;
 import terrane.engine.index.LabelRange;
 import terrane.engine.index.SeriesFilter;
 import terrane.engine.merge.RowRanges;
@@ -84,6 +86,7 @@ final class PieceScan {
     private long rowCount;
 
     private boolean hasRanges;
+    private boolean isFlat;
     private volatile boolean isPlanned;
 
     /// The hashes of partitions that are not sent yet.
@@ -94,9 +97,9 @@ final class PieceScan {
     }
 
     /// @param best see [#best]
-    private record Task(TimeRange times, long best, Reading reading) {
+    private record Task(TimeRange times, long best, boolean isFlat, Reading reading) {
         Task(TimeRange times, Reading reading) {
-            this(times, Long.MIN_VALUE, reading);
+            this(times, Long.MIN_VALUE, false, reading);
         }
     }
 
@@ -141,6 +144,8 @@ final class PieceScan {
                 addRangeTasks(ranges);
             } else if (request.windows().isPresent()) {
                 addWindowTasks();
+            } else if (flatChoice().isFaster()) {
+                addFlatTasks();
             } else {
                 addTasks();
             }
@@ -150,6 +155,9 @@ final class PieceScan {
     }
 
     boolean isShort() throws IOException {
+        if (isFlat) {
+            return rowCount <= ScanThreads.SHORT_ROWS_MAX && tasks.stream().allMatch(Task::isFlat);
+        }
         return !hasRanges && ScanThreads.isShort(request.rows().times(), region, wanted.selector());
     }
 
@@ -209,7 +217,49 @@ final class PieceScan {
         }
     }
 
+    private FlatChoice flatChoice() throws IOException {
+        return FlatPlanner.choice(request.columns(), region, files);
+    }
+
+    private void addFlatTasks() throws IOException {
+        isFlat = true;
+        var planner = new FlatPlanner(series, files, () -> Thread.currentThread().isInterrupted());
+        var direct = new DirectParts((source, times) -> addFlat(planner, source, times));
+        for (var part :
+                Overlap.groups(request.rows().times(), region.files(), region.memtables())) {
+            var slice = RowScanner.slice(part, region.memtables());
+            if (planner.canRead(slice)) {
+                direct.add(part);
+            } else {
+                addMerged(slice);
+            }
+        }
+        direct.end();
+        sortTasks();
+    }
+
+    private void addFlat(FlatPlanner planner, Object source, TimeRange times) throws IOException {
+        if (source instanceof SourceFile file) {
+            var footer = files.footer(file.file().name(), file.path());
+            rowCount += footer.rowCount();
+            for (var part : planner.parts(file.file(), file.path(), times)) {
+                long best = best(footer, part.from(), part.to());
+                tasks.add(new Task(times, best, true, worker -> worker.read(part)));
+            }
+            return;
+        }
+        for (var block : MemtableRows.parts(region.memtables().get((int) source), times)) {
+            var part = planner.part(block, times);
+            var own = times.intersection(block.records().times());
+            rowCount += block.records().rowCount();
+            tasks.add(new Task(own, Long.MIN_VALUE, true, worker -> worker.read(part)));
+        }
+    }
+
     private void addWindowTasks() throws IOException {
+        if (flatChoice().isFaster()) {
+            throw FlatPlanner.refusal();
+        }
         var shares =
                 new WindowShares(request, region, series, wanted, files, WindowShares.SHARE_BYTES);
         rowCount = shares.rowCount();
@@ -320,7 +370,7 @@ final class PieceScan {
             return;
         }
         for (var part : MemtableRows.parts(memtable, times)) {
-            var own = intersection(times, part.records().times());
+            var own = times.intersection(part.records().times());
             var leftOut = hidden.ofBlock(part);
             if (!part.isBlock() && leftOut.isEmpty()) {
                 addMerged(new SeriesSlice(own, List.of(), List.of(part.records()), false));
@@ -340,17 +390,13 @@ final class PieceScan {
         }
     }
 
-    private static TimeRange intersection(TimeRange one, TimeRange other) {
-        return new TimeRange(Math.max(one.from(), other.from()), Math.min(one.to(), other.to()));
-    }
-
     private void addFile(SourceFile file, TimeRange times) throws IOException {
         var index = index(file);
         int[] numbers = wanted.of(index.series()).stream().toArray();
         int timeId = region.schema().timeIndex().id();
         var all = file.file().times();
         var leftOut = hidden.ofFile(file.file().name());
-        var range = intersection(times, all).equals(all) ? TimeRange.ALL : times;
+        var range = times.intersection(all).equals(all) ? TimeRange.ALL : times;
         // The tasks of all files wait together, and must not keep the tags of millions of series.
         var kept =
                 Optional.of(index)
@@ -366,6 +412,7 @@ final class PieceScan {
                                     index.footer(),
                                     index.index().firstRow(some[0]),
                                     index.index().endRow(some[some.length - 1])),
+                            false,
                             worker -> {
                                 try (var source =
                                         new DataFileRows(
@@ -444,10 +491,15 @@ final class PieceScan {
                     };
             var windows = request.windows();
             var read = windows.map(each -> WindowStage.extend(series, each)).orElse(series);
-            var worker = new PieceWorker(request, read, columns, spill);
+            var workers = new ArrayList<>(List.of(new PieceWorker(request, read, columns, spill)));
+            if (isFlat) {
+                var flat = new FlatRequest(series, request.columns().columnIds());
+                workers.add(new PieceWorker(request, flat, columns, spill));
+            }
             // Another region may have returned rows of any partition.
             boolean needsAll = windows.filter(Windows::isReported).isPresent();
             for (int i = next.getAndIncrement(); i < tasks.size(); i = next.getAndIncrement()) {
+                var worker = tasks.get(i).isFlat() ? workers.getLast() : workers.getFirst();
                 if (needsAll || worker.wants(tasks.get(i).times())) {
                     tasks.get(i).reading().read(worker);
                 }
@@ -455,11 +507,13 @@ final class PieceScan {
                     break;
                 }
             }
-            region.rowsRead().add(windows.isPresent() ? 0 : worker.rowsRead());
             for (var report = reports.poll(); report != null; report = reports.poll()) {
                 parts.add(report);
             }
-            parts.addAll(parts(worker.result()));
+            for (var worker : workers) {
+                region.rowsRead().add(windows.isPresent() ? 0 : worker.rowsRead());
+                parts.addAll(parts(worker.result()));
+            }
             hasFailed = false;
             return parts;
         } catch (ArithmeticException e) {

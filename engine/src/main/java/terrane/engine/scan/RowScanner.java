@@ -25,7 +25,6 @@ import terrane.engine.series.LastRows;
 import terrane.engine.series.RowCollector;
 import terrane.engine.series.RowsByTime;
 import terrane.engine.series.SeriesRequest;
-import terrane.engine.series.SeriesScan;
 import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
 
@@ -86,7 +85,19 @@ public final class RowScanner implements AutoCloseable {
         };
     }
 
-    /// As [#scan], with the rows as text. Only for rows in some order; [TextScanner] writes others.
+    /// Whether [#text] is faster than [TextScanner], which goes series by series and keeps no
+    /// order.
+    public boolean isForText(RowRequest request, RegionEngine.RegionSources region) {
+        var _ = columns(request.rows(), region.schema());
+        try {
+            return !(request.selection() instanceof Selection.All)
+                    || FlatPlanner.choice(request.rows(), region, files).hasShortSeries();
+        } catch (IOException e) {
+            throw AggregateScanner.failure(e);
+        }
+    }
+
+    /// As [#scan], with the rows as text.
     public RegionEngine.TextRows text(
             RowRequest request,
             RegionEngine.RegionSources region,
@@ -246,7 +257,7 @@ public final class RowScanner implements AutoCloseable {
         private final Deque<P> ready = new ArrayDeque<>();
         private final RowCollector rows;
         private final boolean isSmall;
-        private @Nullable SeriesScan scan;
+        private @Nullable UnorderedScan scan;
         private @Nullable RowsByTime byTime;
         private long left;
         private boolean hasParts;
@@ -318,21 +329,27 @@ public final class RowScanner implements AutoCloseable {
         }
 
         private void readOn() throws IOException {
+            rows.clear(); // only now, because a part of text shares its arrays until it is written
             var open = scan;
             if (open == null) {
-                open = new SeriesScan(series, slices(request, region, MEMTABLE_ROWS), files);
+                open =
+                        new UnorderedScan(
+                                series,
+                                columns,
+                                slices(request, region, MEMTABLE_ROWS),
+                                files,
+                                () -> isCancelled);
                 scan = open;
             }
             while (rows.count() < Math.min(left, ArrowRows.partRows(PART_ROWS, columns.size()))
                     && !rows.hasMuchText()
                     && !isCancelled) {
-                var run = open.next();
-                if (run.isEmpty()) {
+                int read = open.addNext(rows);
+                if (read < 0) {
                     isEnded = true;
                     break;
                 }
-                region.rowsRead().add(run.get().to() - run.get().from());
-                rows.add(run.get());
+                region.rowsRead().add(read);
             }
             int count = (int) Math.min(left, rows.count());
             left -= count;
@@ -340,12 +357,12 @@ public final class RowScanner implements AutoCloseable {
             if (count > 0 || (isEnded && !hasParts)) {
                 add(rows.values(), count);
             }
-            rows.clear();
         }
 
         private void readByTime(boolean isDescending) throws IOException {
             var open = byTime;
             if (open == null) {
+                refuseIfFlat();
                 var slices = slices(request, region, MEMTABLE_ROWS);
                 open =
                         new RowsByTime(
@@ -400,7 +417,14 @@ public final class RowScanner implements AutoCloseable {
             return null;
         }
 
+        private void refuseIfFlat() throws IOException {
+            if (FlatPlanner.prefersPiece(request, region, files)) {
+                throw FlatPlanner.refusal();
+            }
+        }
+
         private void readLast(Selection.Last last) throws IOException {
+            refuseIfFlat();
             var tags =
                     last.tagIds().stream()
                             .map(id -> ParquetColumns.known(region.schema(), id))

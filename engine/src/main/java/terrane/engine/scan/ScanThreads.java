@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// pages is native, so none is virtual.
 final class ScanThreads implements AutoCloseable {
     /// About a tenth of a second.
-    private static final long SHORT_ROWS_MAX = 1 << 22;
+    static final long SHORT_ROWS_MAX = 1 << 22;
 
     /// To open a series of a source takes as long as to read so many rows.
     private static final int ROWS_FOR_SERIES = 200;

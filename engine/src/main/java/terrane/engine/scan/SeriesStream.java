@@ -13,13 +13,12 @@ import terrane.engine.memtable.StoredColumn;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.RowCollector;
 import terrane.engine.series.SeriesRequest;
-import terrane.engine.series.SeriesScan;
 import terrane.engine.series.SeriesSlice;
 
 import java.io.IOException;
 import java.util.List;
 
-/// Gives DuckDB the rows of a [SeriesScan] as Arrow batches. DuckDB's threads read it, one at a
+/// Gives DuckDB the rows of an [UnorderedScan] as Arrow batches. DuckDB's threads read it, one at a
 /// time.
 final class SeriesStream extends ArrowReader {
     /// Enough for a thread of DuckDB to work on while another one asks for the next batch.
@@ -29,7 +28,7 @@ final class SeriesStream extends ArrowReader {
     private static final long TEXT_BYTES_MAX = 1 << 20;
 
     private final List<Column> columns;
-    private final SeriesScan scan;
+    private final UnorderedScan scan;
     private final RowCollector rows;
 
     /// How many of the collected rows DuckDB has got.
@@ -47,7 +46,8 @@ final class SeriesStream extends ArrowReader {
     SeriesStream(BufferAllocator allocator, Source source, FileCaches files) {
         super(allocator);
         this.columns = source.columns();
-        this.scan = new SeriesScan(source.request(), source.slices(), files);
+        this.scan =
+                new UnorderedScan(source.request(), columns, source.slices(), files, () -> false);
         this.rows = new RowCollector(source.request(), columns);
     }
 
@@ -82,11 +82,9 @@ final class SeriesStream extends ArrowReader {
         rows.clear();
         sent = 0;
         while (rows.count() < Cells.rows(BATCH_ROWS, columns.size()) && !rows.hasMuchText()) {
-            var run = scan.next();
-            if (run.isEmpty()) {
+            if (scan.addNext(rows) < 0) {
                 break;
             }
-            rows.add(run.get());
         }
         return rows.count() > 0;
     }

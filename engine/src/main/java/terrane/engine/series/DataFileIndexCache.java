@@ -41,6 +41,12 @@ public final class DataFileIndexCache {
 
     /// @param series as a memtable has them
     public record DataFileIndex(ParquetFooter footer, SeriesIndex index, SeriesTable.View series) {
+        /// Makes the file a flat source.
+        public static DataFileIndex flat(ParquetFooter footer) {
+            var all = SeriesIndex.of(new int[] {0}, new int[] {footer.rowCount()});
+            return new DataFileIndex(footer, all, SeriesTable.View.FLAT);
+        }
+
         /// Without the series.
         private long sizeBytes() {
             return 4L * index.seriesCount() + footer.sizeBytes();

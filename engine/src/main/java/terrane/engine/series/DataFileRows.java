@@ -242,7 +242,8 @@ public final class DataFileRows implements SortedSource {
             var stretch = stretch(timeId, row);
             return TimePage.of(stretch.firstRow(), stretch.endRow(), stretch.values());
         }
-        var key = key(timeId, row);
+        // A flat scan keeps the times as values too.
+        var key = new ScanCache.Key(name, TimePage.class, index.footer().pageStart(timeId, row));
         if (cache.find(key) instanceof TimePage known) {
             return known;
         }

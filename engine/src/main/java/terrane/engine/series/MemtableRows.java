@@ -40,6 +40,7 @@ public final class MemtableRows implements SortedSource {
     private final TableSchema schema;
     private final ScanCache cache;
     private final MemtableBlock block;
+    private final boolean isFlat;
     private final SeriesSelector.@Nullable Selection selection;
     private @Nullable TimePage times;
 
@@ -52,6 +53,16 @@ public final class MemtableRows implements SortedSource {
             TableSchema schema,
             ScanCache cache,
             SeriesSelector.@Nullable Selection selection) {
+        this(part, schema, cache, selection, false);
+    }
+
+    private MemtableRows(
+            Part part,
+            TableSchema schema,
+            ScanCache cache,
+            SeriesSelector.@Nullable Selection selection,
+            boolean isFlat) {
+        this.isFlat = isFlat;
         this.selection = selection;
         this.records = part.records;
         this.place = part.from;
@@ -66,6 +77,11 @@ public final class MemtableRows implements SortedSource {
     public record Part(MemtableSnapshot records, int from, int to, boolean isBlock) {
         public MemtableRows rows(TableSchema schema, ScanCache cache) {
             return new MemtableRows(this, schema, cache, null);
+        }
+
+        /// As a flat source.
+        public MemtableRows flatRows(TableSchema schema, ScanCache cache) {
+            return new MemtableRows(this, schema, cache, null, true);
         }
     }
 
@@ -93,7 +109,8 @@ public final class MemtableRows implements SortedSource {
             for (byte[] text : values.dictionary()) {
                 bytes += text.length;
             }
-            return new Texts(values, bytes + 28L * values.dictionary().length);
+            return new Texts(
+                    values, bytes + 24L * values.dictionary().length + 4L * values.codes().length);
         }
     }
 
@@ -131,13 +148,14 @@ public final class MemtableRows implements SortedSource {
     }
 
     private MemtableBlock block() {
-        var key = key("block");
+        var key = key(isFlat ? "flat" : "block");
         if (cache.find(key) instanceof Block known) {
             return known.rows();
         }
         var sorted = new MemtableBlock(records, schema.mergeMode());
-        cache.put(key, new Block(sorted));
-        return sorted;
+        var own = isFlat ? sorted.flat() : sorted;
+        cache.put(key, new Block(own));
+        return own;
     }
 
     /// Blocks of other lengths may begin at the same place.
@@ -148,6 +166,9 @@ public final class MemtableRows implements SortedSource {
 
     @Override
     public SeriesTable.View series() {
+        if (isFlat) {
+            return SeriesTable.View.FLAT;
+        }
         return selection == null ? records.series() : selection.series();
     }
 
@@ -196,6 +217,11 @@ public final class MemtableRows implements SortedSource {
     }
 
     @Override
+    public int pageEnd(int row) {
+        return block.rowCount();
+    }
+
+    @Override
     public ValuePage values(int columnId, int row) {
         return (ValuePage) column(columnId);
     }
@@ -234,16 +260,31 @@ public final class MemtableRows implements SortedSource {
         if (known != null) {
             return known;
         }
-        var column = StoredColumn.of(schema.column(columnId).orElseThrow());
+        var column = schema.column(columnId).orElseThrow();
         var entry =
-                block.longTexts(records, column)
-                        .<ScanCache.Entry>map(places -> new LongTexts(places, places.sizeBytes()))
-                        .or(() ->
-                                block.sparseColumn(records, column).map(MemtableRows::sparseEntry))
-                        .or(() -> block.column(records, column).map(this::entry))
-                        .orElseGet(NoValues::new);
+                switch (column.semantic()) {
+                    case FIELD -> field(StoredColumn.of(column));
+                    case TAG -> tag(columnId);
+                    case TIMESTAMP -> ValuePage.of(0, block.rowCount(), null, block.times(records));
+                };
         cache.put(key, entry);
         return entry;
+    }
+
+    private ScanCache.Entry field(StoredColumn column) {
+        return block.longTexts(records, column)
+                .<ScanCache.Entry>map(places -> new LongTexts(places, places.sizeBytes()))
+                .or(() -> block.sparseColumn(records, column).map(MemtableRows::sparseEntry))
+                .or(() -> block.column(records, column).map(this::entry))
+                .orElseGet(NoValues::new);
+    }
+
+    private ScanCache.Entry tag(int columnId) {
+        return records.series()
+                .tag(columnId)
+                .flatMap(tag -> TagValues.ofSeries(tag, block.seriesOfRows()))
+                .map(this::entry)
+                .orElseGet(NoValues::new);
     }
 
     private static ScanCache.Entry sparseEntry(SparseColumn column) {

@@ -6,6 +6,7 @@ import terrane.core.HeapLimit;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.memtable.SeriesTable.TagView;
 import terrane.engine.page.SparsePage;
@@ -116,6 +117,13 @@ public final class RowCollector {
     ///
     /// @param rows places in the run's values; the first `rowCount` are in use
     public void add(SeriesRun run, int[] rows, int rowCount) throws IOException {
+        add(run, places, rows, rowCount);
+    }
+
+    /// The same for a run of another request.
+    ///
+    /// @param places see [SeriesRequest#places]
+    public void add(SeriesRun run, int[] places, int[] rows, int rowCount) throws IOException {
         var chosen = SourcePages.narrow(run, rows, rowCount);
         var tags = tagsOfSource.computeIfAbsent(run.series(), this::tags);
         for (int i = 0; i < places.length; i++) {
@@ -124,23 +132,23 @@ public final class RowCollector {
                 values[i].add(texts, run.firstRow(), rows, rowCount);
             } else if (places[i] < 0) {
                 addTag(values[i], tags[i], run.number(), rowCount);
-            } else if (!addIfSparse(i, run, rows, rowCount)) {
+            } else if (!addIfSparse(i, places[i], run, rows, rowCount)) {
                 values[i].add(chosen.run().values(places[i]), chosen.rows(), rowCount);
             }
         }
         count += rowCount;
     }
 
-    private boolean addIfSparse(int column, SeriesRun run, int[] rows, int rowCount)
+    private boolean addIfSparse(int column, int place, SeriesRun run, int[] rows, int rowCount)
             throws IOException {
         var pages = run.pages();
         if (pages == null
                 || rowCount == 0
-                || places[column] == SeriesRequest.TIME
-                || values[column].hasTexts()) {
+                || place == SeriesRequest.TIME
+                || columns.get(column).type().physical() == ColumnType.Physical.BYTES) {
             return false;
         }
-        var page = pages.page(places[column], run.firstRow() + rows[0]);
+        var page = pages.page(place, run.firstRow() + rows[0]);
         boolean isSparse = page == null || page instanceof SparsePage;
         if (isSparse) {
             values[column].add(page, run.firstRow(), rows, rowCount);

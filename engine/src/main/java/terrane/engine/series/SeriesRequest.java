@@ -60,7 +60,7 @@ public record SeriesRequest(
     }
 
     /// As [#place] for each of some columns, which mostly are in the same order.
-    int[] places(List<Column> wanted) {
+    public int[] places(List<Column> wanted) {
         int[] places = new int[wanted.size()];
         int next = TIME + 1;
         for (int i = 0; i < places.length; i++) {

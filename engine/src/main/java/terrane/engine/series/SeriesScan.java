@@ -42,6 +42,11 @@ public final class SeriesScan implements Closeable {
         this.files = files;
     }
 
+    /// Lets it go on with one more slice, also after its end.
+    public void append(SeriesSlice slice) {
+        slices.add(slice);
+    }
+
     /// @return empty at the end
     /// @throws terrane.core.TerraneException.Corrupt if a file is damaged
     public Optional<SeriesRun> next() throws IOException {

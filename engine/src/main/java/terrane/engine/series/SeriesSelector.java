@@ -171,14 +171,20 @@ public final class SeriesSelector {
         if (filter.hasLabelConditions()) {
             return true;
         }
+        double share = estimateShare(name, path);
+        return share * SELECTIVE_SHARE <= 1
+                && share * files.footer(name, path).rowCount() <= PageLayout.GROUP_ROWS_MAX;
+    }
+
+    /// At most this part of a file's series meets the conditions on tags; 1 if no index tells.
+    public double estimateShare(String name, Path path) throws IOException {
         var head = filter.isEmpty() ? null : stored(name, path).orElse(null);
         if (head == null) {
-            return false;
+            return 1;
         }
         var index = head.index().orElseThrow();
-        long series = read(name, path, head, blocks -> index.estimate(filter, blocks));
-        return series * head.footer().rowCount() / index.seriesCount() <= PageLayout.GROUP_ROWS_MAX
-                && series * SELECTIVE_SHARE <= index.seriesCount();
+        double series = read(name, path, head, blocks -> index.estimate(filter, blocks));
+        return series / index.seriesCount();
     }
 
     private <T> T read(

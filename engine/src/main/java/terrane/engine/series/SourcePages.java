@@ -158,6 +158,15 @@ public final class SourcePages {
                                 to - from));
     }
 
+    /// Some rows of one page of a flat source.
+    public SeriesRun flatRun(int from, int to) {
+        return new Stretch(this, source.series(), 0, from, to - from);
+    }
+
+    public int columnCount() {
+        return columns.size();
+    }
+
     /// Copies a column each time that it is asked for.
     private record Stretch(
             SourcePages pages, SeriesTable.View series, int number, int firstRow, int to)

@@ -107,13 +107,7 @@ final class ValueCollector {
             }
             case Bytes from -> {
                 for (int i = 0; i < rowCount; i++) {
-                    byte[] text = text(from, rows[i]);
-                    if (hasCodes) {
-                        codes[count + i] = dictionary.code(text, 0, text.length);
-                    } else {
-                        texts[count + i] = text;
-                        textBytes += text.length;
-                    }
+                    put(count + i, text(from, rows[i]));
                 }
             }
         }
@@ -154,18 +148,26 @@ final class ValueCollector {
         }
     }
 
-    /// The same for a field of texts in a file.
+    /// The same for a column of texts in a file.
     ///
     /// @param rows counted from `firstRow`
     void add(FileTexts from, int firstRow, int[] rows, int rowCount) throws IOException {
         reserve(rowCount);
         for (int i = 0; i < rowCount; i++, count++) {
             byte[] text = from.text(firstRow + rows[i]);
-            texts[count] = text == null ? NOTHING : text;
-            textBytes += texts[count].length;
+            put(count, text == null ? NOTHING : text);
             if (text == null) {
                 setNull(count);
             }
+        }
+    }
+
+    private void put(int row, byte[] text) {
+        if (hasCodes) {
+            codes[row] = code(text);
+        } else {
+            texts[row] = text;
+            textBytes += text.length;
         }
     }
 

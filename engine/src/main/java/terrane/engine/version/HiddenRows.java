@@ -9,6 +9,7 @@ import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.merge.RowRanges;
 import terrane.engine.parquet.RangeReader;
+import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.MemtableRows;
 import terrane.engine.series.SeriesRequest;
@@ -85,15 +86,39 @@ public final class HiddenRows {
             return false;
         }
         var sources = sources(slice).orElse(null);
-        if (sources == null) {
+        return sources != null && compare(sources, slice);
+    }
+
+    /// As [#find], without loading the series of a file.
+    public boolean findFlat(SeriesSlice slice) throws IOException {
+        var sources = new ArrayList<VersionSource>();
+        for (var local : slice.filesByAge()) {
+            var index = DataFileIndex.flat(files.footer(local.file().name(), local.path()));
+            sources.add(VersionSource.of(local, index, schema, files.pages()));
+        }
+        for (var memtable : slice.memtables()) {
+            MemtableRows.parts(memtable, slice.times())
+                    .forEach(part -> sources.add(VersionSource.flat(part, schema, files.pages())));
+        }
+        return schema.mergeMode() != MergeMode.APPEND && compare(sources, slice);
+    }
+
+    private boolean compare(List<VersionSource> sources, SeriesSlice slice) throws IOException {
+        if (sources.size() > SOURCES_MAX) {
             return false;
         }
         var pairs = pairs(sources);
+        for (var memtable : slice.memtables()) {
+            pairs.removeIf(pair ->
+                    memtable.isUnique()
+                            && pair.older().isBlockOf(memtable)
+                            && pair.newer().isBlockOf(memtable));
+        }
         long rows = sources.stream().mapToLong(VersionSource::rowCount).sum();
         if (pairs.stream().mapToLong(Pair::steps).sum() > STEPS_OF_ROW * rows) {
             return false;
         }
-        var comparison = new SourceComparison(schema, files);
+        var comparison = new SourceComparison(schema, files, isCancelled);
         for (var pair : pairs) {
             if (!add(pair.older(), pair.newer(), comparison)) {
                 return false;
@@ -127,7 +152,7 @@ public final class HiddenRows {
         boolean wantsMany =
                 sources.stream().max(Comparator.comparingLong(VersionSource::rowCount)).stream()
                         .allMatch(largest -> wanted.rowsOf(largest.series(), SERIES_SHARE) > 0);
-        return wantsMany && sources.size() <= SOURCES_MAX ? Optional.of(sources) : Optional.empty();
+        return wantsMany ? Optional.of(sources) : Optional.empty();
     }
 
     /// @param held the series of the sources before, some of which share theirs; it gets these too

@@ -25,18 +25,37 @@ record SharedRows(RowRanges older, RowRanges newer) implements ScanCache.Entry {
                 search.compare(series, partners[series]);
             }
         }
-        return new SharedRows(search.inOlder.build(), search.inNewer.build());
+        return search.found.build();
     }
 
-    private static final class Search {
+    static final class Builder {
         private final RowRanges.Builder inOlder = new RowRanges.Builder();
         private final RowRanges.Builder inNewer = new RowRanges.Builder();
         private final SortedSource newerSource;
+
+        Builder(SortedSource newerSource) {
+            this.newerSource = newerSource;
+        }
+
+        void add(int olderRow, int newerRow) throws IOException {
+            inOlder.add(olderRow, olderRow + 1);
+            if (newerSource.state(newerRow) == FileColumn.ORDINARY) {
+                inNewer.add(newerRow, newerRow + 1);
+            }
+        }
+
+        SharedRows build() {
+            return new SharedRows(inOlder.build(), inNewer.build());
+        }
+    }
+
+    private static final class Search {
+        private final Builder found;
         private final TimeCursor older;
         private final TimeCursor newer;
 
         Search(SortedSource older, SortedSource newer) {
-            this.newerSource = newer;
+            this.found = new Builder(newer);
             this.older = new TimeCursor(older);
             this.newer = new TimeCursor(newer);
         }
@@ -49,15 +68,8 @@ record SharedRows(RowRanges older, RowRanges newer) implements ScanCache.Entry {
             while (newer.seek(time) && older.seek(newer.time())) {
                 time = older.time();
                 if (time == newer.time()) {
-                    add(older.take(), newer.take());
+                    found.add(older.take(), newer.take());
                 }
-            }
-        }
-
-        private void add(int olderRow, int newerRow) throws IOException {
-            inOlder.add(olderRow, olderRow + 1);
-            if (newerSource.state(newerRow) == FileColumn.ORDINARY) {
-                inNewer.add(newerRow, newerRow + 1);
             }
         }
     }

@@ -1,5 +1,7 @@
 package terrane.engine.version;
 
+import terrane.core.HeapLimit;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.engine.memtable.SeriesTable;
@@ -12,6 +14,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /// Compares the sources of one slice two by two, unless a cache has the result.
@@ -19,6 +22,11 @@ final class SourceComparison {
     /// Larger results would crowd out the other answers, so they go among the pages.
     private static final long ANSWER_BYTES_MAX = 2 << 10;
 
+    /// Those of flat sources take far longer to find again.
+    private static final long FLAT_ANSWER_BYTES_MAX = HeapLimit.of(1 << 20, 4_096);
+
+    private final TableSchema schema;
+    private final BooleanSupplier isCancelled;
     private final FileCaches files;
     private final SeriesMatcher matcher;
     private final IdentityHashMap<SeriesTable.View, int[]> commonNumbers = new IdentityHashMap<>();
@@ -30,7 +38,9 @@ final class SourceComparison {
         }
     }
 
-    SourceComparison(TableSchema schema, FileCaches files) {
+    SourceComparison(TableSchema schema, FileCaches files, BooleanSupplier isCancelled) {
+        this.schema = schema;
+        this.isCancelled = isCancelled;
         this.files = files;
         this.matcher = new SeriesMatcher(schema.tags());
     }
@@ -44,17 +54,31 @@ final class SourceComparison {
         if (files.pages().find(key) instanceof SharedRows many) {
             return many;
         }
+        var shared = compare(older, newer);
+        var cache =
+                shared.sizeBytes() <= (older.isFlat() ? FLAT_ANSWER_BYTES_MAX : ANSWER_BYTES_MAX)
+                        ? files.answers()
+                        : files.pages();
+        cache.putUnlessHuge(key, shared);
+        return shared;
+    }
+
+    /// The rows of a source have the same numbers whether it is flat or not.
+    private SharedRows compare(VersionSource older, VersionSource newer) throws IOException {
         try (var olderRows = older.rows().get();
                 var newerRows = newer.rows().get()) {
-            var shared =
-                    older.name().equals(newer.name())
-                            ? SharedRows.deletes(olderRows)
-                            : SharedRows.find(
-                                    olderRows, newerRows, partners(older.series(), newer.series()));
-            var cache = shared.sizeBytes() <= ANSWER_BYTES_MAX ? files.answers() : files.pages();
-            cache.putUnlessHuge(key, shared);
-            return shared;
+            if (older.name().equals(newer.name())) {
+                return SharedRows.deletes(olderRows);
+            }
+            return older.isFlat()
+                    ? new KeyJoin(older, newer, KeyJoin.BYTES_MAX, this::keys).find(newerRows)
+                    : SharedRows.find(
+                            olderRows, newerRows, partners(older.series(), newer.series()));
         }
+    }
+
+    private KeyCursor keys(VersionSource source, TimeRange times) {
+        return new KeyCursor(schema, source, times, files.pages(), isCancelled);
     }
 
     /// See [SharedRows#hasNull].

@@ -3,6 +3,7 @@ package terrane.engine.version;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
+import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.ScanCache;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
@@ -49,6 +50,25 @@ record VersionSource(
                 records.hasDeletes(),
                 records.series(),
                 () -> part.rows(schema, pages));
+    }
+
+    static VersionSource flat(MemtableRows.Part part, TableSchema schema, ScanCache pages) {
+        var records = part.records();
+        return new VersionSource(
+                name(part, schema),
+                records.times(),
+                records.rowCount(),
+                records.hasDeletes(),
+                SeriesTable.View.FLAT,
+                () -> part.flatRows(schema, pages));
+    }
+
+    boolean isFlat() {
+        return series.equals(SeriesTable.View.FLAT);
+    }
+
+    boolean isBlockOf(MemtableSnapshot memtable) {
+        return name instanceof BlockName block && block.memtable().equals(memtable.identity());
     }
 
     static Object name(MemtableRows.Part part, TableSchema schema) {

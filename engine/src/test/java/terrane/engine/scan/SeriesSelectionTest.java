@@ -19,6 +19,7 @@ import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchCodec;
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.LabelTerms;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.SampleSink;
@@ -567,6 +568,12 @@ class SeriesSelectionTest {
                                 .map(series -> series.samples().lastEntry().getValue())
                                 .sorted()
                                 .toList());
+        if (FlatPlanner.choice(request, region(), caches).isFaster()) {
+            var piece = new PieceRequest(request, List.of(), new PieceRequest.Shape.Filtered());
+            assertThat(engine.compute(piece, region()).stream().mapToLong(ScanPart::rowCount).sum())
+                    .isEqualTo(values.size());
+            return;
+        }
         var count = new AggregateRequest.Aggregate(AggregateRequest.Function.COUNT, VALUE);
         var region = region();
         var groups =
