@@ -152,7 +152,7 @@ public final class Terrane {
                 () ->
                         role(
                                         "Runs a metasrv, which decides which datanode leads each"
-                                            + " region.",
+                                                + " region.",
                                         metasrv,
                                         new RoleCommand(StandaloneRole::metasrv, shutdownHandler))
                                 .addSubcommand(new MetasrvBackup())

@@ -3,6 +3,7 @@ package terrane.cli.bench;
 import picocli.CommandLine.Command;
 
 import terrane.cli.bench.metrics.MetricsCommand;
+import terrane.cli.bench.query.DevicesCommand;
 import terrane.cli.bench.query.WideCommand;
 import terrane.cli.bench.split.PartitionsCommand;
 import terrane.cli.bench.split.SplitCommand;
@@ -23,6 +24,7 @@ import terrane.cli.process.ExitCode;
             MetricsCommand.class,
             QueryCommand.class,
             WideCommand.class,
+            DevicesCommand.class,
             MetasrvCommand.class,
             ImportBenchCommand.class,
             AllCommand.class

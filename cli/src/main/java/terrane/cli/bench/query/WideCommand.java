@@ -46,9 +46,7 @@ public final class WideCommand implements Callable<Integer> {
             var narrow = bench.run("bench_narrow", values);
             System.err.println("measuring the wide table");
             var wide = bench.run("bench_wide", fields);
-            System.out.printf("%-28s %9s %9s%n", "ms", "narrow", "wide");
-            wide.forEach((step, millis) ->
-                    System.out.printf("%-28s %,9.0f %,9.0f%n", step, narrow.get(step), millis));
+            TableBench.print("narrow", narrow, "wide", wide);
             return ExitCode.OK;
         }
     }
