@@ -55,6 +55,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>${terrane.jvm} ${terrane.sim.jvm} -Xmx1g -Xmn400m -XX:+UseSerialGC</argLine>
+          <!-- Not maven.test.skip, by which bin/verify leaves out only their compilation. -->
           <skip>${terrane.sim.skip}</skip>
           <!-- A simulation has one thread. -->
           <forkCount>2</forkCount>
