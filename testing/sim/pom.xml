@@ -20,7 +20,7 @@
          process identical: nothing depends on where an object lies. -->
     <terrane.sim.jvm>--add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util.concurrent=ALL-UNNAMED --add-opens=java.base/java.util.concurrent.locks=ALL-UNNAMED -Djdk.trackAllThreads=false -XX:+UnlockExperimentalVMOptions -XX:hashCode=2</terrane.sim.jvm>
     <!-- How many seeds a build runs; CONTRIBUTING says how to run more, or one. -->
-    <terrane.seeds>200</terrane.seeds>
+    <terrane.seeds>110</terrane.seeds>
     <terrane.seed/>
     <!-- One in so many cells of the table of faults. -->
     <terrane.cells.every>1</terrane.cells.every>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import terrane.e2e.cluster.Cli;
@@ -107,6 +108,7 @@ class SnapshotE2E {
     }
 
     /// The other cluster has its tables in the same bucket. Its log begins at offset 0.
+    @Tag("soak")
     @Test
     void backupOnS3IsRestoredOnANewCluster() throws Exception {
         create("points");

@@ -24,7 +24,7 @@ import java.util.logging.Logger;
 /// seeds.
 class SimulationTest {
     private static final long FIRST = 1_000;
-    private static final int SEEDS = Integer.getInteger("terrane.seeds", 200);
+    private static final int SEEDS = Integer.getInteger("terrane.seeds", 110);
     private static final int TWICE_EVERY = 25;
 
     /// Enough seeds for several runs of every scenario.

@@ -2,6 +2,7 @@ package terrane.e2e.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import terrane.e2e.S3Process;
@@ -103,6 +104,7 @@ class ConversionE2E {
         assertThat(cluster.sql("SELECT count(*) FROM SENSORS, \"Doors\"")).contains("[[1]]");
     }
 
+    @Tag("soak")
     @Test
     void storageOnS3IsConverted() throws Exception {
         var data = RELEASE.unpack("conversion-s3");
