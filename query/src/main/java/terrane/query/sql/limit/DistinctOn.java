@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Writes `DISTINCT ON … ORDER BY` as a bound on `row_number()`. For the first, DuckDB keeps a
-/// state of each column of each group, which it cannot spill.
+/// Writes `DISTINCT ON … ORDER BY` as a bound on `row_number()`. With a million groups and 256 MiB,
+/// DuckDB answers only the second.
 public final class DistinctOn {
     private DistinctOn() {}
 
