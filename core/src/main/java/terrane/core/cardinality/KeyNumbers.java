@@ -1,5 +1,7 @@
 package terrane.core.cardinality;
 
+import terrane.core.memory.LargeArrays;
+
 import java.util.Arrays;
 
 /// Numbers keys of 64 bits from 0 in the order in which they come, without an object for each.
@@ -36,8 +38,8 @@ public final class KeyNumbers {
         keys[size] = key;
         places[place] = ++size;
         if (size == keys.length) {
-            keys = Arrays.copyOf(keys, 2 * size);
-            places = new int[4 * size];
+            keys = Arrays.copyOf(keys, LargeArrays.doubled(size));
+            places = new int[LargeArrays.doubled(keys.length)];
             for (int number = 0; number < size; number++) {
                 places[place(keys[number])] = number + 1;
             }
@@ -46,9 +48,9 @@ public final class KeyNumbers {
     }
 
     private int place(long key) {
-        int place = (int) SeriesHash.mix(key) & (places.length - 1);
+        int place = LargeArrays.place((int) SeriesHash.mix(key), places.length);
         while (places[place] != 0 && keys[places[place] - 1] != key) {
-            place = (place + 1) & (places.length - 1);
+            place = LargeArrays.place(place + 1, places.length);
         }
         return place;
     }

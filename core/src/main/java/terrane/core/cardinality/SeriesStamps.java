@@ -1,5 +1,7 @@
 package terrane.core.cardinality;
 
+import terrane.core.memory.LargeArrays;
+
 import java.util.function.IntUnaryOperator;
 
 /// A set of hashes of series, each with a small number, in 11 to 21 bytes a series. It keeps 40
@@ -36,7 +38,7 @@ public final class SeriesStamps {
         size += places[place] == 0 ? 1 : 0;
         places[place] = (hash & ~STAMP_MASK) | stamp;
         if (4L * size > 3L * places.length) {
-            rebuild(2 * places.length);
+            rebuild(LargeArrays.doubled(places.length));
         }
     }
 
@@ -52,14 +54,14 @@ public final class SeriesStamps {
             }
         }
         if (size < before) {
-            rebuild(Math.clamp(4L * Integer.highestOneBit(size), PLACES_MIN, places.length));
+            rebuild(Math.min(LargeArrays.doubled(Math.max(2, size + 1)), places.length));
         }
     }
 
     private int place(long hash) {
-        int place = (int) (hash >>> STAMP_BITS) & (places.length - 1);
+        int place = LargeArrays.place((int) (hash >>> STAMP_BITS), places.length);
         while (places[place] != 0 && (places[place] ^ hash) >>> STAMP_BITS != 0) {
-            place = (place + 1) & (places.length - 1);
+            place = LargeArrays.place(place + 1, places.length);
         }
         return place;
     }

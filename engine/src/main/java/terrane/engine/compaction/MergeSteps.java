@@ -1,5 +1,6 @@
 package terrane.engine.compaction;
 
+import terrane.core.memory.LargeArrays;
 import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.PageLayout;
 import terrane.engine.parquet.ParquetWriter;
@@ -87,7 +88,7 @@ final class MergeSteps {
         }
         while (left > 0) {
             if (count == steps.length) {
-                steps = Arrays.copyOf(steps, 2 * count);
+                steps = Arrays.copyOf(steps, LargeArrays.doubled(count));
             }
             int taken = Math.min(left, ROWS_MAX);
             steps[count++] = head | taken;
