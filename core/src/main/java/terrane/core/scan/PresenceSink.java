@@ -10,6 +10,8 @@ public interface PresenceSink extends SampleSink {
     /// @return a number for [#openSeries], or [#UNWANTED]
     int openMetric(byte[] dataId);
 
+    /// Is called also for the series of metrics that are not wanted.
+    ///
     /// @param json as it is stored
     /// @return a number for [#openSeries], or [#UNWANTED]
     int openLabels(byte[] json);

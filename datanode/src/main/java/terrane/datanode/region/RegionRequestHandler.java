@@ -420,9 +420,11 @@ public final class RegionRequestHandler implements RequestHandler {
             throws InterruptedException {
         var fragment = FragmentCodec.decode(request.fragment());
         if (fragment.task() instanceof Fragment.Count task) {
-            var counter = new SeriesCounter(fragment, task, memory);
-            engine.samples(request.rows(), region, () -> counter);
-            return counter.result();
+            return SeriesCounter.count(
+                    fragment,
+                    task,
+                    memory,
+                    sink -> engine.samples(request.rows(), region, () -> sink));
         }
         var thinned =
                 FileThinning.timesOf(

@@ -19,6 +19,10 @@ import java.util.Objects;
 /// Numbers the sets of labels of a region, their names, and their *pairs* of a name and a value.
 /// Metrics share the sets, so each is parsed once. Not thread-safe.
 final class LabelPairs {
+    private static final int[] NO_PAIRS = new int[0];
+
+    private final boolean keepsPairs;
+    private final boolean needsLabels;
     private final QueryMemory memory;
     private final KeyNumbers sets = new KeyNumbers();
 
@@ -36,7 +40,11 @@ final class LabelPairs {
     /// @param name the number of the name
     record Pair(int name, String value) {}
 
-    LabelPairs(List<LabelMatcher> matchers, QueryMemory memory) {
+    /// @param keepsPairs if not, each set seems to have none
+    LabelPairs(List<LabelMatcher> matchers, boolean keepsPairs, QueryMemory memory) {
+        this.keepsPairs = keepsPairs;
+        this.needsLabels =
+                keepsPairs || matchers.stream().anyMatch(each -> !each.name().equals(Labels.NAME));
         this.memory = memory;
         this.isWanted =
                 LabelMatcher.compile(
@@ -49,11 +57,19 @@ final class LabelPairs {
     int add(byte[] json) {
         int set = sets.number(SeriesHash.of(json));
         if (set == pairsOfSet.size()) {
-            var labels = reader.read(new String(json, StandardCharsets.UTF_8), "");
-            memory.add(56 + 4L * labels.size());
-            pairsOfSet.add(isWanted.test(labels) ? number(labels) : null);
+            var labels = needsLabels ? read(json) : Labels.EMPTY;
+            memory.add(keepsPairs ? 56 + 4L * labels.size() : 24);
+            pairsOfSet.add(!isWanted.test(labels) ? null : keepsPairs ? number(labels) : NO_PAIRS);
         }
         return pairsOfSet.get(set) == null ? SampleSink.UNWANTED : set;
+    }
+
+    Labels read(byte[] json) {
+        return reader.read(new String(json, StandardCharsets.UTF_8), "");
+    }
+
+    int setCount() {
+        return sets.size();
     }
 
     /// Neighbouring sets have most pairs in common.

@@ -1,5 +1,7 @@
 package terrane.query.promql.cardinality;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 import terrane.core.cardinality.KeyNumbers;
 import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.PresenceSink;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -25,11 +28,11 @@ public final class SeriesCounter implements PresenceSink {
     /// A region reports its most common pairs; so many are about a megabyte.
     static final int PAIRS_MAX = 20_000;
 
-    private static final int SERIES_BYTES = 48;
+    private static final int SERIES_BYTES = 28;
 
     // The periods in which a series or a pair has a row.
-    private static final int EARLIER = 1;
-    private static final int CURRENT = 2;
+    static final int EARLIER = 1;
+    static final int CURRENT = 2;
 
     private final Fragment fragment;
     private final long sinceMillis;
@@ -45,14 +48,75 @@ public final class SeriesCounter implements PresenceSink {
     private long firstMillis = Long.MAX_VALUE;
     private long lastMillis = Long.MIN_VALUE;
 
-    public SeriesCounter(Fragment fragment, Fragment.Count task, QueryMemory memory) {
+    /// Passes the same rows each time.
+    public interface Scan {
+        void run(PresenceSink sink) throws InterruptedException;
+    }
+
+    /// If the labels do not fit into memory, it counts the series alone, and then has a
+    /// [LabelTally] count the labels in a further scan.
+    public static List<RawSeries> count(
+            Fragment fragment, Fragment.Count task, QueryMemory memory, Scan scan)
+            throws InterruptedException {
+        long held = memory.heldBytes();
+        try {
+            return new SeriesCounter(fragment, task, true, memory).count(scan);
+        } catch (TerraneException.Rejected e) {
+            if (e.code() != ErrorCode.OUT_OF_MEMORY) {
+                throw e;
+            }
+        }
+        memory.add(held - memory.heldBytes());
+        var counter = new SeriesCounter(fragment, task, false, memory);
+        var result = counter.count(scan);
+        counter.tallyLabels(scan).report(result);
+        return result;
+    }
+
+    private List<RawSeries> count(Scan scan) throws InterruptedException {
+        scan.run(this);
+        return result();
+    }
+
+    private LabelTally tallyLabels(Scan scan) throws InterruptedException {
+        // For each set a list of its series that are not counted yet: 1 more than their numbers.
+        int[] firsts = new int[labels.setCount()];
+        int[] nexts = new int[series.size()];
+        for (int number = 0; number < nexts.length; number++) {
+            if (periods[number] != 0) {
+                nexts[number] = firsts[(int) series.key(number)];
+                firsts[(int) series.key(number)] = number + 1;
+            }
+        }
+        var tally = new LabelTally(memory);
+        Consumer<byte[]> receiver =
+                json -> {
+                    int set = labels.add(json);
+                    if (set == UNWANTED || set >= firsts.length || firsts[set] == 0) {
+                        return;
+                    }
+                    var own = labels.read(json);
+                    for (int number = firsts[set] - 1; number >= 0; number = nexts[number] - 1) {
+                        tally.add(
+                                metrics.get((int) (series.key(number) >>> 32)),
+                                own,
+                                periods[number]);
+                    }
+                    firsts[set] = 0;
+                };
+        scan.run(new LabelPass(choice(), receiver));
+        return tally;
+    }
+
+    private SeriesCounter(
+            Fragment fragment, Fragment.Count task, boolean keepsPairs, QueryMemory memory) {
         if (!(fragment.source() instanceof Fragment.Source.Physical(var names))) {
             throw PromValues.invalid("only the series of logical tables are counted");
         }
         this.fragment = fragment;
         this.sinceMillis = task.since();
         this.memory = memory;
-        this.labels = new LabelPairs(fragment.matchers(), memory);
+        this.labels = new LabelPairs(fragment.matchers(), keepsPairs, memory);
         names.forEach((dataId, name) -> {
             metricNumbers.put(dataId, metrics.size());
             metrics.add(name);
@@ -136,8 +200,7 @@ public final class SeriesCounter implements PresenceSink {
     @Override
     public void end() {}
 
-    /// Call this once, after the scan.
-    public synchronized List<RawSeries> result() {
+    private synchronized List<RawSeries> result() {
         var result = new ArrayList<RawSeries>();
         if (firstMillis <= lastMillis) {
             result.add(CountKind.TIMES.of("", "", "", (double) firstMillis, (double) lastMillis));

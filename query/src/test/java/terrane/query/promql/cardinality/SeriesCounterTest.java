@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import org.junit.jupiter.api.Test;
 
+import terrane.core.MemoryLimiter;
 import terrane.core.cardinality.SeriesHash;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.TimeRange;
@@ -27,10 +28,12 @@ import java.util.stream.LongStream;
 class SeriesCounterTest {
     private static final long SINCE = 100;
 
+    private int scanCount;
+
     private record Row(String metric, Labels labels, long time) {}
 
     /// Each metric is a region, whose reply goes through the codec.
-    private static Cardinality count(List<Row> rows) throws InterruptedException {
+    private Cardinality count(List<Row> rows, long bytesMax) throws InterruptedException {
         var all = new Cardinality();
         var task = new Fragment.Count(new TimeRange(0, 200), SINCE);
         for (var metric : rows.stream().map(Row::metric).distinct().toList()) {
@@ -39,21 +42,26 @@ class SeriesCounterTest {
                     FragmentCodec.decode(
                             FragmentCodec.encode(new Fragment(source, List.of(), task)));
             assertThat(fragment.task()).isEqualTo(task);
-            try (var memory = new QueryMemory(QueryMemory.newLimiter())) {
-                var counter = new SeriesCounter(fragment, task, memory);
-                for (var row : rows) {
-                    int number = counter.open(List.of("0:" + row.metric(), row.labels().toJson()));
-                    if (number != SampleSink.UNWANTED) {
-                        counter.add(number, new long[] {row.time()}, new double[1], 0, 1);
-                    }
-                }
+            try (var memory = new QueryMemory(QueryMemory.newLimiter());
+                    var ofRegion = new QueryMemory(new MemoryLimiter("region", bytesMax))) {
+                var result =
+                        SeriesCounter.count(fragment, task, ofRegion, sink -> scan(rows, sink));
                 var reply = new ArrayList<RawSeries>();
-                FragmentCodec.send(
-                        counter.result(), part -> FragmentCodec.receive(part, reply, memory));
+                FragmentCodec.send(result, part -> FragmentCodec.receive(part, reply, memory));
                 reply.forEach(all::add);
             }
         }
         return all;
+    }
+
+    private void scan(List<Row> rows, SampleSink sink) {
+        scanCount++;
+        for (var row : rows) {
+            int number = sink.open(List.of("0:" + row.metric(), row.labels().toJson()));
+            if (number != SampleSink.UNWANTED) {
+                sink.add(number, new long[] {row.time()}, new double[1], 0, 1);
+            }
+        }
     }
 
     private static <T> Set<T> distinct(List<Row> rows, boolean isCurrent, Function<Row, T> key) {
@@ -80,7 +88,7 @@ class SeriesCounterTest {
                             "é".repeat(random.nextInt(3)));
             rows.add(new Row("m" + random.nextInt(3), Labels.of(labels), random.nextInt(200)));
         }
-        var found = count(rows);
+        var found = count(rows, 1 << 30);
         assertThat(found.metrics()).hasSize(3);
         for (var metric : found.metrics()) {
             var own = rows.stream().filter(row -> row.metric().equals(metric.name())).toList();
@@ -108,6 +116,38 @@ class SeriesCounterTest {
         assertThat(found.pairs()).containsEntry("code=é", once);
         assertThat(found.labelBytes()).containsEntry("code", 6 * once + 8 * twice);
         assertThat(found.times()).contains(new TimeRange(SINCE, 199));
+    }
+
+    @Test
+    void anExplosionIsCountedAlthoughItsLabelsDoNotFit() throws InterruptedException {
+        var rows = new ArrayList<Row>();
+        for (int i = 0; i < 200_000; i++) {
+            int id = i % 160_000;
+            rows.add(
+                    new Row(
+                            "m",
+                            Labels.of(Map.of("id", "i" + id, "pod", "é" + id / 500)),
+                            i < 60_000 ? 0 : SINCE));
+        }
+        var exact = count(rows, 1 << 30);
+
+        var found = count(rows, 25 << 20);
+
+        assertThat(scanCount).isEqualTo(1 + 3);
+        assertThat(found.metrics())
+                .containsExactly(new Cardinality.Metric("m", 140_000, 100_000, 20_000));
+        assertThat(found.valueCounts()).isEqualTo(exact.valueCounts());
+        assertThat(found.labelBytes()).isEqualTo(exact.labelBytes());
+        assertThat(found.pairs()).containsEntry("pod=é300", 500L);
+        assertThat(found.labels())
+                .contains(new Cardinality.LabelOfMetric("m", "pod", 140_000, 280, 200));
+        var ids =
+                found.labels().stream()
+                        .filter(each -> each.label().equals("id"))
+                        .findAny()
+                        .orElseThrow();
+        assertThat(ids.values()).isCloseTo(140_000, withinPercentage(5));
+        assertThat(ids.newValues()).isCloseTo(100_000, withinPercentage(5));
     }
 
     @Test
