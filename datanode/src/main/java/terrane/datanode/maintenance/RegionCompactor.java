@@ -14,6 +14,7 @@ import terrane.engine.compaction.MergeBatch;
 import terrane.engine.compaction.ObsoleteRows;
 import terrane.engine.compaction.OverlapPicker;
 import terrane.engine.compaction.PeriodPicker;
+import terrane.engine.compaction.ThinningPicker;
 import terrane.engine.manifest.Manifest.DataFile;
 
 import java.time.Duration;
@@ -181,7 +182,7 @@ final class RegionCompactor {
     private Progress stepInBackground(FileReplacer replacer, WalOffset quietBelow)
             throws InterruptedException {
         var schema = replacer.schema();
-        var thinning = new RegionThinning(schema, clock.now());
+        var thinning = new RegionThinning(schema, clock.now(), rowsMax(schema));
         var young = thinning.young(replica.data().files());
         var merges =
                 firstBatch(
@@ -199,7 +200,7 @@ final class RegionCompactor {
         }
         var task = thinning.pick(replica.data(), quietBelow);
         if (task.isPresent()) {
-            return Progress.of(replacer.thin(thinning, task.get()));
+            return thin(thinning, task.get(), replacer);
         }
         var divisions = new DivisionPicker(schema).pick(young, quietBelow);
         return divisions.isEmpty() ? Progress.DONE : Progress.of(replacer.divide(divisions));
@@ -213,18 +214,36 @@ final class RegionCompactor {
                 .orElse(List.of());
     }
 
-    /// Only the attempt shows how many series the files have together.
     private Progress merge(List<List<DataFile>> merges, FileReplacer replacer)
             throws InterruptedException {
+        return attempt(merges, replacer.schema(), () -> replacer.merge(merges));
+    }
+
+    private Progress thin(RegionThinning thinning, ThinningPicker.Task task, FileReplacer replacer)
+            throws InterruptedException {
+        return task instanceof ThinningPicker.Task.Rewrite(var files, _)
+                ? attempt(List.of(files), replacer.schema(), () -> replacer.thin(thinning, task))
+                : Progress.of(replacer.thin(thinning, task));
+    }
+
+    /// A method of [FileReplacer].
+    private interface Replacement {
+        boolean run() throws InterruptedException;
+    }
+
+    /// Only the attempt shows how many series the files have together.
+    private Progress attempt(
+            List<List<DataFile>> merges, TableSchema schema, Replacement replacement)
+            throws InterruptedException {
         try {
-            return Progress.of(replacer.merge(merges));
+            return Progress.of(replacement.run());
         } catch (TerraneException.Rejected e) {
             long rows =
                     merges.stream()
                             .mapToLong(files -> files.stream().mapToLong(DataFile::rowCount).sum())
                             .max()
                             .orElseThrow();
-            if (e.code() != ErrorCode.TOO_LARGE || rows > rowsMax(replacer.schema())) {
+            if (e.code() != ErrorCode.TOO_LARGE || rows > rowsMax(schema)) {
                 throw e;
             }
             fittingRows = rows / 2;
@@ -268,10 +287,10 @@ final class RegionCompactor {
         if (!expired.isEmpty()) {
             return Progress.of(replacer.replace(expired, List.of()));
         }
-        var thinning = new RegionThinning(schema, clock.now());
+        var thinning = new RegionThinning(schema, clock.now(), rowsMax(schema));
         var task = thinning.pickOnRequest(replica.data(), goal.upTo());
         if (task.isPresent()) {
-            return Progress.of(replacer.thin(thinning, task.get()));
+            return thin(thinning, task.get(), replacer);
         }
         var young = new ArrayList<>(thinning.young(replica.data().files()));
         young.retainAll(Set.copyOf(files));

@@ -40,6 +40,7 @@ final class RegionThinning {
 
     private final TableSchema schema;
     private final ColumnType timeType;
+    private final ThinningPicker picker;
     private final long nowSeconds;
     private final boolean isPhysical;
     private final Downsampling downsampling;
@@ -51,9 +52,11 @@ final class RegionThinning {
     /// At which the first rule applies. Empty without these options.
     private final Optional<Duration> firstAge;
 
-    RegionThinning(TableSchema schema, Instant now) {
+    /// @param rowsMax of one merge
+    RegionThinning(TableSchema schema, Instant now, long rowsMax) {
         this.schema = schema;
         this.timeType = schema.timeIndex().type();
+        this.picker = new ThinningPicker(timeType).mergingAtMost(rowsMax);
         this.nowSeconds = now.getEpochSecond();
         this.isPhysical = schema.options().containsKey(MetricTables.PHYSICAL);
         this.downsampling = Downsampling.of(schema);
@@ -102,8 +105,7 @@ final class RegionThinning {
         return pick(data, upTo, isLater)
                 .or(() ->
                         isPhysical
-                                ? new ThinningPicker(timeType)
-                                        .pickDeletes(young(data.files()), upTo)
+                                ? picker.pickDeletes(young(data.files()), upTo)
                                 : Optional.empty());
     }
 
@@ -115,12 +117,11 @@ final class RegionThinning {
         // In this order, a flush in between hides no delete.
         var deletes = data.unflushedDeletes();
         var files = data.files();
-        return new ThinningPicker(timeType)
-                .pick(
-                        files,
-                        goal.get(),
-                        quietBelow,
-                        times -> isLeft.test(times) || deletes.stream().anyMatch(times::overlaps));
+        return picker.pick(
+                files,
+                goal.get(),
+                quietBelow,
+                times -> isLeft.test(times) || deletes.stream().anyMatch(times::overlaps));
     }
 
     /// Whether the table still has these options.

@@ -9,6 +9,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 import terrane.core.rows.RowBatchBuilder;
 import terrane.core.rows.RowBatchCodec;
 import terrane.core.scan.RowRequest;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
@@ -138,6 +141,28 @@ class RegionThinningTest {
     }
 
     @Test
+    void filesWithTooManySeriesAreThinnedInShorterTimes() throws Exception {
+        for (var metric : List.of("a", "b")) {
+            write(metric, 1, 100);
+            node.flush();
+        }
+        var refuses = new AtomicBoolean(true);
+        node.duringMerge =
+                () -> {
+                    if (refuses.getAndSet(false)) {
+                        throw TerraneException.rejected(ErrorCode.TOO_LARGE, "too many series");
+                    }
+                };
+        setOptions(Map.of("retention", "a for 1d"));
+
+        node.compactor.compactDue();
+
+        assertThat(refuses).isFalse();
+        assertThat(count(1, 100)).isEqualTo(100);
+        assertThat(manifest().files()).allMatch(file -> file.thinning().rules() != 0);
+    }
+
+    @Test
     void fileThatLosesNothingStaysAsItIs() throws Exception {
         write("up", 1, 100);
         node.flush();
@@ -186,8 +211,8 @@ class RegionThinningTest {
     void ruleAppliesOnlyWhenTheWholeWindowIsOldEnough() {
         var schema = schema(1, Map.of("downsample", "5m after 1h", "retention", "up for 3h"));
         long fourHours = Duration.ofHours(4).toMillis();
-        var early = new RegionThinning(schema, Instant.parse("1970-01-01T04:59:59Z"));
-        var late = new RegionThinning(schema, Instant.parse("1970-01-01T05:00:00Z"));
+        var early = new RegionThinning(schema, Instant.parse("1970-01-01T04:59:59Z"), 1_000);
+        var late = new RegionThinning(schema, Instant.parse("1970-01-01T05:00:00Z"), 1_000);
         assertThat(early.rulesAt(fourHours - 1)).isZero();
         assertThat(late.rulesAt(fourHours - 1)).isNotZero().isEqualTo(early.rulesAt(0));
         assertThat(late.rulesAt(fourHours)).isZero();

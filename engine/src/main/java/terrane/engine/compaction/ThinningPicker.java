@@ -44,6 +44,7 @@ public final class ThinningPicker {
 
     private final ColumnType timeType;
     private final long rowsMax;
+    private final long mergedRowsMax;
 
     /// @param timeType the type of the time index
     public ThinningPicker(ColumnType timeType) {
@@ -52,8 +53,19 @@ public final class ThinningPicker {
 
     /// @param rowsMax of one merge
     ThinningPicker(ColumnType timeType, long rowsMax) {
+        this(timeType, rowsMax, rowsMax);
+    }
+
+    private ThinningPicker(ColumnType timeType, long rowsMax, long mergedRowsMax) {
+        this.mergedRowsMax = mergedRowsMax;
         this.timeType = timeType;
         this.rowsMax = rowsMax;
+    }
+
+    /// For a region whose files have too many series for larger merges. A file that overlaps no
+    /// other is not cut for that.
+    public ThinningPicker mergingAtMost(long rows) {
+        return new ThinningPicker(timeType, rowsMax, Math.min(rowsMax, rows));
     }
 
     /// What the options want of a region now.
@@ -148,7 +160,7 @@ public final class ThinningPicker {
     }
 
     private boolean fits(FileGroup group, Duration width) {
-        return group.rowCount() <= rowsMax
+        return group.rowCount() <= (group.files().size() == 1 ? rowsMax : mergedRowsMax)
                 && number(group.times().from(), width) == number(group.times().to(), width);
     }
 

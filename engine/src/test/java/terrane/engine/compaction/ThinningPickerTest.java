@@ -91,6 +91,20 @@ class ThinningPickerTest {
     }
 
     @Test
+    void smallerMergesCutOnlyFilesThatOverlap() {
+        var goal = new Goal(2 * DAY, _ -> 7);
+        flush(0, DAY - 1, 4_000, false);
+        flush(DAY, 2 * DAY - 1, 1_500, false);
+        flush(DAY, 2 * DAY - 1, 1_500, false);
+
+        settle(goal, () -> picker.mergingAtMost(2_000).pick(files, goal, ALL_QUIET, _ -> false));
+
+        assertThat(files)
+                .extracting(DataFile::rowCount)
+                .containsExactlyInAnyOrder(4_000L, 1_500L, 1_500L);
+    }
+
+    @Test
     void fewLateRowsWaitUntilTheyAreQuiet() {
         var goal = new Goal(DAY, _ -> 7);
         flush(0, DAY - 1, 1_000, false);
