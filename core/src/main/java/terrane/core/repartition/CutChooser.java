@@ -2,13 +2,13 @@ package terrane.core.repartition;
 
 import terrane.core.partition.PartitionExpr.HashRange;
 import terrane.core.partition.PartitionHash;
-import terrane.core.rows.PackedBatch;
 import terrane.core.rows.SeriesPoints;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
+import terrane.core.tags.SeriesTag;
 
 import java.util.Arrays;
 import java.util.BitSet;
@@ -40,7 +40,7 @@ public final class CutChooser {
     /// The series of a memtable or a file.
     ///
     /// @param rows how many each series has
-    public record Source(List<PackedBatch.Tag> tags, long[] rows) {}
+    public record Source(List<? extends SeriesTag> tags, long[] rows) {}
 
     /// @param point the first of the second child
     /// @param smallerShare the part of the rows that the smaller child would have got; 0 if the

@@ -151,7 +151,8 @@ public final class Dictionary {
                 && Arrays.equals(entry, 0, length, value, from, from + length);
     }
 
-    private static int hash(byte[] value, int from, int length) {
+    /// For tables in memory; it may change with any release.
+    public static int hash(byte[] value, int from, int length) {
         long hash = length * MULTIPLIER;
         int at = from;
         int end = from + length;

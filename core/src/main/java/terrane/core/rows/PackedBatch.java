@@ -5,6 +5,7 @@ import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.table.ColumnType;
+import terrane.core.tags.SeriesTag;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,7 +69,18 @@ public final class PackedBatch {
 
     /// One tag column: the series `i` has the value `values[codes[i] - 1]`, or null if the code is
     /// 0. Values are bytes whose unsigned order is that of the type, see [TagBytes].
-    public record Tag(int columnId, ColumnType type, byte[][] values, int[] codes) {}
+    public record Tag(int columnId, ColumnType type, byte[][] values, int[] codes)
+            implements SeriesTag {
+        @Override
+        public int valueCount() {
+            return values.length;
+        }
+
+        @Override
+        public byte[] value(int place) {
+            return values[place];
+        }
+    }
 
     /// A [Tag] whose values are not copied: value `i` has `lengths[i]` bytes from `starts[i]` on in
     /// [#bytes].

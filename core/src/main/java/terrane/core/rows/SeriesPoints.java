@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.partition.PartitionExpr;
 import terrane.core.partition.PartitionHash;
+import terrane.core.tags.SeriesTag;
 
 import java.util.List;
 
@@ -11,8 +12,8 @@ import java.util.List;
 /// tag once, and only if it is needed. For one thread.
 public final class SeriesPoints {
     private final PartitionHash hash;
-    private final List<PackedBatch.Tag> tags;
-    private final PackedBatch.@Nullable Tag lead;
+    private final List<? extends SeriesTag> tags;
+    private final @Nullable SeriesTag lead;
 
     /// By tag and code; 0 until it is computed.
     private final long[][] hashes;
@@ -20,7 +21,7 @@ public final class SeriesPoints {
     private final long[] leads;
 
     /// @param tags one that is missing is null in all series
-    public SeriesPoints(PartitionHash hash, List<PackedBatch.Tag> tags) {
+    public SeriesPoints(PartitionHash hash, List<? extends SeriesTag> tags) {
         this.hash = hash;
         this.tags = tags;
         this.lead =
@@ -29,7 +30,7 @@ public final class SeriesPoints {
                         .findFirst()
                         .orElse(null);
         this.hashes = new long[tags.size()][];
-        this.leads = new long[lead == null ? 0 : lead.values().length];
+        this.leads = new long[lead == null ? 0 : lead.valueCount()];
     }
 
     public long of(int series) {
@@ -68,7 +69,7 @@ public final class SeriesPoints {
             return 0;
         }
         if (leads[at] == 0) {
-            leads[at] = hash.ofLead(lead.values()[at]);
+            leads[at] = hash.ofLead(lead.value(at));
         }
         return leads[at];
     }
@@ -82,10 +83,10 @@ public final class SeriesPoints {
                 continue;
             }
             if (hashes[i] == null) {
-                hashes[i] = new long[tag.values().length];
+                hashes[i] = new long[tag.valueCount()];
             }
             if (hashes[i][at] == 0) {
-                hashes[i][at] = PartitionHash.ofTag(tag.columnId(), tag.values()[at]);
+                hashes[i][at] = PartitionHash.ofTag(tag.columnId(), tag.value(at));
             }
             sum += hashes[i][at];
         }

@@ -6,6 +6,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.LiteralComparator;
 import terrane.core.table.TableSchema;
+import terrane.core.tags.SeriesTag;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -20,7 +21,7 @@ public final class ShareFilter {
     /// @param tags of some series; one that is missing is null in all of them
     /// @return takes the number of a series. For one thread
     public static IntPredicate of(
-            PartitionExpr share, TableSchema schema, List<PackedBatch.Tag> tags) {
+            PartitionExpr share, TableSchema schema, List<? extends SeriesTag> tags) {
         return switch (share) {
             case PartitionExpr.And(var lhs, var rhs) ->
                     of(lhs, schema, tags).and(of(rhs, schema, tags));
@@ -37,7 +38,9 @@ public final class ShareFilter {
     }
 
     private static IntPredicate comparing(
-            PartitionExpr.Comparison comparison, TableSchema schema, List<PackedBatch.Tag> tags) {
+            PartitionExpr.Comparison comparison,
+            TableSchema schema,
+            List<? extends SeriesTag> tags) {
         var column = schema.column(comparison.column()).orElseThrow();
         boolean holdsForNull = PartitionGrid.holds(comparison.operator(), -1);
         var tag =
@@ -56,8 +59,7 @@ public final class ShareFilter {
                     : PartitionGrid.holds(
                             comparison.operator(),
                             order.compare(
-                                    literal(tag.type(), tag.values()[code - 1]),
-                                    comparison.value()));
+                                    literal(tag.type(), tag.value(code - 1)), comparison.value()));
         };
     }
 

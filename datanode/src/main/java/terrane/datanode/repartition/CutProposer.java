@@ -51,7 +51,7 @@ public final class CutProposer {
         for (var memtable : view.memtables()) {
             sources.add(
                     new CutChooser.Source(
-                            memtable.series().asTags(), memtable.countRowsOfSeries(RECORDS_MAX)));
+                            memtable.series().tags(), memtable.countRowsOfSeries(RECORDS_MAX)));
             rows += memtable.rowCount();
         }
         var newest =

@@ -4,6 +4,7 @@ import terrane.core.bytes.ByteWriter;
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.GroupKey;
 import terrane.core.table.ColumnType;
+import terrane.core.tags.ValueList;
 import terrane.engine.memtable.SeriesTable;
 
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ record SeriesGroups(int[] series, int[] groups) {
         return series.tag(id)
                 .orElseGet(() ->
                         new SeriesTable.TagView(
-                                id, ColumnType.STRING, new byte[0][], 0, new int[series.count()]));
+                                id, ColumnType.STRING, ValueList.EMPTY, new int[series.count()]));
     }
 
     private static byte[] key(List<SeriesTable.TagView> tags, int series) {
@@ -69,7 +70,7 @@ record SeriesGroups(int[] series, int[] groups) {
             if (code == 0) {
                 GroupKey.addNull(key);
             } else {
-                GroupKey.add(key, tag.values()[code - 1]);
+                GroupKey.add(key, tag.value(code - 1));
             }
         }
         return key.toBytes();

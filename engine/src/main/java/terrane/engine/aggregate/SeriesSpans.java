@@ -90,7 +90,7 @@ final class SeriesSpans implements ScanCache.Entry {
     }
 
     private static long hash(SeriesTable.TagView tag, int code) {
-        long value = Arrays.hashCode(tag.values()[code - 1]);
+        long value = Arrays.hashCode(tag.value(code - 1));
         long own = (value * 31 + tag.columnId()) * MULTIPLIER;
         return (own ^ (own >>> 32)) * MULTIPLIER;
     }

@@ -4,26 +4,29 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.Invariant;
 import terrane.core.WalOffset;
+import terrane.core.memory.LargeArrays;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.engine.parquet.ColumnPage;
 import terrane.engine.parquet.FileColumn;
-import terrane.engine.parquet.PageLayout;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.ParquetReader;
 import terrane.engine.parquet.ParquetWriter;
 import terrane.engine.parquet.RangeReader;
-import terrane.engine.parquet.SeriesIndex;
+import terrane.engine.tags.FileSeries;
+import terrane.engine.tags.GroupCuts;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// Merges data files into one, without comparing rows: 0.1 µs for each.
 ///
@@ -148,11 +151,12 @@ public final class Compactor implements Closeable {
     private Optional<Output> sift(RowSieve sieve, WalOffset lastOffset, Path target)
             throws IOException {
         var input = inputs.getFirst();
-        var kept = sieve.choose(input.reader, SeriesIndex.read(input.reader, tagIds()), schema);
+        var all = readSeries();
+        var kept = sieve.choose(input.reader, all.getFirst(), schema);
         if (kept.cardinality() == input.reader.footer().rowCount()) {
             return Optional.empty();
         }
-        var series = readSeries();
+        var series = new MergedSeries(all, tags.names());
         int[] ends = order(series, each -> addKept(kept, each.firstRow(0), each.endRow(0)));
         return Optional.of(write(series, ends, lastOffset, target));
     }
@@ -173,20 +177,20 @@ public final class Compactor implements Closeable {
         }
     }
 
-    private int[] tagIds() {
-        return schema.tags().stream().mapToInt(Column::id).toArray();
-    }
-
     private Compactor(TableSchema schema) {
         this.schema = schema;
-        this.tags = new MergeTags(schema.tags(), MergeTags.BYTES_MAX);
+        this.tags = new MergeTags(schema, MergeTags.BYTES_MAX);
     }
 
-    private MergedSeries readSeries() throws IOException {
-        for (var input : inputs) {
-            tags.read(input.reader);
+    private List<FileSeries> readSeries() throws IOException {
+        try {
+            for (var input : inputs) {
+                tags.read(input.file, input.reader);
+            }
+            return tags.merge();
+        } catch (UncheckedIOException e) {
+            throw new IOException("cannot read an index of series", e);
         }
-        return tags.merge(inputs.stream().map(input -> input.file.name()).toList());
     }
 
     private Output write(List<TimeRange> older, WalOffset lastOffset, Path target)
@@ -197,7 +201,7 @@ public final class Compactor implements Closeable {
             cursors.add(
                     new TimeMerge.TimeCursor(cursors.size(), input.reader, input.ahead, timeId));
         }
-        var series = readSeries();
+        var series = new MergedSeries(readSeries(), tags.names());
         int[] ends = order(series, new TimeMerge(cursors, schema.mergeMode(), older, steps)::add);
         return write(series, ends, lastOffset, target);
     }
@@ -207,7 +211,10 @@ public final class Compactor implements Closeable {
         if (steps.rowCount() == 0) {
             return new Output(0, 0, new TimeRange(minTime, maxTime), false);
         }
-        var layout = PageLayout.of(ends, series.chosenCount());
+        var groups = new GroupCuts();
+        IntStream.range(0, schema.tags().size())
+                .forEach(tag -> groups.addTag(series.values(tag), () -> series.codes(tag)));
+        var layout = groups.layout(ends, series.chosenCount());
         try (var file = new ParquetWriter(target, schema, layout, steps.hasState())) {
             int tag = 0;
             for (var column : schema.columns()) {
@@ -242,7 +249,7 @@ public final class Compactor implements Closeable {
             int before = steps.rowCount();
             planner.add(series);
             if (series.chosenCount() == ends.length) {
-                ends = Arrays.copyOf(ends, 2 * ends.length);
+                ends = Arrays.copyOf(ends, LargeArrays.doubled(ends.length));
             }
             if (steps.rowCount() > before) {
                 ends[series.chosenCount()] = steps.rowCount();

@@ -2,12 +2,15 @@ package terrane.engine.compaction;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.memory.LargeArrays;
 import terrane.core.rows.TagBytes;
+import terrane.core.tags.ValueList;
+import terrane.engine.memtable.SeriesTable;
 import terrane.engine.parquet.SeriesIndex;
+import terrane.engine.tags.FileSeries;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /// Goes through the series of several files in the order of their tags. The values of each tag are
 /// ranked once; then a series is one or two numbers, which compare as the series do.
@@ -15,7 +18,7 @@ final class MergedSeries {
     private final List<SeriesIndex> files;
 
     /// By tag: the distinct values of all files, sorted.
-    private final byte[][][] values;
+    private final List<ValueList> values;
 
     /// By tag: which word of a key has the rank of the value, and where.
     private final int[] words;
@@ -39,21 +42,20 @@ final class MergedSeries {
 
     private int chosenCount;
 
-    /// @param tags for each tag its distinct values, by the codes that all files have
+    /// @param files at least one, from [MergeTags#merge]
     /// @param names of the files, for messages
-    MergedSeries(List<SeriesIndex> files, List<byte[][]> tags, List<String> names) {
-        this.files = files.stream().map(SeriesIndex::withoutTags).toList();
-        this.values = new byte[tags.size()][][];
+    MergedSeries(List<FileSeries> files, List<String> names) {
+        var tags = files.getFirst().tags();
+        this.files = files.stream().map(FileSeries::rows).toList();
+        this.values = tags.stream().map(SeriesTable.TagView::values).toList();
         this.words = new int[tags.size()];
         this.shifts = new int[tags.size()];
         this.widths = new int[tags.size()];
         this.next = new int[files.size()];
         this.sharers = new int[files.size()];
-        int[][] ranks = new int[tags.size()][];
         int free = Long.SIZE;
         for (int tag = 0; tag < tags.size(); tag++) {
-            ranks[tag] = rank(tag, tags.get(tag));
-            widths[tag] = Integer.SIZE - Integer.numberOfLeadingZeros(values[tag].length);
+            widths[tag] = Integer.SIZE - Integer.numberOfLeadingZeros(values.get(tag).count());
             if (widths[tag] > free) {
                 wordCount++;
                 free = Long.SIZE;
@@ -64,36 +66,17 @@ final class MergedSeries {
         }
         this.keys = new long[files.size()][];
         for (int file = 0; file < keys.length; file++) {
-            keys[file] = keys(files.get(file), ranks);
+            keys[file] = keys(files.get(file));
             checkSorted(file, names.get(file));
         }
     }
 
-    /// Sorts the distinct values of a tag in all files.
-    ///
-    /// @return for each code the rank, from 1
-    private int[] rank(int tag, byte[][] distinct) {
-        int[] sorted =
-                IntStream.range(0, distinct.length)
-                        .boxed()
-                        .sorted((a, b) -> Arrays.compareUnsigned(distinct[a], distinct[b]))
-                        .mapToInt(Integer::intValue)
-                        .toArray();
-        values[tag] = new byte[sorted.length][];
-        int[] ranks = new int[sorted.length];
-        for (int i = 0; i < sorted.length; i++) {
-            values[tag][i] = distinct[sorted[i]];
-            ranks[sorted[i]] = i + 1;
-        }
-        return ranks;
-    }
-
-    private long[] keys(SeriesIndex index, int[][] ranks) {
-        long[] keys = new long[index.seriesCount() * wordCount];
-        for (int tag = 0; tag < ranks.length; tag++) {
-            int[] codes = index.tags().get(tag).codes();
+    private long[] keys(FileSeries file) {
+        long[] keys = new long[file.count() * wordCount];
+        for (int tag = 0; tag < words.length; tag++) {
+            int[] codes = file.tags().get(tag).codes();
             for (int series = 0; series < codes.length; series++) {
-                long rank = codes[series] < 0 ? 0 : ranks[tag][codes[series]];
+                long rank = codes[series];
                 // A shift by 64 would be one by 0; then there is no value, and the rank is 0.
                 keys[series * wordCount + words[tag]] |= rank << shifts[tag];
             }
@@ -168,7 +151,7 @@ final class MergedSeries {
     /// The result has rows of this series.
     void choose() {
         if ((chosenCount + 1) * wordCount > chosen.length) {
-            chosen = Arrays.copyOf(chosen, 2 * chosen.length);
+            chosen = Arrays.copyOf(chosen, LargeArrays.doubled(chosen.length));
         }
         int from = next[sharers[0]] * wordCount;
         System.arraycopy(keys[sharers[0]], from, chosen, chosenCount * wordCount, wordCount);
@@ -180,8 +163,8 @@ final class MergedSeries {
     }
 
     /// The distinct values of a tag, sorted, as [TagBytes].
-    byte[][] values(int tag) {
-        return values[tag];
+    ValueList values(int tag) {
+        return values.get(tag);
     }
 
     /// For each chosen series the index of its value of a tag, or -1 for null.

@@ -8,7 +8,7 @@ import terrane.core.table.Retention;
 import terrane.core.table.TableSchema;
 import terrane.engine.manifest.Manifest.DataFile;
 import terrane.engine.parquet.ParquetReader;
-import terrane.engine.parquet.SeriesIndex;
+import terrane.engine.tags.FileSeries;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -138,21 +138,19 @@ public final class ObsoleteRows {
         }
 
         @Override
-        public BitSet choose(ParquetReader file, SeriesIndex series, TableSchema schema)
+        public BitSet choose(ParquetReader file, FileSeries series, TableSchema schema)
                 throws IOException {
             var kept = new BitSet();
-            for (int number = 0; number < series.seriesCount(); number++) {
+            for (int number = 0; number < series.count(); number++) {
                 long end =
                         ends.isEmpty()
                                 ? oldestTime
                                 : Math.max(
                                         oldestTime,
-                                        ends.getOrDefault(
-                                                SampleSieve.text(series.tags().getFirst(), number),
-                                                oldestTime));
-                int row = series.firstRow(number);
+                                        ends.getOrDefault(series.text(0, number), oldestTime));
+                int row = series.rows().firstRow(number);
                 // The rows of a series are in order of time.
-                for (; end > Long.MIN_VALUE && row < series.endRow(number); row++) {
+                for (; end > Long.MIN_VALUE && row < series.rows().endRow(number); row++) {
                     var page = file.page(schema.timeIndex().id(), row);
                     long time = page.longs()[row - page.firstRow()];
                     if (time >= end) {
@@ -160,7 +158,7 @@ public final class ObsoleteRows {
                     }
                     kept.set(row, keeps(time, end));
                 }
-                kept.set(row, series.endRow(number));
+                kept.set(row, series.rows().endRow(number));
             }
             return kept;
         }

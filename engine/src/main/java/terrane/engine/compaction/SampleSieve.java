@@ -4,10 +4,9 @@ import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
 import terrane.engine.manifest.FileThinning;
 import terrane.engine.parquet.ParquetReader;
-import terrane.engine.parquet.SeriesIndex;
+import terrane.engine.tags.FileSeries;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.function.BiPredicate;
 
@@ -27,14 +26,14 @@ public final class SampleSieve implements RowSieve {
     }
 
     @Override
-    public BitSet choose(ParquetReader file, SeriesIndex series, TableSchema schema)
+    public BitSet choose(ParquetReader file, FileSeries series, TableSchema schema)
             throws IOException {
         var kept = new BitSet();
-        for (int number = 0; number < series.seriesCount(); number++) {
-            int from = series.firstRow(number);
-            int to = series.endRow(number);
-            var dataId = text(series.tags().getFirst(), number);
-            if (isExpired.test(dataId, text(series.tags().getLast(), number))) {
+        for (int number = 0; number < series.count(); number++) {
+            int from = series.rows().firstRow(number);
+            int to = series.rows().endRow(number);
+            var dataId = series.text(0, number);
+            if (isExpired.test(dataId, series.text(series.tags().size() - 1, number))) {
                 expiredRows += to - from;
             } else if (intervalSeconds == 0) {
                 kept.set(from, to);
@@ -45,11 +44,6 @@ public final class SampleSieve implements RowSieve {
             }
         }
         return kept;
-    }
-
-    static String text(SeriesIndex.Tag tag, int series) {
-        int code = tag.codes()[series];
-        return code < 0 ? "" : new String(tag.texts()[code], StandardCharsets.UTF_8);
     }
 
     private SeriesThinner read(ParquetReader file, TableSchema schema, int from, int to)

@@ -59,7 +59,7 @@ final class TagMemo {
     byte @Nullable [] value(RowBlock block) {
         var tag = source(block).tag();
         int code = tag == null ? 0 : tag.codes()[block.number()];
-        return tag == null || code == 0 ? null : tag.values()[code - 1];
+        return tag == null || code == 0 ? null : tag.value(code - 1);
     }
 
     /// @param into gets the function's result in each row, or null
@@ -71,7 +71,7 @@ final class TagMemo {
             return into.nulls(block.count());
         }
         if (!source.known().get(at)) {
-            source.results()[at] = function.applyAsLong(tag.values()[at]);
+            source.results()[at] = function.applyAsLong(tag.value(at));
             source.known().set(at);
         }
         return into.constant(block.count(), source.results()[at]);

@@ -3,6 +3,9 @@ package terrane.engine.index;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.bytes.ByteReader;
+import terrane.core.scan.SeriesChoice;
+import terrane.core.table.TableSchema;
+import terrane.core.tags.ValueList;
 
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +43,7 @@ public final class FileIndex {
 
     /// @param values those that the series have
     /// @param codes for each series 0 for null, otherwise 1 more than the place of its value
-    public record Tag(int columnId, byte[][] values, int[] codes) {}
+    public record Tag(int columnId, ValueList values, int[] codes) {}
 
     private FileIndex(ByteReader root) {
         seriesCount = root.varint32();
@@ -98,6 +101,13 @@ public final class FileIndex {
     /// Finds the series that meet the conditions, and reads only the blocks that it needs for that.
     public Found find(SeriesFilter filter, IndexBlocks.Source blocks) {
         return new FileSearch(this, filter, blocks).run();
+    }
+
+    /// All series. Their values are sorted, and stay in the blocks: one thread may read them, best
+    /// in their order.
+    public Found all(TableSchema schema, IndexBlocks.Source blocks) {
+        return new FileSearch(this, new SeriesFilter(schema, List.of(), SeriesChoice.ALL), blocks)
+                .all();
     }
 
     /// The texts of labels that divide the wanted series of a physical table into ranges of about

@@ -4,12 +4,12 @@ import terrane.core.bytes.ByteWriter;
 import terrane.core.rows.Dictionary;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
+import terrane.core.tags.ValueList;
+import terrane.core.tags.ValueOrder;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /// Writes the index of a data file, which [FileIndex] reads.
 public final class FileIndexWriter {
@@ -27,10 +27,7 @@ public final class FileIndexWriter {
 
     /// @param values sorted, and each has a series
     /// @param codes for each series 0 for null, otherwise 1 more than the place of its value
-    private record Tag(int columnId, byte[][] values, int[] codes) {}
-
-    /// @param rootLength of the last block, with which a reader begins
-    public record Written(byte[] bytes, int rootLength) {}
+    private record Tag(int columnId, ValueList values, int[] codes) {}
 
     /// @param ends the row behind each series
     public FileIndexWriter(TableSchema schema, int[] ends, int seriesCount) {
@@ -47,48 +44,27 @@ public final class FileIndexWriter {
 
     /// @param values distinct, as [terrane.core.rows.TagBytes]; some may have no series
     /// @param codes for each series the place of its value, -1 for null
-    public void addTag(int columnId, byte[][] values, int[] codes) {
-        int[] ranks = new int[values.length + 1];
-        for (int series = 0; series < seriesCount; series++) {
-            ranks[codes[series] + 1] = 1;
-        }
-        ranks[0] = 0;
-        int[] used =
-                sorted(values, IntStream.range(0, values.length).filter(i -> ranks[i + 1] > 0));
-        byte[][] kept = new byte[used.length][];
-        for (int rank = 0; rank < used.length; rank++) {
-            kept[rank] = values[used[rank]];
-            ranks[used[rank] + 1] = rank + 1;
-        }
-        int[] ranked = new int[seriesCount];
-        Arrays.setAll(ranked, series -> ranks[codes[series] + 1]);
-        tags.add(new Tag(columnId, kept, ranked));
+    public void addTag(int columnId, ValueList values, int[] codes) {
+        int[] own = new int[seriesCount];
+        Arrays.setAll(own, series -> codes[series] + 1);
+        int[] used = UsedCodes.renumber(own);
+        int[] order = ValueOrder.of(values.pick(used));
+        int[] ranks = ValueOrder.ranks(order);
+        Arrays.setAll(own, series -> ranks[own[series]]);
+        Arrays.setAll(order, rank -> used[order[rank]]);
+        tags.add(new Tag(columnId, values.pick(order), own));
     }
 
     public boolean hasAllTags() {
         return tags.size() == tagCount;
     }
 
-    /// Flushes and merges pass sorted values.
-    private static int[] sorted(byte[][] keys, IntStream places) {
-        int[] all = places.toArray();
-        for (int i = 1; i < all.length; i++) {
-            if (Arrays.compareUnsigned(keys[all[i - 1]], keys[all[i]]) > 0) {
-                return Arrays.stream(all)
-                        .boxed()
-                        .sorted(Comparator.comparing(at -> keys[at], Arrays::compareUnsigned))
-                        .mapToInt(Integer::intValue)
-                        .toArray();
-            }
-        }
-        return all;
-    }
-
     private boolean isLabels(Tag tag) {
         return hasLabels && tag.columnId() == MetricTables.LABELS_COLUMN;
     }
 
-    public Written finish() {
+    /// @return the blocks; a reader begins with the last
+    public List<byte[]> finish() {
         try (var blocks = new IndexBlocks()) {
             var root = new ByteWriter().u8(FileIndex.FORM).varint(seriesCount).varint(tags.size());
             for (var tag : tags) {
@@ -101,8 +77,8 @@ public final class FileIndexWriter {
                 writeSeries(
                         from, Math.min(seriesCount, from + FileIndex.PAGE_SERIES), blocks, root);
             }
-            int rootLength = blocks.add(root);
-            return new Written(blocks.toBytes(), rootLength);
+            var _ = blocks.add(root);
+            return blocks.written();
         }
     }
 
@@ -110,7 +86,9 @@ public final class FileIndexWriter {
     private void writeValues(Tag tag, IndexBlocks blocks, ByteWriter root) {
         var writer = new TermPages.Writer(blocks, !isLabels(tag));
         if (isLabels(tag)) {
-            Arrays.stream(tag.values()).forEach(writer::add);
+            for (int code = 0; code < tag.values().count(); code++) {
+                writer.add(tag.values().get(code));
+            }
         } else {
             var pages = new PostingLists();
             for (int series = 0; series < seriesCount; series++) {
@@ -120,8 +98,8 @@ public final class FileIndexWriter {
                     pages.add(code, page);
                 }
             }
-            for (int code = 0; code < tag.values().length; code++) {
-                writer.add(tag.values()[code], pages.toArray(code));
+            for (int code = 0; code < tag.values().count(); code++) {
+                writer.add(tag.values().get(code), pages.toArray(code));
             }
         }
         writer.finish(root);
@@ -131,15 +109,12 @@ public final class FileIndexWriter {
     private static void writeLabels(Tag tag, IndexBlocks blocks, ByteWriter root) {
         var keys = new Dictionary();
         var texts = new PostingLists();
-        var text = new LabelText();
-        for (int code = 0; code < tag.values().length; code++) {
-            text.begin(tag.values()[code]);
-            while (text.advance()) {
-                texts.add(text.code(keys), code);
-            }
+        var labels = new LabelIndexer(keys, texts);
+        for (int code = 0; code < tag.values().count(); code++) {
+            labels.add(tag.values().get(code), code);
         }
         var writer = new TermPages.Writer(blocks, true);
-        for (int key : sorted(keys.shared(), IntStream.range(0, keys.size()))) {
+        for (int key : ValueOrder.of(new ValueList.Plain(keys.shared(), keys.size()))) {
             writer.add(keys.shared()[key], texts.toArray(key));
         }
         writer.finish(root);

@@ -3,6 +3,7 @@ package terrane.engine.index;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.table.MetricTables;
+import terrane.core.tags.ValuePacker;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -158,6 +159,19 @@ final class FileSearch {
         return first >= 0 && first < index.greatestLabels[number];
     }
 
+    /// See [FileIndex#all].
+    FileIndex.Found all() {
+        Arrays.setAll(found, _ -> new int[index.seriesCount]);
+        var _ = findPages();
+        pages.stream().forEach(number -> read(number, null));
+        var tags =
+                IntStream.range(0, values.length)
+                        .mapToObj(tag ->
+                                new FileIndex.Tag(
+                                        index.columnIds[tag], values[tag].keys(), found[tag]));
+        return new FileIndex.Found(found[values.length], found[values.length + 1], tags.toList());
+    }
+
     private void read(int number, @Nullable LabelSearch labels) {
         int position = index.positions[number];
         page = blocks.block(position, index.positions[number + 1] - position);
@@ -245,8 +259,12 @@ final class FileSearch {
         var tags = new ArrayList<FileIndex.Tag>();
         for (int tag = 0; tag < values.length; tag++) {
             int[] codes = Arrays.copyOf(found[tag], count);
-            var cursor = values[tag];
-            byte[][] used = UsedCodes.renumber(codes, code -> cursor.key(code));
+            var used =
+                    ValuePacker.copy(
+                            values[tag].keys().pick(UsedCodes.renumber(codes)),
+                            filter.hasLabels() && tag == labelsTag
+                                    ? ValuePacker.QUERY_PLAIN_BYTES
+                                    : Long.MAX_VALUE);
             tags.add(new FileIndex.Tag(index.columnIds[tag], used, codes));
         }
         return new FileIndex.Found(
@@ -259,10 +277,10 @@ final class FileSearch {
     private FileIndex.Found tested(FileIndex.Found all, LabelSearch labels) {
         var texts = all.tags().get(labelsTag);
         var passed = new BitSet();
-        for (int code = 0; code < texts.values().length; code++) {
-            passed.set(code + 1, labels.passes(texts.values()[code]));
+        for (int code = 0; code < texts.values().count(); code++) {
+            passed.set(code + 1, labels.passes(texts.values().get(code)));
         }
-        if (passed.cardinality() == texts.values().length) {
+        if (passed.cardinality() == texts.values().count()) {
             return all;
         }
         keep(series -> passed.get(texts.codes()[series]));

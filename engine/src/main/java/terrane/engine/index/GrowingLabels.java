@@ -1,6 +1,7 @@
 package terrane.engine.index;
 
 import terrane.core.rows.Dictionary;
+import terrane.core.tags.ValueList;
 
 import java.util.Arrays;
 import java.util.stream.IntStream;
@@ -15,19 +16,16 @@ final class GrowingLabels extends GrowingTerms {
     /// Reads the texts that are new.
     ///
     /// @param texts begin with those that were passed before
-    void extend(byte[][] texts, int count) {
-        var text = new LabelText();
-        for (; textCount < count; textCount++) {
-            text.begin(texts[textCount]);
-            while (text.advance()) {
-                postings.add(text.code(keys), textCount);
-            }
+    void extend(ValueList texts) {
+        var labels = new LabelIndexer(keys, postings);
+        for (; textCount < texts.count(); textCount++) {
+            labels.add(texts.get(textCount), textCount);
         }
         for (int code = keyCount(); code < keys.size(); code++) {
             byte[] key = keys.shared()[code];
             keysByName.add(names.code(key, 0, LabelText.prefixLength(key)), code);
         }
-        setKeys(keys.shared(), keys.size());
+        setKeys(new ValueList.Plain(keys.shared(), keys.size()));
     }
 
     int textCount() {

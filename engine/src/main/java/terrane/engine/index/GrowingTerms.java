@@ -1,5 +1,7 @@
 package terrane.engine.index;
 
+import terrane.core.tags.ValueList;
+
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.Consumer;
@@ -10,7 +12,7 @@ import java.util.stream.IntStream;
 class GrowingTerms implements Terms, Terms.Term {
     final PostingLists postings = new PostingLists();
 
-    private byte[][] keys = new byte[0][];
+    private ValueList keys = ValueList.EMPTY;
     private int keyCount;
 
     /// Code + 1 at each taken place; at most half full. Has the first `hashedCount` keys.
@@ -22,19 +24,15 @@ class GrowingTerms implements Terms, Terms.Term {
     private int code;
 
     /// @param all begin with the keys that were passed before
-    void setKeys(byte[][] all, int count) {
-        if (count > keyCount) {
+    void setKeys(ValueList all) {
+        if (all.count() > keyCount) {
             keys = all;
-            keyCount = count;
+            keyCount = all.count();
         }
     }
 
     int keyCount() {
         return keyCount;
-    }
-
-    byte[] key(int number) {
-        return keys[number];
     }
 
     private int firstPlace(byte[] key) {
@@ -48,7 +46,7 @@ class GrowingTerms implements Terms, Terms.Term {
             hashedCount = 0;
         }
         for (; hashedCount < keyCount; hashedCount++) {
-            int place = firstPlace(keys[hashedCount]);
+            int place = firstPlace(keys.get(hashedCount));
             while (places[place] != 0) {
                 place = (place + 1) & (places.length - 1);
             }
@@ -61,7 +59,7 @@ class GrowingTerms implements Terms, Terms.Term {
         hashNewKeys();
         for (byte[] key : wanted) {
             int place = firstPlace(key);
-            while (places[place] != 0 && !Arrays.equals(keys[places[place] - 1], key)) {
+            while (places[place] != 0 && !Arrays.equals(keys.get(places[place] - 1), key)) {
                 place = (place + 1) & (places.length - 1);
             }
             if (places[place] != 0) {
@@ -86,7 +84,7 @@ class GrowingTerms implements Terms, Terms.Term {
     public void scan(byte[][] prefixes, Consumer<Term> visitor) {
         candidates(prefixes[0])
                 .forEach(each -> {
-                    if (beginsWithAny(keys[each], prefixes)) {
+                    if (beginsWithAny(keys.get(each), prefixes)) {
                         code = each;
                         visitor.accept(this);
                     }
@@ -116,7 +114,7 @@ class GrowingTerms implements Terms, Terms.Term {
 
     @Override
     public byte[] key() {
-        return keys[code];
+        return keys.get(code);
     }
 
     @Override

@@ -8,7 +8,9 @@ import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.zip.CRC32;
 
 /// The unit in which an index is written and read: a CRC-32, and a frame of Zstandard.
@@ -17,7 +19,7 @@ public final class IndexBlocks implements AutoCloseable {
     private static final int ZSTD_LEVEL = 6;
 
     private final ZstdCompressCtx zstd = new ZstdCompressCtx().setLevel(ZSTD_LEVEL);
-    private final ByteWriter out = new ByteWriter(1 << 16);
+    private final List<byte[]> written = new ArrayList<>();
 
     /// Reads the blocks of one index.
     public interface Source {
@@ -29,20 +31,15 @@ public final class IndexBlocks implements AutoCloseable {
 
     IndexBlocks() {}
 
-    /// Where the next block begins.
-    int position() {
-        return out.size();
-    }
-
     /// @return the length of the block
     int add(ByteWriter content) {
         byte[] frame = zstd.compress(content.toBytes());
-        out.i32(checksum(frame, 0)).raw(frame, 0, frame.length);
+        written.add(new ByteWriter().i32(checksum(frame, 0)).raw(frame, 0, frame.length).toBytes());
         return Integer.BYTES + frame.length;
     }
 
-    byte[] toBytes() {
-        return out.toBytes();
+    List<byte[]> written() {
+        return written;
     }
 
     private static int checksum(byte[] bytes, int from) {

@@ -2,10 +2,13 @@ package terrane.engine.index;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.cardinality.SeriesHash;
 import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.scan.Predicate;
 import terrane.core.table.Literal;
 import terrane.core.table.MetricTables;
+import terrane.core.tags.SeriesTag;
+import terrane.core.tags.ValueList;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -19,6 +22,8 @@ import java.util.stream.Stream;
 /// @param from null for no bound, as `before`
 public record LabelRange(byte @Nullable [] from, byte @Nullable [] before) {
     public static final LabelRange ALL = new LabelRange(null, null);
+
+    private static final int SAMPLES_OF_RANGE = 64;
 
     /// What some conditions leave at most.
     static LabelRange of(List<Predicate> conditions) {
@@ -47,6 +52,28 @@ public record LabelRange(byte @Nullable [] from, byte @Nullable [] before) {
                 .toList();
     }
 
+    /// Divides some series into ranges of about so many, if they are more than twice as many.
+    ///
+    /// @param texts their tag `__labels`
+    public static List<LabelRange> divide(SeriesTag texts, int seriesCount, int seriesMax) {
+        int parts = seriesCount <= 2 * seriesMax ? 1 : Math.ceilDiv(seriesCount, seriesMax);
+        var sample =
+                IntStream.range(0, SAMPLES_OF_RANGE * (parts - 1))
+                        .map(i -> texts.codes()[Math.floorMod(SeriesHash.of(i, 0), seriesCount)])
+                        .filter(code -> code > 0)
+                        .distinct()
+                        .mapToObj(code -> texts.value(code - 1))
+                        .sorted(Arrays::compareUnsigned)
+                        .toList();
+        return between(
+                IntStream.range(1, parts)
+                        .map(i -> (int) ((long) i * sample.size() / parts))
+                        .filter(place -> place > 0)
+                        .distinct()
+                        .mapToObj(sample::get)
+                        .toList());
+    }
+
     public Stream<Predicate> conditions() {
         return Stream.concat(condition(Operator.GT_EQ, from), condition(Operator.LT, before));
     }
@@ -65,8 +92,8 @@ public record LabelRange(byte @Nullable [] from, byte @Nullable [] before) {
         return from == null && before == null;
     }
 
-    public boolean has(byte[] text) {
-        return (from == null || Arrays.compareUnsigned(text, from) >= 0)
-                && (before == null || Arrays.compareUnsigned(text, before) < 0);
+    public boolean has(ValueList texts, int code) {
+        return (from == null || texts.compareTo(code, from, 0, from.length) >= 0)
+                && (before == null || texts.compareTo(code, before, 0, before.length) < 0);
     }
 }

@@ -52,6 +52,15 @@ public final class LabelText {
         position = 2;
     }
 
+    /// Where the name of the next label begins, or behind the text.
+    int position() {
+        return position;
+    }
+
+    void moveTo(int next) {
+        position = next;
+    }
+
     /// Goes to the next label that has a value.
     ///
     /// @return false at the end

@@ -3,71 +3,85 @@ package terrane.engine.index;
 import java.util.Arrays;
 import java.util.BitSet;
 
-/// Numbered lists of numbers that grow in any order, all in a few arrays: each entry names the one
-/// before it in its list. Not thread-safe.
+/// Numbered lists of ascending numbers, which grow in any order. A list keeps its last number, and
+/// the differences before it as varints: mostly a byte each. Not thread-safe.
 final class PostingLists {
-    /// By list: its last entry, and how many it has. Entry 0 is the end of each list.
-    private int[] lasts = new int[16];
+    private static final int VARINT_BYTES_MAX = 5;
+    private static final byte[] NONE = new byte[0];
 
-    private int[] counts = new int[16];
+    // By list.
+    private int[] lasts = new int[0];
+    private int[] counts = new int[0];
+    private int[] lengths = new int[0];
+    private byte[][] differences = new byte[0][];
 
-    /// By entry.
-    private int[] values = new int[16];
-
-    private int[] previous = new int[16];
-    private int entryCount = 1;
-
+    /// @param value not less than the list's last
     void add(int list, int value) {
         if (list >= lasts.length) {
-            lasts = Arrays.copyOf(lasts, list + list / 2 + 1);
-            counts = Arrays.copyOf(counts, lasts.length);
+            grow(list + list / 2 + 16);
         }
-        if (entryCount == values.length) {
-            values = Arrays.copyOf(values, entryCount + entryCount / 2);
-            previous = Arrays.copyOf(previous, values.length);
+        if (counts[list]++ > 0) {
+            write(list, value - lasts[list]);
         }
-        values[entryCount] = value;
-        previous[entryCount] = lasts[list];
-        lasts[list] = entryCount++;
-        counts[list]++;
+        lasts[list] = value;
+    }
+
+    private void grow(int lists) {
+        differences = Arrays.copyOf(differences, lists);
+        Arrays.fill(differences, lasts.length, lists, NONE);
+        lasts = Arrays.copyOf(lasts, lists);
+        counts = Arrays.copyOf(counts, lists);
+        lengths = Arrays.copyOf(lengths, lists);
+    }
+
+    private void write(int list, int difference) {
+        int at = lengths[list];
+        if (at + VARINT_BYTES_MAX > differences[list].length) {
+            differences[list] = Arrays.copyOf(differences[list], at + at / 2 + Long.BYTES);
+        }
+        byte[] bytes = differences[list];
+        int rest = difference;
+        for (; rest > 0x7F; rest >>>= 7) {
+            bytes[at++] = (byte) (rest | 0x80);
+        }
+        bytes[at++] = (byte) rest;
+        lengths[list] = at;
     }
 
     int count(int list) {
         return list < counts.length ? counts[list] : 0;
     }
 
-    private int lastEntry(int list) {
-        return list < lasts.length ? lasts[list] : 0;
-    }
-
     /// The number that was added last; -1 if there is none.
     int last(int list) {
-        return count(list) == 0 ? -1 : values[lasts[list]];
+        return count(list) == 0 ? -1 : lasts[list];
     }
 
     /// In the order in which they were added.
     int[] toArray(int list) {
         int[] all = new int[count(list)];
-        int at = all.length;
-        for (int entry = lastEntry(list); entry != 0; entry = previous[entry]) {
-            all[--at] = values[entry];
+        if (all.length == 0) {
+            return all;
+        }
+        var in = new DeltaRuns(differences[list], 0);
+        for (int i = 1; i < all.length; i++) {
+            all[i] = all[i - 1] + in.varint();
+        }
+        int first = lasts[list] - all[all.length - 1];
+        for (int i = 0; i < all.length; i++) {
+            all[i] += first;
         }
         return all;
     }
 
     void addTo(int list, BitSet set) {
-        for (int entry = lastEntry(list); entry != 0; entry = previous[entry]) {
-            set.set(values[entry]);
+        for (int value : toArray(list)) {
+            set.set(value);
         }
     }
 
     /// @return a number of the list that is in the set; -1 if there is none
     int anyIn(int list, BitSet set) {
-        for (int entry = lastEntry(list); entry != 0; entry = previous[entry]) {
-            if (set.get(values[entry])) {
-                return values[entry];
-            }
-        }
-        return -1;
+        return Arrays.stream(toArray(list)).filter(set::get).findFirst().orElse(-1);
     }
 }

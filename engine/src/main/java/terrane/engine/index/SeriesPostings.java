@@ -3,6 +3,8 @@ package terrane.engine.index;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.table.MetricTables;
+import terrane.core.tags.SeriesTag;
+import terrane.core.tags.ValueList;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,19 +20,22 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class SeriesPostings {
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Integer, TagPostings> tags = new HashMap<>();
+    private final SeriesChains chains = new SeriesChains();
     private @Nullable GrowingLabels labels;
 
     /// The values of a tag at one moment. A later moment has the same ones, and perhaps more.
-    public interface Tag {
-        int columnId();
+    public interface Tag extends SeriesTag {
+        ValueList values();
 
-        /// The first [#valueCount] are in use.
-        byte[][] values();
+        @Override
+        default int valueCount() {
+            return values().count();
+        }
 
-        int valueCount();
-
-        /// For each series 0 for null, otherwise 1 more than the place of its value.
-        int[] codes();
+        @Override
+        default byte[] value(int place) {
+            return values().get(place);
+        }
     }
 
     /// The postings of a value are the series that have it.
@@ -38,7 +43,7 @@ public final class SeriesPostings {
         private int seriesCount;
 
         void extend(Tag tag, int count) {
-            setKeys(tag.values(), tag.valueCount());
+            setKeys(tag.values());
             for (int[] codes = tag.codes(); seriesCount < count; seriesCount++) {
                 if (codes[seriesCount] > 0) {
                     postings.add(codes[seriesCount] - 1, seriesCount);
@@ -182,14 +187,15 @@ public final class SeriesPostings {
         }
         var known = labels == null ? new GrowingLabels() : labels;
         labels = known;
-        known.extend(texts.values(), texts.valueCount());
+        known.extend(texts.values());
         var search = new LabelSearch(known, known.textCount(), filter, atMost);
         var named = search.codes();
+        int[] ofTexts = null;
         if (named != null && named.cardinality() < atMost) {
-            var lists = postings(texts, count).postings;
-            conditions.add(new Codes(texts, named, false, named.stream().map(lists::count).sum()));
+            chains.extend(texts, count);
+            ofTexts = chains.find(named, Math.min(atMost, count / 4));
         }
-        int[] numbers = without(candidates(narrowest(conditions), count), ignored);
+        int[] numbers = without(ofTexts == null ? candidates(narrowest, count) : ofTexts, ignored);
         int found = keepAdmitted(numbers, search, conditions, tables, texts, count);
         var examples = search.examples();
         return examples == null
@@ -217,7 +223,7 @@ public final class SeriesPostings {
             int code = textCodes[series] - 1;
             if (search.admits(tableCodes[series], code)
                     && holdFor(conditions, series)
-                    && (!search.needsTexts() || search.passes(texts.values()[code]))) {
+                    && (!search.needsTexts() || search.passes(texts.value(code)))) {
                 search.take(tableCodes[series], code);
                 numbers[found++] = series;
             }

@@ -2,6 +2,7 @@ package terrane.engine.index;
 
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
+import terrane.core.tags.ValueList;
 
 import java.util.Arrays;
 import java.util.BitSet;
@@ -193,6 +194,26 @@ final class TermPages {
             while (compareTo(wanted) < 0 && !isLastOfPage()) {
                 step();
             }
+        }
+
+        /// All keys, of which this reads those that are asked for.
+        ValueList keys() {
+            return new ValueList() {
+                @Override
+                public int count() {
+                    return keyCount();
+                }
+
+                @Override
+                public byte[] get(int wanted) {
+                    return key(wanted);
+                }
+
+                @Override
+                public long sizeBytes() {
+                    return bytes.length;
+                }
+            };
         }
 
         /// The key with a code. Fast if the codes ascend.

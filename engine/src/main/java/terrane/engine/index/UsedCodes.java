@@ -1,8 +1,6 @@
 package terrane.engine.index;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.function.IntFunction;
 
 /// Numbers anew the values that some series have of a tag, and leaves out all others.
 public final class UsedCodes {
@@ -13,36 +11,34 @@ public final class UsedCodes {
 
     /// @param codes for each series 0 for null, otherwise 1 more than the code of its value; are
     ///   replaced by the new ones
-    /// @param valueOf is asked once for each code that is used, in ascending order
-    /// @return the values by their new codes
-    public static byte[][] renumber(int[] codes, IntFunction<byte[]> valueOf) {
+    /// @return by the new code of each value its old one, ascending
+    public static int[] renumber(int[] codes) {
         int greatest = 0;
         for (int code : codes) {
             greatest = Math.max(greatest, code);
         }
-        return greatest / SPARSE < codes.length
-                ? byTable(codes, greatest, valueOf)
-                : bySorting(codes, valueOf);
+        return greatest / SPARSE < codes.length ? byTable(codes, greatest) : bySorting(codes);
     }
 
-    private static byte[][] byTable(int[] codes, int greatest, IntFunction<byte[]> valueOf) {
+    private static int[] byTable(int[] codes, int greatest) {
         int[] newCodes = new int[greatest + 1];
         for (int code : codes) {
             newCodes[code] = 1;
         }
         newCodes[0] = 0;
-        var values = new ArrayList<byte[]>();
+        int[] used = new int[Math.min(greatest, codes.length)];
+        int count = 0;
         for (int code = 1; code <= greatest; code++) {
             if (newCodes[code] != 0) {
-                values.add(valueOf.apply(code - 1));
-                newCodes[code] = values.size();
+                used[count++] = code - 1;
+                newCodes[code] = count;
             }
         }
         Arrays.setAll(codes, series -> newCodes[codes[series]]);
-        return values.toArray(byte[][]::new);
+        return Arrays.copyOf(used, count);
     }
 
-    private static byte[][] bySorting(int[] codes, IntFunction<byte[]> valueOf) {
+    private static int[] bySorting(int[] codes) {
         int[] used = codes.clone();
         Arrays.sort(used);
         int count = 0;
@@ -61,8 +57,8 @@ public final class UsedCodes {
                 codes[series] = place + 1;
             }
         }
-        byte[][] values = new byte[count][];
-        Arrays.setAll(values, i -> valueOf.apply(used[i] - 1));
-        return values;
+        int[] old = new int[count];
+        Arrays.setAll(old, i -> used[i] - 1);
+        return old;
     }
 }

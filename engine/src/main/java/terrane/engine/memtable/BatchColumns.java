@@ -9,6 +9,8 @@ import terrane.core.rows.PackedBatch;
 import terrane.core.rows.RowBatchSplitter;
 import terrane.core.rows.TagBytes;
 import terrane.core.rows.Validity;
+import terrane.core.tags.ValueList;
+import terrane.engine.index.UsedCodes;
 import terrane.engine.mask.Masks;
 
 import java.util.Arrays;
@@ -181,6 +183,19 @@ public final class BatchColumns {
         };
     }
 
+    /// Unpacks only the values of some rows.
+    ///
+    /// @param codes are replaced by those in the result
+    private static byte[][] dictionary(ValueList values, int[] codes) {
+        if (values instanceof ValueList.Plain) {
+            return values.toArray();
+        }
+        Arrays.setAll(codes, row -> codes[row] + 1);
+        var used = values.pick(UsedCodes.renumber(codes));
+        Arrays.setAll(codes, row -> codes[row] - 1);
+        return used.toArray();
+    }
+
     private ColumnValues tag(StoredColumn column, SeriesTable.TagView tag) {
         int[] codes = series();
         int rows = codes.length;
@@ -194,13 +209,18 @@ public final class BatchColumns {
         }
         Optional<long[]> valid = Optional.of(validity);
         return switch (column.type().physical()) {
-            case BYTES -> new Bytes(column.id(), column.type(), valid, tag.values(), codes);
+            case BYTES ->
+                    new Bytes(
+                            column.id(),
+                            column.type(),
+                            valid,
+                            dictionary(tag.values(), codes),
+                            codes);
             case LONG -> {
                 long[] values = new long[rows];
                 for (int row = 0; row < rows; row++) {
                     boolean has = (validity[row >> 6] & (1L << row)) != 0;
-                    values[row] =
-                            has ? TagBytes.toLong(column.type(), tag.values()[codes[row]]) : 0;
+                    values[row] = has ? TagBytes.toLong(column.type(), tag.value(codes[row])) : 0;
                 }
                 yield longs(column, valid, values);
             }
@@ -208,7 +228,7 @@ public final class BatchColumns {
                 double[] values = new double[rows];
                 for (int row = 0; row < rows; row++) {
                     boolean has = (validity[row >> 6] & (1L << row)) != 0;
-                    values[row] = has ? TagBytes.toDouble(tag.values()[codes[row]]) : 0;
+                    values[row] = has ? TagBytes.toDouble(tag.value(codes[row])) : 0;
                 }
                 yield new Doubles(column.id(), column.type(), valid, values);
             }

@@ -53,7 +53,7 @@ public final class Memtable {
     private final ReentrantLock lock = new ReentrantLock();
     private final List<Batch> batches = new ArrayList<>();
     private RecordDirectory directory = new RecordDirectory();
-    private SeriesTable series = new SeriesTable();
+    private SeriesTable series;
     private final SeriesDictionary dictionary = new SeriesDictionary();
     private TableSchema schema;
     private long rowCount;
@@ -131,6 +131,7 @@ public final class Memtable {
     }
 
     public Memtable(TableSchema schema) {
+        this.series = new SeriesTable(SeriesFilter.hasLabels(schema));
         this.schema = schema;
     }
 
@@ -457,7 +458,7 @@ public final class Memtable {
                                             ? FEW_SAMPLES_DISCOUNT
                                             : 1);
             return Math.max(
-                    Math.max(ofRecords, series.sizeBytes() / SERIES_DISCOUNT),
+                    Math.max(ofRecords, series.unpackedBytes() / SERIES_DISCOUNT),
                     hasMany ? SAMPLE_WEIGHT_BYTES * rowCount : 0);
         } finally {
             lock.unlock();

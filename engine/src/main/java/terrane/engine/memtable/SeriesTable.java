@@ -2,9 +2,13 @@ package terrane.engine.memtable;
 
 import org.jspecify.annotations.Nullable;
 
-import terrane.core.rows.Dictionary;
+import terrane.core.memory.LargeArrays;
 import terrane.core.rows.PackedBatch;
 import terrane.core.table.ColumnType;
+import terrane.core.table.MetricTables;
+import terrane.core.tags.PackedDictionary;
+import terrane.core.tags.ValueList;
+import terrane.core.tags.ValuePacker;
 import terrane.engine.index.SeriesFilter;
 import terrane.engine.index.SeriesPostings;
 import terrane.engine.index.UsedCodes;
@@ -25,6 +29,10 @@ public final class SeriesTable {
     /// 5,000 series is compared in a microsecond and decoded in 300.
     private static final int SECTIONS_MAX = 64;
 
+    /// Longer sections of metrics are not kept. They come again only if the log has no numbers of
+    /// series.
+    private static final int LABEL_SECTION_BYTES_MAX = 128 << 10;
+
     /// In how many places a section may be. With one, a client whose series take 20 requests would
     /// lose some of their sections each time.
     private static final int CHOICES = 4;
@@ -41,6 +49,7 @@ public final class SeriesTable {
     private final int[] seen = new int[4 * SECTIONS_MAX];
 
     private int replaced;
+    private final boolean hasLabels;
     private final SeriesPostings postings = new SeriesPostings();
     private View view = new View(0, List.of(), postings);
     private final List<Tag> tags = new ArrayList<>();
@@ -70,10 +79,11 @@ public final class SeriesTable {
     private static final class Tag {
         final int columnId;
         final ColumnType type;
-        final Dictionary values = new Dictionary();
+        final PackedDictionary values;
         int[] codes;
 
-        Tag(int columnId, ColumnType type, int room) {
+        Tag(int columnId, ColumnType type, int room, long plainBytesMax) {
+            this.values = new PackedDictionary(plainBytesMax);
             this.columnId = columnId;
             this.type = type;
             this.codes = new int[room];
@@ -115,9 +125,7 @@ public final class SeriesTable {
         public long tagBytes() {
             long bytes = 4L * count * tags.size();
             for (var tag : tags) {
-                for (int i = 0; i < tag.valueCount(); i++) {
-                    bytes += 24 + tag.values()[i].length;
-                }
+                bytes += tag.values().sizeBytes();
             }
             return bytes;
         }
@@ -142,23 +150,14 @@ public final class SeriesTable {
             for (var tag : tags) {
                 int[] codes = new int[numbers.length];
                 Arrays.setAll(codes, i -> tag.codes[numbers[i]]);
-                byte[][] values = UsedCodes.renumber(codes, code -> tag.values[code]);
-                selected.add(new TagView(tag.columnId, tag.type, values, values.length, codes));
+                var values = tag.values.pick(UsedCodes.renumber(codes));
+                selected.add(new TagView(tag.columnId, tag.type, values, codes));
             }
             return selection(numbers.length, selected);
         }
 
         public int count() {
             return count;
-        }
-
-        /// The tags as a batch has them. The arrays are shared, and may be longer than needed.
-        public List<PackedBatch.Tag> asTags() {
-            return tags.stream()
-                    .map(tag ->
-                            new PackedBatch.Tag(
-                                    tag.columnId(), tag.type(), tag.values(), tag.codes()))
-                    .toList();
         }
 
         public List<TagView> tags() {
@@ -176,13 +175,25 @@ public final class SeriesTable {
         }
     }
 
-    /// @param values the first `valueCount` are in use
     /// @param codes the first [View#count] are in use
-    public record TagView(
-            int columnId, ColumnType type, byte[][] values, int valueCount, int[] codes)
+    public record TagView(int columnId, ColumnType type, ValueList values, int[] codes)
             implements SeriesPostings.Tag {}
 
-    SeriesTable() {}
+    /// @param hasLabels only then values are packed: those of other tags share no pieces
+    SeriesTable(boolean hasLabels) {
+        this.hasLabels = hasLabels;
+    }
+
+    private Tag addTag(int columnId, ColumnType type) {
+        boolean isLabels = hasLabels && columnId == MetricTables.LABELS_COLUMN;
+        tags.add(
+                new Tag(
+                        columnId,
+                        type,
+                        hashes.length,
+                        isLabels ? ValuePacker.KEPT_PLAIN_BYTES : Long.MAX_VALUE));
+        return tags.getLast();
+    }
 
     int count() {
         return count;
@@ -201,18 +212,16 @@ public final class SeriesTable {
                 count,
                 tags.stream()
                         .map(tag ->
-                                new TagView(
-                                        tag.columnId,
-                                        tag.type,
-                                        tag.values.shared(),
-                                        tag.values.size(),
-                                        tag.codes))
+                                new TagView(tag.columnId, tag.type, tag.values.values(), tag.codes))
                         .toList(),
                 postings);
     }
 
     /// The numbers of the batch's series, in the batch's order. Not to be changed.
     int[] numbers(PackedBatch batch) {
+        if (hasLabels && batch.tagsTo() - batch.tagsFrom() > LABEL_SECTION_BYTES_MAX) {
+            return decode(batch);
+        }
         int sample = sample(batch.bytes(), batch.tagsFrom(), batch.tagsTo());
         int place = sample & (SECTIONS_MAX - 1);
         for (int i = 0; i < CHOICES; i++) {
@@ -246,7 +255,7 @@ public final class SeriesTable {
         var given = batch.packedTags();
         for (var tag : given) {
             if (tags.stream().noneMatch(known -> known.columnId == tag.columnId())) {
-                tags.add(new Tag(tag.columnId(), tag.type(), hashes.length));
+                var _ = addTag(tag.columnId(), tag.type());
             }
         }
         int[][] codes = new int[tags.size()][];
@@ -288,16 +297,16 @@ public final class SeriesTable {
     ///
     /// @param kept their numbers, ascending
     SeriesTable select(int[] kept) {
-        var table = new SeriesTable();
+        var table = new SeriesTable(hasLabels);
         int[][] codes = new int[tags.size()][kept.length];
         for (int i = 0; i < codes.length; i++) {
             var from = tags.get(i);
-            var to = new Tag(from.columnId, from.type, table.hashes.length);
-            table.tags.add(to);
+            var values = from.values.values();
+            var to = table.addTag(from.columnId, from.type);
             for (int series = 0; series < kept.length; series++) {
                 int code = from.codes[kept[series]];
                 if (code > 0) {
-                    byte[] value = from.values.shared()[code - 1];
+                    byte[] value = values.get(code - 1);
                     codes[i][series] = 1 + to.values.code(value, 0, value.length);
                 }
             }
@@ -360,13 +369,13 @@ public final class SeriesTable {
         if (expected < count && hashes[expected] == hash && same(codes, series, expected)) {
             return expected;
         }
-        int place = (int) (hash >>> 32) & (places.length - 1);
+        int place = LargeArrays.place((int) (hash >>> 32), places.length);
         while (places[place] != 0) {
             int known = places[place] - 1;
             if (hashes[known] == hash && same(codes, series, known)) {
                 return known;
             }
-            place = (place + 1) & (places.length - 1);
+            place = LargeArrays.place(place + 1, places.length);
         }
         return -1;
     }
@@ -383,7 +392,7 @@ public final class SeriesTable {
     private int add(int[][] codes, int series, long hash) {
         int number = count++;
         if (number == hashes.length) {
-            hashes = Arrays.copyOf(hashes, 2 * number);
+            hashes = Arrays.copyOf(hashes, LargeArrays.doubled(number));
             tags.forEach(tag -> tag.codes = Arrays.copyOf(tag.codes, hashes.length));
         }
         hashes[number] = hash;
@@ -399,16 +408,19 @@ public final class SeriesTable {
     }
 
     private void rehash() {
-        places = new int[(places.length < LARGE_PLACES ? 4 : 2) * places.length];
+        places =
+                new int
+                        [LargeArrays.doubled(
+                                (places.length <= LARGE_PLACES / 2 ? 2 : 1) * places.length)];
         for (int number = 0; number < count; number++) {
             place(number);
         }
     }
 
     private void place(int number) {
-        int place = (int) (hashes[number] >>> 32) & (places.length - 1);
+        int place = LargeArrays.place((int) (hashes[number] >>> 32), places.length);
         while (places[place] != 0) {
-            place = (place + 1) & (places.length - 1);
+            place = LargeArrays.place(place + 1, places.length);
         }
         places[place] = number + 1;
     }
@@ -420,5 +432,10 @@ public final class SeriesTable {
             bytes += 4L * tag.codes.length + tag.values.sizeBytes();
         }
         return bytes;
+    }
+
+    /// As if no value was packed. The log has them so.
+    long unpackedBytes() {
+        return sizeBytes() + tags.stream().mapToLong(tag -> tag.values.savedBytes()).sum();
     }
 }

@@ -3,6 +3,8 @@ package terrane.engine.memtable;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
+import terrane.core.tags.ValueList;
+import terrane.core.tags.ValueOrder;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,7 +57,7 @@ public final class SortedSeries {
     ///
     /// @param values sorted; see [terrane.core.rows.TagBytes] for numbers
     /// @param codes by rank the place of the series' value, or -1 for null
-    public record SortedTag(byte[][] values, int[] codes) {}
+    public record SortedTag(ValueList values, int[] codes) {}
 
     /// @param schema the columns that the file will have
     /// @param older the times of the region's files, all of which are older: a delete need not be
@@ -104,7 +106,7 @@ public final class SortedSeries {
     }
 
     private int[] sortBy(SeriesTable.TagView tag, int[] series) {
-        int[] ranks = ranks(tag);
+        int[] ranks = ValueOrder.ranks(sortedCodes(tag));
         int[] codes = tag.codes();
         int[] places = new int[tag.valueCount() + 2];
         for (int number : series) {
@@ -120,26 +122,8 @@ public final class SortedSeries {
         return sorted;
     }
 
-    /// By code: 0 for null, then from 1 in the order of the values.
-    private int[] ranks(SeriesTable.TagView tag) {
-        int[] sorted = sortedCodes(tag);
-        int[] ranks = new int[sorted.length + 1];
-        for (int i = 0; i < sorted.length; i++) {
-            ranks[sorted[i] + 1] = i + 1;
-        }
-        return ranks;
-    }
-
     private int[] sortedCodes(SeriesTable.TagView tag) {
-        return sortedCodes.computeIfAbsent(
-                tag.columnId(),
-                _ ->
-                        IntStream.range(0, tag.valueCount())
-                                .boxed()
-                                .sorted((a, b) ->
-                                        Arrays.compareUnsigned(tag.values()[a], tag.values()[b]))
-                                .mapToInt(Integer::intValue)
-                                .toArray());
+        return sortedCodes.computeIfAbsent(tag.columnId(), _ -> ValueOrder.of(tag.values()));
     }
 
     private void divide(long rowsMax) {
@@ -185,12 +169,11 @@ public final class SortedSeries {
         var tag = snapshot.series().tag(column.id());
         if (tag.isEmpty()) {
             Arrays.fill(codes, -1);
-            return new SortedTag(new byte[0][], codes);
+            return new SortedTag(ValueList.EMPTY, codes);
         }
         int[] sorted = sortedCodes(tag.get());
-        byte[][] values = new byte[sorted.length][];
-        Arrays.setAll(values, i -> tag.get().values()[sorted[i]]);
-        int[] ranks = ranks(tag.get());
+        var values = tag.get().values().pick(sorted);
+        int[] ranks = ValueOrder.ranks(sorted);
         int[] ofSeries = tag.get().codes();
         Arrays.setAll(codes, rank -> ranks[ofSeries[numbers[rank]]] - 1);
         return new SortedTag(values, codes);

@@ -2,17 +2,15 @@ package terrane.engine.parquet;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.rows.TagBytes;
-import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
+import terrane.engine.tags.SeriesCheck;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.List;
 
 /// Reads a data file whole and checks every byte: what stands at its begin and end, the footer, the
 /// header and content of each page, and that there is nothing between them. Checks that the rows
@@ -74,7 +72,9 @@ public final class DataFileVerifier {
                 throw corrupt("has no column with field id " + required);
             }
         }
-        var series = series();
+        var series =
+                SeriesCheck.read(
+                        reader, schema, row -> corrupt("is not sorted by its tags at row " + row));
         var times = new Range(0, 0);
         var offsets = new Range(0, 0);
         var states = new Range(FileColumn.ORDINARY, FileColumn.ORDINARY);
@@ -145,52 +145,6 @@ public final class DataFileVerifier {
             }
             end += chunk.pageSizes[page];
         }
-    }
-
-    /// Finds the series and checks that they are sorted by their tags.
-    private SeriesIndex series() throws IOException {
-        var tags = schema.tags();
-        var series = SeriesIndex.read(reader, tags.stream().mapToInt(Column::id).toArray());
-        var values = new ArrayList<byte[][]>();
-        for (int tag = 0; tag < tags.size(); tag++) {
-            values.add(sortable(tags.get(tag), series.tags().get(tag)));
-        }
-        for (int number = 1; number < series.seriesCount(); number++) {
-            if (compare(series.tags(), values, number - 1, number) >= 0) {
-                throw corrupt("is not sorted by its tags at row " + series.firstRow(number));
-            }
-        }
-        return series;
-    }
-
-    /// The distinct values of a tag as bytes that sort as the values do.
-    private byte[][] sortable(Column column, SeriesIndex.Tag tag) {
-        if (tag.texts().length > 0 || !footer.hasColumn(column.id())) {
-            return tag.texts();
-        }
-        var type = footer.column(footer.index(column.id())).type();
-        return Arrays.stream(tag.numbers())
-                .mapToObj(number ->
-                        type.physical() == ColumnType.Physical.DOUBLE
-                                ? TagBytes.of(Double.longBitsToDouble(number))
-                                : TagBytes.of(type, number))
-                .toArray(byte[][]::new);
-    }
-
-    private static int compare(
-            List<SeriesIndex.Tag> tags, List<byte[][]> values, int one, int other) {
-        for (int tag = 0; tag < values.size(); tag++) {
-            int a = tags.get(tag).codes()[one];
-            int b = tags.get(tag).codes()[other];
-            if (a != b) {
-                byte[][] distinct = values.get(tag);
-                // Null comes first.
-                return a < 0 || b < 0
-                        ? Integer.compare(a, b)
-                        : Arrays.compareUnsigned(distinct[a], distinct[b]);
-            }
-        }
-        return 0;
     }
 
     /// Decodes a column whole.

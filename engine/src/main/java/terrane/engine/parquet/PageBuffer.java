@@ -12,6 +12,10 @@ final class PageBuffer {
     /// they are used on has as many behind its last value.
     static final int SPARE_BYTES = 8;
 
+    /// What an array for pages gets beyond the size of the one at hand, for a later one that is
+    /// larger.
+    static final int ROOM_BYTES_MAX = 256 << 10;
+
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle INT =
@@ -84,5 +88,16 @@ final class PageBuffer {
         reserve(length);
         System.arraycopy(source, 0, bytes, size, length);
         size += length;
+    }
+
+    /// Empties it, with room for a page whose size is known.
+    void clearFor(int pageBytes) {
+        clear();
+        if (pageBytes > bytes.length - SPARE_BYTES) {
+            bytes =
+                    new byte
+                            [Math.addExact(
+                                    pageBytes, SPARE_BYTES + Math.min(pageBytes, ROOM_BYTES_MAX))];
+        }
     }
 }

@@ -24,7 +24,7 @@ public final class PageCompressor implements Closeable {
     int compress(PageBuffer raw) {
         int bound = Math.toIntExact(Zstd.compressBound(raw.size));
         if (bytes.length < bound) {
-            bytes = new byte[bound + bound / 2];
+            bytes = new byte[bound + Math.min(bound / 2, PageBuffer.ROOM_BYTES_MAX)];
         }
         return zstd.compressByteArray(bytes, 0, bytes.length, raw.bytes, 0, raw.size);
     }

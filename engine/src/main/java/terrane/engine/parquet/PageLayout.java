@@ -1,6 +1,7 @@
 package terrane.engine.parquet;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
 /// Where the pages and row groups of a data file end: at the same rows in all columns, and with a
 /// series wherever that is possible, so that a query for one series decodes few rows of others.
@@ -25,18 +26,27 @@ public final class PageLayout {
     private int seriesCount;
     private int groupRowsMax = GROUP_ROWS_MAX;
 
+    /// The pages with which a row group must begin.
+    private BitSet firstPages = new BitSet();
+
     private PageLayout() {}
 
     /// @param seriesEnds the row behind each series, ascending; only the first `seriesCount` count
     public static PageLayout of(int[] seriesEnds, int seriesCount) {
+        return of(seriesEnds, seriesCount, new BitSet());
+    }
+
+    /// @param firstSeries each of them begins a row group
+    public static PageLayout of(int[] seriesEnds, int seriesCount, BitSet firstSeries) {
         var layout = new PageLayout();
         layout.seriesCount = seriesCount;
         int start = 0; // of the page
         int whole = 0; // where the last series ends that is in the page with its last row
         for (int i = 0; i < seriesCount; i++) {
             int end = seriesEnds[i];
-            if (end - start > PAGE_ROWS_MAX && whole > start) {
+            if ((end - start > PAGE_ROWS_MAX || firstSeries.get(i)) && whole > start) {
                 start = layout.endPage(whole);
+                layout.firstPages.set(layout.pageCount, firstSeries.get(i));
             }
             int first = start;
             long rows = (long) end - first;
@@ -60,6 +70,7 @@ public final class PageLayout {
         }
         var layout = new PageLayout();
         layout.seriesCount = seriesCount;
+        layout.firstPages = firstPages;
         layout.groupRowsMax = LARGE_GROUP_ROWS_MAX;
         for (int page = 0; page < pageCount; page++) {
             layout.endPage(pageEnds[page]);
@@ -69,7 +80,8 @@ public final class PageLayout {
     }
 
     private int endPage(int row) {
-        if (row - (groupCount == 0 ? 0 : groupEnds[groupCount - 1]) > groupRowsMax) {
+        if (row - (groupCount == 0 ? 0 : groupEnds[groupCount - 1]) > groupRowsMax
+                || firstPages.get(pageCount)) {
             endGroup();
         }
         if (pageCount == pageEnds.length) {

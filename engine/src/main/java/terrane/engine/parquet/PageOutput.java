@@ -1,12 +1,15 @@
 package terrane.engine.parquet;
 
+import terrane.core.bytes.ByteWriter;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32;
 
 /// Compresses pages and writes them one behind the other.
@@ -27,7 +30,7 @@ final class PageOutput implements Closeable {
     private long drainedBytes;
 
     /// What the next page carries behind its compressed content.
-    private byte[] attachment = new byte[0];
+    private final List<byte[]> attachment = new ArrayList<>();
 
     private long attachmentPosition;
 
@@ -43,8 +46,13 @@ final class PageOutput implements Closeable {
     }
 
     /// Has the next page, which must be a dictionary, carry bytes that readers of Parquet skip.
-    void attach(byte[] bytes) {
-        attachment = bytes;
+    ///
+    /// @return how many they are
+    int attach(List<byte[]> parts) {
+        int length = length(parts);
+        attachment.add(new ByteWriter().i32(SKIPPABLE_FRAME).i32(length).toBytes());
+        attachment.addAll(parts);
+        return length;
     }
 
     /// Where the bytes of [#attach] stand, once that page is written.
@@ -81,35 +89,39 @@ final class PageOutput implements Closeable {
         }
         byte[] content = chunk.isCompressed ? compressor.bytes : raw.bytes;
         length = chunk.isCompressed ? length : raw.size;
-        if (attachment.length > 0) {
-            content = withAttachment(content, length);
-            length = content.length;
-        }
         checksum.reset();
         checksum.update(content, 0, length);
+        attachment.forEach(checksum::update);
+        int total = Math.addExact(length, length(attachment));
         int start = out.size;
-        header(header, type, raw.size, length, (int) checksum.getValue(), encoding, count);
+        header(header, type, raw.size, total, (int) checksum.getValue(), encoding, count);
         int headerBytes = out.size - start;
-        out.raw(content, length);
-        if (attachment.length > 0) {
-            attachmentPosition = position() - attachment.length;
-            attachment = new byte[0];
+        write(content, length);
+        if (!attachment.isEmpty()) {
+            attachmentPosition = position() + attachment.getFirst().length;
+            for (byte[] part : attachment) {
+                write(part, part.length);
+            }
+            attachment.clear();
         }
         chunk.rawBytes += headerBytes + raw.size;
-        chunk.compressedBytes += headerBytes + length;
+        chunk.compressedBytes += headerBytes + total;
+        return headerBytes + total;
+    }
+
+    private static int length(List<byte[]> parts) {
+        int length = 0;
+        for (byte[] part : parts) {
+            length = Math.addExact(length, part.length);
+        }
+        return length;
+    }
+
+    private void write(byte[] bytes, int length) throws IOException {
+        out.raw(bytes, length);
         if (out.size >= BUFFER_BYTES) {
             drain();
         }
-        return headerBytes + length;
-    }
-
-    private byte[] withAttachment(byte[] frame, int length) {
-        int at = length + 2 * Integer.BYTES;
-        byte[] both = Arrays.copyOf(frame, Math.addExact(at, attachment.length));
-        PageBuffer.putInt(both, length, SKIPPABLE_FRAME);
-        PageBuffer.putInt(both, length + Integer.BYTES, attachment.length);
-        System.arraycopy(attachment, 0, both, at, attachment.length);
-        return both;
     }
 
     /// Writes the header of a page. It is in no checksum, so the reader compares every byte.

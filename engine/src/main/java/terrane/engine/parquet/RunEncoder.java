@@ -3,6 +3,7 @@ package terrane.engine.parquet;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.Invariant;
+import terrane.core.tags.ValueList;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -19,7 +20,7 @@ final class RunEncoder {
     private final PageBuffer body = new PageBuffer();
 
     /// The texts, or the numbers as they are in the file; one of the two is empty.
-    private final byte[][] texts;
+    private final ValueList texts;
 
     private final long[] numbers;
 
@@ -43,12 +44,12 @@ final class RunEncoder {
             FileColumn column,
             PageOutput output,
             PageLayout layout,
-            byte @Nullable [][] texts,
+            ValueList texts,
             long @Nullable [] numbers) {
         this.column = column;
         this.output = output;
         this.layout = layout;
-        this.texts = texts == null ? new byte[0][] : texts;
+        this.texts = texts;
         this.numbers = numbers == null ? new long[0] : numbers.clone();
         for (int i = 0; i < this.numbers.length; i++) {
             this.numbers[i] = column.toFile(this.numbers[i]);
@@ -58,7 +59,7 @@ final class RunEncoder {
     /// @param codes of the runs: indexes of values, -1 for null
     /// @param ends the row behind each run, ascending
     void encode(int[] codes, int[] ends, ColumnChunk[] chunks) throws IOException {
-        int[] numbered = new int[Math.max(texts.length, numbers.length)];
+        int[] numbered = new int[Math.max(texts.count(), numbers.length)];
         for (int group = 0; group < layout.groupCount(); group++) {
             collectRuns(codes, ends, layout.groupEnd(group), numbered);
             chunks[group] = encodeGroup(layout.groupEnd(group) - layout.groupStart(group));
@@ -172,8 +173,8 @@ final class RunEncoder {
         var bounds = new ValueBounds(column);
         long[] values = new long[usedCount];
         for (int i = 0; i < usedCount; i++) {
-            if (texts.length > 0) {
-                bounds.addText(texts[used[i]]);
+            if (texts.count() > 0) {
+                bounds.addText(texts.get(used[i]));
             } else {
                 values[i] = numbers[used[i]];
             }
@@ -186,12 +187,20 @@ final class RunEncoder {
         bounds.describe(chunk);
     }
 
+    private int textBytes() {
+        int bytes = 0;
+        for (int i = 0; i < usedCount && texts.count() > 0; i++) {
+            bytes = Math.addExact(bytes, Integer.BYTES + texts.length(used[i]));
+        }
+        return bytes;
+    }
+
     private void encodeDictionary() {
-        body.clear();
+        body.clearFor(textBytes());
         int width = column.physical().sizeBytes;
         for (int i = 0; i < usedCount; i++) {
-            if (texts.length > 0) {
-                byte[] text = texts[used[i]];
+            if (texts.count() > 0) {
+                byte[] text = texts.get(used[i]);
                 body.i32(text.length);
                 body.raw(text, text.length);
             } else {

@@ -2,6 +2,7 @@ package terrane.engine.region;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.memory.LargeArrays;
 import terrane.core.rows.ColumnValues.Longs;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
@@ -12,8 +13,8 @@ import terrane.engine.memtable.SortedRows;
 import terrane.engine.memtable.SortedSeries;
 import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.PageCompressor;
-import terrane.engine.parquet.PageLayout;
 import terrane.engine.parquet.ParquetWriter;
+import terrane.engine.tags.GroupCuts;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +36,7 @@ final class WindowFiles {
     /// The rows of one file.
     private static final class Part {
         private final Path path;
+        private final GroupCuts groups = new GroupCuts();
 
         /// The series that have rows in it, by their ranks; where these rows begin in their
         /// [SortedRows] and where they end; and where they end in the file.
@@ -60,10 +62,10 @@ final class WindowFiles {
 
         void add(int place, int begin, int end, long[] times) {
             if (seriesCount == series.length) {
-                series = Arrays.copyOf(series, 2 * seriesCount);
-                begins = Arrays.copyOf(begins, 2 * seriesCount);
-                ends = Arrays.copyOf(ends, 2 * seriesCount);
-                endsInFile = Arrays.copyOf(endsInFile, 2 * seriesCount);
+                series = Arrays.copyOf(series, LargeArrays.doubled(seriesCount));
+                begins = Arrays.copyOf(begins, LargeArrays.doubled(seriesCount));
+                ends = Arrays.copyOf(ends, LargeArrays.doubled(seriesCount));
+                endsInFile = Arrays.copyOf(endsInFile, LargeArrays.doubled(seriesCount));
             }
             rowCount += end - begin;
             series[seriesCount] = place;
@@ -72,6 +74,12 @@ final class WindowFiles {
             endsInFile[seriesCount++] = rowCount;
             minTime = Math.min(minTime, times[begin]);
             maxTime = Math.max(maxTime, times[end - 1]);
+        }
+
+        int[] codes(SortedSeries.SortedTag tag) {
+            int[] codes = new int[seriesCount];
+            Arrays.setAll(codes, i -> tag.codes()[series[i]]);
+            return codes;
         }
 
         ParquetWriter writer() {
@@ -106,9 +114,13 @@ final class WindowFiles {
     List<FlushedFile> write() throws IOException {
         var files = new ArrayList<FlushedFile>();
         cut();
+        for (var column : schema.tags()) {
+            var tag = series.tag(column);
+            parts.forEach(part -> part.groups.addTag(tag.values(), () -> part.codes(tag)));
+        }
         try (var compressor = new PageCompressor()) {
             for (var part : parts) {
-                var layout = PageLayout.of(part.endsInFile, part.seriesCount);
+                var layout = part.groups.layout(part.endsInFile, part.seriesCount);
                 part.writer =
                         new ParquetWriter(part.path, schema, layout, part.hasState, compressor);
             }
@@ -183,9 +195,7 @@ final class WindowFiles {
     private void writeTag(Column column) throws IOException {
         var tag = series.tag(column);
         for (var part : parts) {
-            int[] codes = new int[part.seriesCount];
-            Arrays.setAll(codes, i -> tag.codes()[part.series[i]]);
-            part.writer().writeTag(column.id(), tag.values(), codes, part.endsInFile);
+            part.writer().writeTag(column.id(), tag.values(), part.codes(tag), part.endsInFile);
         }
     }
 

@@ -140,7 +140,13 @@ public final class AggregateScanner implements AutoCloseable {
     public RegionEngine.PieceParts piece(
             PieceRequest request, RegionEngine.RegionSources region, BufferAllocator allocator) {
         var scan = new PieceScan(request, region, files, allocator);
-        return () -> scan.isOver() ? List.of() : nextRound(scan);
+        return () -> {
+            List<ScanPart> parts = List.of();
+            while (parts.isEmpty() && !scan.isOver()) {
+                parts = nextRound(scan);
+            }
+            return parts;
+        };
     }
 
     /// Holds no place while the reader takes the parts.
@@ -213,7 +219,7 @@ public final class AggregateScanner implements AutoCloseable {
             long[] rows = new long[found.series().count()];
             Arrays.setAll(
                     rows, series -> found.index().endRow(series) - found.index().firstRow(series));
-            return new CutChooser.Source(found.series().asTags(), rows);
+            return new CutChooser.Source(found.series().tags(), rows);
         } catch (ExecutionException e) {
             throw failure(e.getCause());
         }

@@ -85,7 +85,7 @@ final class DeletedSeries {
     private static byte[] value(SeriesTable.View series, int columnId, int number) {
         return series.tag(columnId)
                 .filter(tag -> tag.codes()[number] > 0)
-                .map(tag -> tag.values()[tag.codes()[number] - 1])
+                .map(tag -> tag.value(tag.codes()[number] - 1))
                 .orElse(new byte[0]);
     }
 }

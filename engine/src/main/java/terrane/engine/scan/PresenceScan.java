@@ -166,7 +166,7 @@ final class PresenceScan {
             if (byCode[code] == UNASKED) {
                 byCode[code] =
                         ask.applyAsInt(
-                                tag == null || code == 0 ? new byte[0] : tag.values()[code - 1]);
+                                tag == null || code == 0 ? new byte[0] : tag.value(code - 1));
             }
             numbers[i] = byCode[code];
         }

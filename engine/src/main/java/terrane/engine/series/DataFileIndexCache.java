@@ -3,18 +3,15 @@ package terrane.engine.series;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.HeapLimit;
-import terrane.core.rows.TagBytes;
-import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.parquet.ParquetFooter;
-import terrane.engine.parquet.ParquetReader;
 import terrane.engine.parquet.RangeReader;
 import terrane.engine.parquet.SeriesIndex;
+import terrane.engine.tags.FileSeries;
 
 import java.io.IOException;
 import java.lang.ref.WeakReference;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -55,6 +52,9 @@ public final class DataFileIndexCache {
 
     /// The series of some files. Equal to another one with the same tags in the same order.
     private static final class SharedSeries {
+        /// Of further ones the hash takes ever fewer.
+        private static final int HASHED_VALUES = 4_096;
+
         private final SeriesTable.View series;
         private final int hash;
         private final long sizeBytes;
@@ -64,9 +64,10 @@ public final class DataFileIndexCache {
             this.series = series;
             int mixed = series.count();
             for (var tag : series.tags()) {
-                mixed =
-                        31 * (31 * mixed + Arrays.hashCode(tag.codes()))
-                                + Arrays.deepHashCode(tag.values());
+                mixed = 31 * mixed + Arrays.hashCode(tag.codes());
+                for (int code = 0; code < tag.valueCount(); code += 1 + code / HASHED_VALUES) {
+                    mixed = 31 * mixed + Arrays.hashCode(tag.value(code));
+                }
             }
             this.hash = mixed;
             this.sizeBytes = POSTINGS_BYTES * series.count() + series.tagBytes();
@@ -91,7 +92,9 @@ public final class DataFileIndexCache {
             return one.columnId() == other.columnId()
                     && one.type().equals(other.type())
                     && Arrays.equals(one.codes(), other.codes())
-                    && Arrays.deepEquals(one.values(), other.values());
+                    && one.valueCount() == other.valueCount()
+                    && IntStream.range(0, one.valueCount())
+                            .allMatch(code -> Arrays.equals(one.value(code), other.value(code)));
         }
     }
 
@@ -186,38 +189,7 @@ public final class DataFileIndexCache {
 
     private static DataFileIndex read(RangeReader file, TableSchema schema) throws IOException {
         var footer = ParquetFooter.read(file);
-        try (var reader = new ParquetReader(file, footer)) {
-            var columns = schema.tags();
-            int[] ids = columns.stream().mapToInt(column -> column.id()).toArray();
-            var index = SeriesIndex.read(reader, ids);
-            var tags = new ArrayList<SeriesTable.TagView>();
-            for (int i = 0; i < ids.length; i++) {
-                var type = columns.get(i).type();
-                var tag = index.tags().get(i);
-                int[] codes = new int[index.seriesCount()];
-                for (int series = 0; series < codes.length; series++) {
-                    codes[series] = tag.codes()[series] + 1;
-                }
-                byte[][] values = values(tag, type);
-                tags.add(new SeriesTable.TagView(ids[i], type, values, values.length, codes));
-            }
-            return new DataFileIndex(
-                    footer, index.withoutTags(), new SeriesTable.View(index.seriesCount(), tags));
-        }
-    }
-
-    /// As [TagBytes], which memtables have.
-    private static byte[][] values(SeriesIndex.Tag tag, ColumnType type) {
-        return switch (type.physical()) {
-            case BYTES -> tag.texts();
-            case LONG ->
-                    Arrays.stream(tag.numbers())
-                            .mapToObj(number -> TagBytes.of(type, number))
-                            .toArray(byte[][]::new);
-            case DOUBLE ->
-                    Arrays.stream(tag.numbers())
-                            .mapToObj(bits -> TagBytes.of(Double.longBitsToDouble(bits)))
-                            .toArray(byte[][]::new);
-        };
+        var all = FileSeries.load(file, footer, schema);
+        return new DataFileIndex(footer, all.rows(), new SeriesTable.View(all.count(), all.tags()));
     }
 }

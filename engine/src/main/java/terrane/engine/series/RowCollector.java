@@ -41,17 +41,23 @@ public final class RowCollector {
         /// For each series 0 for null, otherwise 1 more than the place of its value.
         private final int[] codes;
 
-        private final byte[][] bytes;
-        private final ColumnValues values;
+        private final TagView view;
+        private @Nullable ColumnValues values;
 
         /// For each of these codes 1 more than the one in the collector; 0 if it is not there yet.
         private final int[] collected;
 
         Tag(TagView tag) {
             codes = tag.codes();
-            bytes = tag.values();
-            values = TagValues.distinct(tag);
+            view = tag;
             collected = new int[tag.valueCount() + 1];
+        }
+
+        ColumnValues values() {
+            if (values == null) {
+                values = TagValues.distinct(view);
+            }
+            return values;
         }
     }
 
@@ -171,11 +177,11 @@ public final class RowCollector {
             column.addNulls(rowCount);
         } else if (column.hasCodes()) {
             if (tag.collected[code] == 0) {
-                tag.collected[code] = 1 + column.code(tag.bytes[code - 1]);
+                tag.collected[code] = 1 + column.code(tag.view.value(code - 1));
             }
             column.repeat(tag.collected[code] - 1, rowCount);
         } else {
-            column.repeat(tag.values, code - 1, rowCount);
+            column.repeat(tag.values(), code - 1, rowCount);
         }
     }
 

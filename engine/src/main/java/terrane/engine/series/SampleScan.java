@@ -12,8 +12,8 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
+import terrane.core.tags.SeriesKeys;
 import terrane.engine.index.NumberPlaces;
-import terrane.engine.index.SeriesKeys;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.MilliScale;
@@ -300,12 +300,7 @@ public final class SampleScan {
         if (sink.remembersSeries()) {
             return sink.open(texts(tags, series));
         }
-        byte[] @Nullable [] key = new byte[tags.size()][];
-        for (int i = 0; i < key.length; i++) {
-            var tag = tags.get(i).orElse(null);
-            int code = tag == null ? 0 : tag.codes()[series];
-            key[i] = tag == null || code == 0 ? null : tag.values()[code - 1];
-        }
+        var key = key(tags, series);
         if (keys.has(nextKey, key)) {
             return nextKey++;
         }
@@ -315,7 +310,7 @@ public final class SampleScan {
             nextKey = known + 1;
             return known;
         }
-        int number = sink.open(texts(tags, series));
+        int number = sink.open(texts(tags, key));
         if (number == SampleSink.UNWANTED) {
             return number;
         }
@@ -325,18 +320,33 @@ public final class SampleScan {
         return added;
     }
 
+    private static byte[] @Nullable [] key(List<Optional<SeriesTable.TagView>> tags, int series) {
+        byte[] @Nullable [] key = new byte[tags.size()][];
+        for (int i = 0; i < key.length; i++) {
+            var tag = tags.get(i).orElse(null);
+            int code = tag == null ? 0 : tag.codes()[series];
+            key[i] = tag == null || code == 0 ? null : tag.value(code - 1);
+        }
+        return key;
+    }
+
     private static List<String> texts(List<Optional<SeriesTable.TagView>> tags, int series) {
-        var texts = new ArrayList<String>(tags.size());
-        for (var tag : tags) {
-            var value = value(tag, series);
-            texts.add(value.isEmpty() ? "" : text(tag.orElseThrow().type(), value.get()));
+        return texts(tags, key(tags, series));
+    }
+
+    private static List<String> texts(
+            List<Optional<SeriesTable.TagView>> tags, byte[] @Nullable [] key) {
+        var texts = new ArrayList<String>(key.length);
+        for (byte[] value : key) {
+            texts.add(
+                    value == null ? "" : text(tags.get(texts.size()).orElseThrow().type(), value));
         }
         return texts;
     }
 
     private static Optional<byte[]> value(Optional<SeriesTable.TagView> tag, int series) {
         return tag.filter(view -> view.codes()[series] > 0)
-                .map(view -> view.values()[view.codes()[series] - 1]);
+                .map(view -> view.value(view.codes()[series] - 1));
     }
 
     private static String text(ColumnType type, byte[] value) {

@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.Dictionary;
 import terrane.core.table.Column;
+import terrane.core.tags.PackedDictionary;
+import terrane.core.tags.ValuePacker;
 import terrane.engine.memtable.SeriesTable;
 
 import java.util.Arrays;
@@ -14,15 +16,15 @@ import java.util.List;
 /// the same one. Each distinct value is looked up once for each source.
 public final class SeriesMatcher implements WantedSeries.CommonNumbers {
     private final List<Column> tags;
-    private final Dictionary[] values;
+    private final PackedDictionary[] values;
 
     /// The codes of the values, four bytes for each tag. Not needed for one tag.
     private final Dictionary groups = new Dictionary();
 
     public SeriesMatcher(List<Column> tags) {
         this.tags = tags;
-        this.values = new Dictionary[tags.size()];
-        Arrays.setAll(values, _ -> new Dictionary());
+        this.values = new PackedDictionary[tags.size()];
+        Arrays.setAll(values, _ -> new PackedDictionary(ValuePacker.QUERY_PLAIN_BYTES));
     }
 
     @Override
@@ -42,7 +44,7 @@ public final class SeriesMatcher implements WantedSeries.CommonNumbers {
                             | (key[at + 2] & 0xFF) << 16
                             | key[at + 3] << 24;
         }
-        return code == 0 ? null : values[tag].shared()[code - 1];
+        return code == 0 ? null : values[tag].values().get(code - 1);
     }
 
     @Override
@@ -81,7 +83,7 @@ public final class SeriesMatcher implements WantedSeries.CommonNumbers {
             for (int i = wanted.nextSetBit(0); i >= 0; i = wanted.nextSetBit(i + 1)) {
                 int code = own.get().codes()[i];
                 if (code > 0 && common[code] == 0) {
-                    byte[] value = own.get().values()[code - 1];
+                    byte[] value = own.get().value(code - 1);
                     common[code] = 1 + values[tag].code(value, 0, value.length);
                 }
                 codes[i] = common[code];

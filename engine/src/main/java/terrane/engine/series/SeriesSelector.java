@@ -148,6 +148,18 @@ public final class SeriesSelector {
                                                 .cuts(filter, seriesMax, blocks)));
     }
 
+    /// The same by those of a memtable.
+    public List<LabelRange> ranges(MemtableSnapshot memtable, int seriesMax) {
+        return Optional.of(memtable.series())
+                .filter(all -> all.count() > 2 * seriesMax)
+                .flatMap(this::select)
+                .map(Selection::series)
+                .flatMap(some ->
+                        some.tag(MetricTables.LABELS_COLUMN)
+                                .map(texts -> LabelRange.divide(texts, some.count(), seriesMax)))
+                .orElse(List.of(LabelRange.ALL));
+    }
+
     /// Whether [#index] gives a selection.
     public boolean selects(String name, Path path) throws IOException {
         return !filter.isEmpty() && index(name, path).series().isSelection();
@@ -214,10 +226,8 @@ public final class SeriesSelector {
         var tags = new ArrayList<SeriesTable.TagView>();
         for (var tag : found.tags()) {
             var type = schema.column(tag.columnId()).orElseThrow().type();
-            byte[][] values = tag.values();
-            tags.add(
-                    new SeriesTable.TagView(
-                            tag.columnId(), type, values, values.length, tag.codes()));
+
+            tags.add(new SeriesTable.TagView(tag.columnId(), type, tag.values(), tag.codes()));
         }
         return new DataFileIndex(
                 head.footer(),
@@ -292,7 +302,7 @@ public final class SeriesSelector {
                 : Arrays.stream(numbers)
                         .filter(at ->
                                 texts.codes()[at] > 0
-                                        && range.has(texts.values()[texts.codes()[at] - 1]))
+                                        && range.has(texts.values(), texts.codes()[at] - 1))
                         .toArray();
     }
 
@@ -312,11 +322,7 @@ public final class SeriesSelector {
     }
 
     private void remember(Object source, Object selection, SeriesTable.View series) {
-        long bytes = 500 + 8L * series.count();
-        for (var tag : series.tags()) {
-            bytes += 4L * series.count();
-            bytes += Arrays.stream(tag.values()).mapToLong(value -> 24 + value.length).sum();
-        }
+        long bytes = 500 + 8L * series.count() + series.tagBytes();
         // As a key, all series of a source stay in memory too.
         bytes += source instanceof SeriesTable.View all ? 16L * all.count() : 0;
         lock.lock();

@@ -264,7 +264,7 @@ public final class SeriesShare {
             key[i] =
                     tag == null || tag.codes()[series] == 0
                             ? NULL
-                            : tag.values()[tag.codes()[series] - 1];
+                            : tag.value(tag.codes()[series] - 1);
         }
         return key;
     }
@@ -285,11 +285,11 @@ public final class SeriesShare {
             }
             boolean isInside = false;
             if (verdicts[code] == UNKNOWN) {
-                byte[][] key = key(views, i);
                 isInside =
-                        (from == null || ORDER.compare(key, from) >= 0)
-                                && (before == null || ORDER.compare(key, before) < 0);
-                if (!beginsAlike(key, from) && !beginsAlike(key, before)) {
+                        (from == null || compare(views, i, from) >= 0)
+                                && (before == null || compare(views, i, before) < 0);
+                byte[] value = first == null || code == 0 ? NULL : first.value(code - 1);
+                if (!beginsWith(from, value) && !beginsWith(before, value)) {
                     verdicts[code] = isInside ? INSIDE : OUTSIDE;
                 }
             }
@@ -297,7 +297,22 @@ public final class SeriesShare {
         }
     }
 
-    private static boolean beginsAlike(byte[][] key, byte @Nullable [][] bound) {
-        return bound != null && Arrays.equals(key[0], bound[0]);
+    /// As [#ORDER] for the [#key] of a series, which is not unpacked.
+    private static int compare(
+            List<Optional<SeriesTable.TagView>> tags, int series, byte[][] bound) {
+        int order = 0;
+        for (int i = 0; order == 0 && i < bound.length; i++) {
+            var tag = tags.get(i).orElse(null);
+            int code = tag == null ? 0 : tag.codes()[series];
+            order =
+                    tag == null || code == 0
+                            ? -bound[i].length
+                            : tag.values().compareTo(code - 1, bound[i], 0, bound[i].length);
+        }
+        return order;
+    }
+
+    private static boolean beginsWith(byte @Nullable [][] bound, byte[] value) {
+        return bound != null && Arrays.equals(value, bound[0]);
     }
 }

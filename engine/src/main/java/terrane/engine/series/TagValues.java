@@ -6,6 +6,8 @@ import terrane.core.rows.ColumnValues.Doubles;
 import terrane.core.rows.ColumnValues.Longs;
 import terrane.core.rows.PackedBatch;
 import terrane.core.rows.TagBytes;
+import terrane.core.tags.SeriesTag;
+import terrane.core.tags.ValueList;
 import terrane.engine.index.UsedCodes;
 import terrane.engine.mask.Masks;
 import terrane.engine.memtable.SeriesTable;
@@ -19,8 +21,13 @@ public final class TagValues {
 
     /// One row for each value.
     static ColumnValues distinct(SeriesTable.TagView tag) {
-        int count = tag.valueCount();
-        byte[][] bytes = tag.values();
+        return of(tag, tag.values());
+    }
+
+    /// One row for each of some values.
+    static ColumnValues of(SeriesTag tag, ValueList some) {
+        int count = some.count();
+        byte[][] bytes = some.toArray();
         return switch (tag.type().physical()) {
             case LONG -> {
                 long[] values = new long[count];
@@ -46,7 +53,7 @@ public final class TagValues {
     static Optional<ColumnValues> ofSeries(SeriesTable.TagView tag, int[] numbers) {
         int[] codes = new int[numbers.length];
         Arrays.setAll(codes, i -> tag.codes()[numbers[i]]);
-        byte[][] used = UsedCodes.renumber(codes, code -> tag.values()[code]);
+        byte[][] used = tag.values().pick(UsedCodes.renumber(codes)).toArray();
         if (used.length == 0) {
             return Optional.empty();
         }

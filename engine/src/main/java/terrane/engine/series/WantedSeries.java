@@ -5,13 +5,18 @@ import terrane.core.scan.Predicate;
 import terrane.core.table.Column;
 import terrane.engine.memtable.SeriesTable;
 
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.WeakHashMap;
+import java.util.stream.IntStream;
 
 /// The series of each source that meet all conditions on tags. They are found once for a source,
 /// which may be in many slices.
 public class WantedSeries {
+    /// So many values are tested at a time.
+    private static final int UNPACKED_MAX = 1_024;
+
     private final SeriesSelector selector;
     private final WeakHashMap<SeriesTable.View, BitSet> known = new WeakHashMap<>();
 
@@ -85,7 +90,7 @@ public class WantedSeries {
         }
         for (var condition : filter.others()) {
             if (condition instanceof Predicate.InShare(int _, var share)) {
-                var isIn = ShareFilter.of(share, selector.schema(), series.asTags());
+                var isIn = ShareFilter.of(share, selector.schema(), series.tags());
                 for (int at = wanted.nextSetBit(0); at >= 0; at = wanted.nextSetBit(at + 1)) {
                     wanted.set(at, isIn.test(at));
                 }
@@ -112,13 +117,18 @@ public class WantedSeries {
         boolean hasNull = codes.get(0);
         codes.clear(0);
         int[] values = codes.stream().map(code -> code - 1).toArray();
-        int count =
-                ColumnCondition.of(condition, tag.type())
-                        .narrow(TagValues.distinct(tag), values, values.length);
+        var test = ColumnCondition.of(condition, tag.type());
         codes.clear();
         codes.set(0, hasNull && isForNull(condition));
-        for (int i = 0; i < count; i++) {
-            codes.set(values[i] + 1);
+        for (int from = 0; from < values.length; from += UNPACKED_MAX) {
+            int[] some =
+                    Arrays.copyOfRange(values, from, Math.min(values.length, from + UNPACKED_MAX));
+            int[] places = IntStream.range(0, some.length).toArray();
+            int count =
+                    test.narrow(TagValues.of(tag, tag.values().pick(some)), places, places.length);
+            for (int i = 0; i < count; i++) {
+                codes.set(some[places[i]] + 1);
+            }
         }
         for (int at = wanted.nextSetBit(0); at >= 0; at = wanted.nextSetBit(at + 1)) {
             if (!codes.get(tag.codes()[at])) {

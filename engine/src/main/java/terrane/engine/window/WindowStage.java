@@ -9,10 +9,10 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.core.tags.SeriesKeys;
 import terrane.engine.compute.PieceWorker;
 import terrane.engine.compute.RunExpr;
 import terrane.engine.index.LabelText;
-import terrane.engine.index.SeriesKeys;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.series.RowCollector;
 import terrane.engine.series.SeriesRequest;
@@ -276,7 +276,7 @@ public final class WindowStage {
         for (int i = 0; i < key.length; i++) {
             var tag = run.series().tag(ids.get(i)).orElse(null);
             int code = tag == null ? 0 : tag.codes()[run.number()];
-            key[i] = tag == null || code == 0 ? null : tag.values()[code - 1];
+            key[i] = tag == null || code == 0 ? null : tag.value(code - 1);
         }
         return key;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 import terrane.core.table.ColumnType;
+import terrane.core.tags.ValueList;
 import terrane.engine.memtable.SeriesTable;
 
 import java.nio.charset.StandardCharsets;
@@ -21,9 +22,15 @@ class SeriesSpansTest {
                         4,
                         List.of(
                                 new SeriesTable.TagView(
-                                        1, ColumnType.STRING, values, 2, new int[] {1, 2, 0, 0}),
+                                        1,
+                                        ColumnType.STRING,
+                                        ValueList.of(values),
+                                        new int[] {1, 2, 0, 0}),
                                 new SeriesTable.TagView(
-                                        2, ColumnType.STRING, values, 2, new int[] {2, 1, 1, 0})));
+                                        2,
+                                        ColumnType.STRING,
+                                        ValueList.of(values),
+                                        new int[] {2, 1, 1, 0})));
 
         long[] hashes = SeriesSpans.hashes(series);
 

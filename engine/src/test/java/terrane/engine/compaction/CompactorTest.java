@@ -17,6 +17,7 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
+import terrane.core.tags.ValueList;
 import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.PageLayout;
 import terrane.engine.parquet.ParquetFooter;
@@ -194,7 +195,7 @@ class CompactorTest {
                                     : cell.getBytes(StandardCharsets.ISO_8859_1);
                 }
                 if (tag) {
-                    file.writeTag(column.id(), values, codes, ends);
+                    file.writeTag(column.id(), ValueList.of(values), codes, ends);
                 } else {
                     writeField(file, column, values, codes);
                 }

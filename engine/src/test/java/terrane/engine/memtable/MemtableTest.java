@@ -153,7 +153,7 @@ class MemtableTest {
     /// The batches have more different tags than the table remembers as a whole.
     @Test
     void seriesKeepTheirNumbers() {
-        var series = new SeriesTable();
+        var series = new SeriesTable(false);
         for (int round = 0; round < 4; round++) {
             for (int i = 0; i < 100; i++) {
                 var hosts = hosts(utf8("h" + i), utf8("h" + (i + 1)));

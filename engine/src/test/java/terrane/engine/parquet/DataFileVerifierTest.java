@@ -11,6 +11,7 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
+import terrane.core.tags.ValueList;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +62,7 @@ class DataFileVerifierTest {
         long[] present = {0b101};
         var schema = schema(MergeMode.LAST_ROW);
         try (var file = new ParquetWriter(path, schema, PageLayout.of(ends, ends.length), true)) {
-            file.writeRuns(1, texts, codes, ends);
+            file.writeRuns(1, ValueList.of(texts), codes, ends);
             file.writeRuns(2, racks, rackCodes, ends);
             file.begin(3);
             file.append(times, null, 0, rows);

@@ -4,6 +4,7 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
+import terrane.core.tags.ValueList;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -151,7 +152,7 @@ final class ParquetBench {
                 byte[][] values = new byte[Math.min(series, TAG_VALUES[tag])][];
                 Arrays.setAll(values, i -> ("value_" + i).getBytes(StandardCharsets.UTF_8));
                 int[] codes = IntStream.range(0, series).map(i -> i % values.length).toArray();
-                writer.writeRuns(tag + 1, values, codes, ends);
+                writer.writeRuns(tag + 1, ValueList.of(values), codes, ends);
             }
             writer.begin(TIME_ID);
             writer.append(times, null, 0, rows);

@@ -7,6 +7,7 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.IntegerRange;
 import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
+import terrane.core.tags.ValueList;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -187,7 +188,8 @@ final class RandomFile {
                     }
                     writer.end();
                 } else if (content.texts.length > 0) {
-                    writer.writeRuns(column.id(), content.texts, content.codes, seriesEnds);
+                    writer.writeRuns(
+                            column.id(), ValueList.of(content.texts), content.codes, seriesEnds);
                 } else {
                     writer.writeRuns(column.id(), content.numbers, content.codes, seriesEnds);
                 }

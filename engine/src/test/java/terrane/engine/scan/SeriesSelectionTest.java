@@ -91,6 +91,9 @@ class SeriesSelectionTest {
     private Memtable memtable = new Memtable(schema);
     private long offset;
 
+    /// The value of one more label of each series, unless it is empty.
+    private String image = "";
+
     /// @param tags as a sink gets them; null is `"null"` here
     /// @param samples NaN stands for null
     /// @param labels by their names; for an ordinary table its tags that are not null
@@ -164,6 +167,31 @@ class SeriesSelectionTest {
         merge();
         write(all.subList(8_000, 9_500), 2); // late
         checkLabels();
+    }
+
+    @Test
+    void longLabelsArePackedAndFillSeveralRowGroups() throws Exception {
+        image = "x".repeat(2_500);
+        var all = Stream.generate(this::metricSeries).limit(11_000).distinct().toList();
+        write(all.subList(0, 9_000), 0);
+        assertThat(memtable.sizeBytes()).isLessThan(3 << 20);
+        flush(true);
+        assertThat(footer(files.getFirst().path()).groupCount()).isGreaterThan(1);
+        write(all.subList(8_000, 10_000), 0);
+        flush(false);
+        write(all.subList(7_000, all.size()), 1);
+        checkSamples(List.of(), List.of(), expected(Set.of(), List.of()));
+
+        merge();
+
+        assertThat(footer(files.getFirst().path()).groupCount()).isGreaterThan(1);
+        checkLabels();
+        var others =
+                List.of(
+                        new SeriesChoice.Condition(
+                                "host", new SeriesChoice.Listed(List.of("h1")), true));
+        checkSamples(List.of(), others, expected(Set.of(), others));
+        checkRows(List.of(), expected(Set.of(), List.of()));
     }
 
     /// A follower drops the records that its leader has flushed, and a merge may remove their rows.
@@ -298,7 +326,8 @@ class SeriesSelectionTest {
     }
 
     private Series metricSeries() {
-        var labels = new TreeMap<String, String>();
+        var labels =
+                new TreeMap<String, String>(image.isEmpty() ? Map.of() : Map.of("image", image));
         for (var name : NAMES) {
             int oneIn = name.equals("rare") ? 2_000 : name.equals("host") ? 1 : 2;
             if (random.nextInt(oneIn) == 0 && random.nextInt(50) > 0) {

@@ -51,6 +51,40 @@ class OverloadE2E {
         }
     }
 
+    /// Unpacked, the labels would take a third of the heap.
+    @Test
+    @Tag("soak")
+    void aSmallDatanodeFlushesMergesAndCountsLongLabels() throws Exception {
+        try (var cluster = start("datanode")) {
+            var url = "http://" + cluster.frontendHttp() + "/v1/prometheus/";
+            cluster.sql(
+                    "CREATE TABLE phy (ts TIMESTAMP(3) TIME INDEX, v DOUBLE) ENGINE = metric WITH"
+                            + " ('physical_metric_table' = '')");
+            cluster.sql(
+                    "CREATE TABLE m (ts TIMESTAMP(3) TIME INDEX, v DOUBLE, image STRING, le STRING,"
+                            + " pod STRING, PRIMARY KEY (image, le, pod)) ENGINE = metric WITH"
+                            + " ('on_physical_table' = 'phy')");
+            for (int time = 1; time <= 4; time++) {
+                cluster.sql(
+                        """
+                        INSERT INTO m (ts, v, image, le, pod)
+                        SELECT %d, 1, repeat('x', 400), 'b' || i %% 500, 'p' || i // 500
+                        FROM range(180000) r(i)
+                        """
+                                .formatted(time));
+                cluster.sql("ADMIN flush_table('phy')");
+            }
+
+            cluster.sql("ALTER TABLE phy SET retention = '{le=\"b7\"} for 1d'");
+            cluster.sql("ADMIN compact_table('phy')");
+
+            assertThat(cluster.sql("SELECT count(*) FROM m")).contains("[[718560]]");
+            assertThat(cluster.calls().get(url + "api/v1/status/tsdb?start=0&end=1").body())
+                    .contains("\"numSeries\":179640");
+            checkProcesses(cluster);
+        }
+    }
+
     @Test
     void aSmallFrontendSurvives() throws Exception {
         try (var cluster = start("frontend")) {

@@ -1,18 +1,24 @@
-package terrane.engine.index;
+package terrane.core.tags;
 
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.cardinality.SeriesHash;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
-/// Numbers series by the values of their tags, in the order in which they come. It copies no value,
-/// so a series takes about 24 bytes however long its labels are.
+/// Numbers series by the values of their tags, in the order in which they come. It shares the first
+/// values, and packs the others.
 public final class SeriesKeys {
+    /// Enough for the series that a thread has open, unless their labels are very long.
+    private static final long PLAIN_BYTES = 2 * ValuePacker.QUERY_PLAIN_BYTES;
+
     private final int tagCount;
 
-    /// Those of one series after the other; null for null.
-    private byte[] @Nullable [] values;
+    /// Those of one series after the other.
+    private final ValuePacker values = new ValuePacker(PLAIN_BYTES);
+
+    private final BitSet nulls = new BitSet();
 
     private int[] hashes = new int[8];
     private int size;
@@ -22,7 +28,6 @@ public final class SeriesKeys {
 
     public SeriesKeys(int tagCount) {
         this.tagCount = tagCount;
-        this.values = new byte[hashes.length * tagCount][];
     }
 
     public static int hash(byte[] @Nullable [] key) {
@@ -52,7 +57,10 @@ public final class SeriesKeys {
             return false;
         }
         for (int tag = 0; tag < tagCount; tag++) {
-            if (!Arrays.equals(values[number * tagCount + tag], key[tag])) {
+            int code = number * tagCount + tag;
+            byte[] value = key[tag];
+            if (nulls.get(code) != (value == null)
+                    || (value != null && !values.matches(code, value, 0, value.length))) {
                 return false;
             }
         }
@@ -63,13 +71,15 @@ public final class SeriesKeys {
     public int add(byte[] @Nullable [] key, int hash) {
         if (size == hashes.length) {
             hashes = Arrays.copyOf(hashes, 2 * size);
-            values = Arrays.copyOf(values, 2 * size * tagCount);
             places = new int[4 * size];
             for (int number = 0; number < size; number++) {
                 place(number);
             }
         }
-        System.arraycopy(key, 0, values, size * tagCount, tagCount);
+        for (byte[] value : key) {
+            nulls.set(values.count(), value == null);
+            values.add(value == null ? new byte[0] : value);
+        }
         hashes[size] = hash;
         place(size);
         return size++;

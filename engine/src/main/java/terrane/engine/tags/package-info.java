@@ -1,0 +1,4 @@
+/// Reads all series of a data file, for merges and for queries without a condition. Of a file with
+/// an index of series, it never has all labels unpacked (decision 0124).
+@org.jspecify.annotations.NullMarked
+package terrane.engine.tags;
