@@ -146,6 +146,39 @@ class LabelPushdownPropertyTest {
         }
     }
 
+    /// With the condition, the first rounds have no row.
+    @Test
+    void aGroupForEachSeriesOfALargeMetricIsSentInRounds(CaseCluster cluster) throws Exception {
+        var answers =
+                Map.of(
+                        "SELECT a, max(v) AS v FROM metric GROUP BY a", "| 120000 | 119999.0 |",
+                        "SELECT DISTINCT ON (a) v FROM metric ORDER BY a, ts DESC",
+                                "| 120000 | 119999.0 |",
+                        "SELECT a, max(v) AS v FROM metric WHERE v * v = 9999800001 GROUP BY a",
+                                "| 1 | 99999.0 |");
+        try (var session = cluster.open("label_rounds")) {
+            create(session);
+            run(
+                    session,
+                    "INSERT INTO metric (ts, v, a, c) SELECT 1, i, 'a' || i, 'c' FROM range(120000)"
+                            + " r(i)");
+            for (var step : List.of("SELECT 1", "ADMIN flush_table('phy')")) {
+                run(session, step);
+                for (var each : answers.entrySet()) {
+                    var query = "SELECT count(*), max(v) FROM (" + each.getKey() + ")";
+                    assertThat(run(session, query).rows())
+                            .as(query)
+                            .containsExactly(each.getValue());
+                }
+                assertThat(
+                                run(session, "EXPLAIN ANALYZE SELECT count(DISTINCT a) FROM metric")
+                                        .rows()
+                                        .getFirst())
+                        .contains("PUSHDOWN");
+            }
+        }
+    }
+
     private static void create(CaseSession session) throws Exception {
         run(
                 session,

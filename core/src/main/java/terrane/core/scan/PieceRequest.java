@@ -72,6 +72,10 @@ public record PieceRequest(
         return Stream.concat(expressions(), ofWindows).flatMap(RowExpr::parts);
     }
 
+    public boolean hasGroups() {
+        return shape instanceof Shape.Grouped || shape instanceof Shape.TopOfGroups;
+    }
+
     public boolean hasRanks() {
         return shape instanceof Shape.Grouped grouped
                 && grouped.partials().stream()

@@ -24,6 +24,9 @@ final class GroupOutput implements PieceOutput {
     /// More groups than these must have so many rows on average, or they save nothing.
     private static final int GROUPS_MIN = 1 << 15;
 
+    /// The same for groups by labels: above what a thread collects before it sends them.
+    private static final int LABEL_GROUPS_MIN = 3 << 15;
+
     private static final int GROUP_ROWS_MIN = 8;
 
     /// A new value of a tag costs about as much as so many rows do in DuckDB.
@@ -40,6 +43,7 @@ final class GroupOutput implements PieceOutput {
     private final CompiledExpr times;
     private final List<GroupPartial> partials;
     private final RowCollector rows;
+    private final long groupsMin;
     private final long groupsMax;
     private final long tagGroupsLimit;
     private final TagGroups tagGroups;
@@ -92,7 +96,12 @@ final class GroupOutput implements PieceOutput {
                                         : PartialStates.of(each, compiler))
                         .toList();
         this.rows = rows;
-        this.tagGroupsLimit = tagGroupsLimit;
+        boolean hasLabels =
+                shape.keys().stream()
+                        .flatMap(RowExpr::parts)
+                        .anyMatch(RowExpr.Label.class::isInstance);
+        this.groupsMin = hasLabels ? LABEL_GROUPS_MIN : GROUPS_MIN;
+        this.tagGroupsLimit = hasLabels ? Math.max(tagGroupsLimit, groupsMin) : tagGroupsLimit;
         this.groupsMax = PieceWorker.BYTES_MAX / (rowBytes + 32L * (1 + partials.size()));
 
         this.key = new long[VALUES + rowKeys.size()];
@@ -298,7 +307,7 @@ final class GroupOutput implements PieceOutput {
             return group;
         }
         if (group >= groupsMax
-                || (group > GROUPS_MIN && group > rowCount / GROUP_ROWS_MIN)
+                || (group > groupsMin && group > rowCount / GROUP_ROWS_MIN)
                 || (key[0] > tagGroupsLimit && key[0] > rowCount / TAG_GROUP_ROWS_MIN)) {
             throw PieceWorker.tooLarge("groups");
         }
@@ -315,5 +324,10 @@ final class GroupOutput implements PieceOutput {
         var columns = new ArrayList<>(rows.values());
         partials.forEach(partial -> columns.addAll(partial.columns()));
         return new PieceWorker.Found(groups.size(), columns);
+    }
+
+    @Override
+    public int seriesGroupCount() {
+        return tagGroups.count();
     }
 }

@@ -39,5 +39,10 @@ interface PieceOutput {
         return Long.MIN_VALUE;
     }
 
+    /// Into how many groups it has put the series.
+    default int seriesGroupCount() {
+        return 0;
+    }
+
     PieceWorker.Found result();
 }

@@ -397,6 +397,11 @@ public final class PieceWorker {
         }
     }
 
+    /// Into how many groups it has put the series.
+    public int seriesGroupCount() {
+        return output.seriesGroupCount();
+    }
+
     public long rowsRead() {
         return rowsRead;
     }

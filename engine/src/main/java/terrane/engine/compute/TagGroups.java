@@ -25,6 +25,10 @@ final class TagGroups {
         this.groups = new KeyTable(tags.length);
     }
 
+    int count() {
+        return groups.size();
+    }
+
     boolean hasKeys() {
         return !keys.isEmpty();
     }

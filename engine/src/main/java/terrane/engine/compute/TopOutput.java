@@ -523,4 +523,9 @@ final class TopOutput implements PieceOutput {
         forgetBeaten();
         return new PieceWorker.Found(rows.count(), rows.values());
     }
+
+    @Override
+    public int seriesGroupCount() {
+        return groups.count();
+    }
 }

@@ -121,7 +121,7 @@ public interface RegionEngine extends AutoCloseable {
 
     /// The result of a piece, which is computed on all processors while it is asked for.
     interface PieceParts {
-        /// Groups and first rows come at once, and other rows in several rounds.
+        /// Filtered rows and many groups by labels come in several rounds, the others at once.
         ///
         /// @return none at the end. A part without rows has the hashes of the partitions of windows
         /// @throws terrane.core.TerraneException.Rejected with code UNSUPPORTED if they would be

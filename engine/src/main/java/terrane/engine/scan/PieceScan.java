@@ -61,6 +61,10 @@ final class PieceScan {
     /// With so many, a thread takes no more tasks until its parts are sent.
     private static final int ROUND_BYTES = 2 << 20;
 
+    /// The same for groups by labels. DuckDB would take the labels of each row apart, so it is
+    /// better to send a group several times than to give up.
+    private static final int ROUND_GROUPS = 1 << 14;
+
     /// Of a [LabelRange]: their labels take about 5 MB in each file.
     private static final int RANGE_SERIES = 1 << 15;
 
@@ -166,22 +170,31 @@ final class PieceScan {
         return isPlanned && next.get() >= tasks.size();
     }
 
-    /// Judges by the largest file. A partition of a window must lie in one range.
+    /// Judges by the largest file, or else by a memtable. A partition of a window must lie in one
+    /// range.
     private List<LabelRange> ranges() throws IOException {
+        var ranges = List.of(LabelRange.ALL);
+        if (!SeriesFilter.hasLabels(region.schema())
+                || request.windows().filter(each -> each.labels().isEmpty()).isPresent()) {
+            return ranges;
+        }
+        int seriesMax = request.windows().isPresent() ? WINDOW_RANGE_SERIES : RANGE_SERIES;
+        var times = request.rows().times();
         var largest =
                 region.files().stream()
-                        .filter(each -> each.file().times().overlaps(request.rows().times()))
+                        .filter(each -> each.file().times().overlaps(times))
                         .max(Comparator.comparingLong(each -> each.file().sizeBytes()));
-        if (largest.isEmpty()
-                || !SeriesFilter.hasLabels(region.schema())
-                || request.windows().filter(each -> each.labels().isEmpty()).isPresent()) {
-            return List.of(LabelRange.ALL);
+        if (largest.isPresent()) {
+            ranges =
+                    wanted.selector()
+                            .ranges(largest.get().file().name(), largest.get().path(), seriesMax);
         }
-        return wanted.selector()
-                .ranges(
-                        largest.get().file().name(),
-                        largest.get().path(),
-                        request.windows().isPresent() ? WINDOW_RANGE_SERIES : RANGE_SERIES);
+        for (var memtable : region.memtables()) {
+            if (ranges.size() == 1 && request.hasGroups() && memtable.times().overlaps(times)) {
+                ranges = wanted.selector().ranges(memtable, seriesMax);
+            }
+        }
+        return ranges;
     }
 
     private void addRangeTasks(List<LabelRange> ranges) {
@@ -190,9 +203,8 @@ final class PieceScan {
                     tasks.add(new Task(TimeRange.ALL, worker -> readWindows(range, worker))));
         } else {
             var parts = Overlap.groups(request.rows().times(), region.files(), region.memtables());
-            // Only groups need all times, and send nothing in between.
-            int filesMax =
-                    request.shape() instanceof PieceRequest.Shape.Grouped ? JOINED_FILES_MAX : 0;
+            // Only groups need all times.
+            int filesMax = request.hasGroups() ? JOINED_FILES_MAX : 0;
             var typical = wanted(ranges.getFirst()).selector();
             for (var part : Overlap.join(parts, true, filesMax)) {
                 for (var slice : RowScanner.slices(part, region.memtables(), typical)) {
@@ -503,7 +515,8 @@ final class PieceScan {
                 if (needsAll || worker.wants(tasks.get(i).times())) {
                     tasks.get(i).reading().read(worker);
                 }
-                if (hasRounds() && bytes(parts) >= ROUND_BYTES) {
+                if ((hasRounds() && bytes(parts) >= ROUND_BYTES)
+                        || (hasRanges && worker.seriesGroupCount() > ROUND_GROUPS)) {
                     break;
                 }
             }

@@ -4,6 +4,7 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
+import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowWriter;
@@ -48,6 +49,9 @@ public final class RowScanner implements AutoCloseable {
 
     /// How many rows of memtables are sorted at a time: some ten megabytes with ten columns.
     static final int MEMTABLE_ROWS = 131_072;
+
+    /// A sample takes about 48 bytes while it is sorted.
+    private static final int SLICE_SERIES_MAX = (int) (HeapLimit.of(192L << 20, 32) / 48);
 
     /// Most of the last rows are in the newest records.
     private static final int MEMTABLE_ROWS_OF_LAST = 16_384;
@@ -221,7 +225,12 @@ public final class RowScanner implements AutoCloseable {
     static List<SeriesSlice> slices(
             Overlap.Group part, List<MemtableSnapshot> memtables, int memtableRows) {
         var slice = slice(part, memtables);
-        return slice.hasBlocks() ? List.of(slice) : slice.divide(memtableRows);
+        // Each slice matches all series of its sources, so it should have a row of each.
+        int rows =
+                slice.memtables().stream()
+                        .mapToInt(each -> Math.min(SLICE_SERIES_MAX, each.series().count()))
+                        .reduce(memtableRows, Math::max);
+        return slice.hasBlocks() ? List.of(slice) : slice.divide(rows);
     }
 
     /// As above, for a scan of few columns. The fewer series it wants, the longer the slices are.
