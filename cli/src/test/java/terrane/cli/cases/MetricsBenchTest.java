@@ -37,6 +37,19 @@ class MetricsBenchTest {
         }
     }
 
+    @Test
+    void soDoTheSeriesOfPods(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("pod_bench")) {
+            run(cluster, "pod_bench", "--series 1000 --pods");
+            assertThat(
+                            session.run(
+                                            "SELECT count(*), count(DISTINCT le) FROM"
+                                                    + " orders_request_seconds_bucket")
+                                    .rows())
+                    .containsExactly("| 2400 | 10 |");
+        }
+    }
+
     private static void run(CaseCluster cluster, String database, String options) {
         var url = "http://" + cluster.address() + "/v1/prometheus/%s?db=" + database;
         var arguments =

@@ -17,11 +17,14 @@ import java.util.Map;
 /// Makes the requests of one connection, in remote write 1.0. It makes no object for a float and
 /// keeps nothing for a series, so that it takes little from a server on the same machine.
 final class FleetWriter {
-    /// The names of a host's labels lie from this one on, and no other label lies between them.
+    /// The names of a host's labels lie from this one to `k8s_cluster`, with no other label between
+    /// them. One more is [#LAST_OF_HOST].
     private static final String FIRST_OF_HOST = "instance";
 
+    private static final String LAST_OF_HOST = "location";
+
     /// Above what any series takes with its sample.
-    private static final int SERIES_BYTES_MAX = 512;
+    private static final int SERIES_BYTES_MAX = 640;
 
     /// A tag and a length; a tag and a value; a tag and a time of six bytes.
     private static final int SAMPLE_BYTES = 18;
@@ -34,7 +37,7 @@ final class FleetWriter {
     }
 
     /// The encoded labels of a series, which stand around those of its host.
-    private record Encoded(byte[] before, byte[] behind) {}
+    private record Encoded(byte[] before, byte[] between, byte[] behind) {}
 
     private final Fleet fleet;
     private final int requestSamples;
@@ -58,7 +61,12 @@ final class FleetWriter {
     private static Encoded encode(HostSeries series) {
         return new Encoded(
                 encode(series.labels().filter(name -> name.compareTo(FIRST_OF_HOST) < 0)),
-                encode(series.labels().filter(name -> name.compareTo(FIRST_OF_HOST) >= 0)));
+                encode(
+                        series.labels()
+                                .filter(name ->
+                                        name.compareTo(FIRST_OF_HOST) > 0
+                                                && name.compareTo(LAST_OF_HOST) < 0)),
+                encode(series.labels().filter(name -> name.compareTo(LAST_OF_HOST) > 0)));
     }
 
     private static byte[] encode(Labels labels) {
@@ -77,20 +85,19 @@ final class FleetWriter {
                                         "job",
                                         "bench",
                                         "k8s_cluster",
-                                        "cluster-" + place % 5,
-                                        "location",
-                                        "hall-" + place % 3)));
+                                        "cluster-" + place % 5)));
+        byte[] location = encode(Labels.of(Map.of(LAST_OF_HOST, "hall-" + place % 3)));
         long millis = fleet.millis(place, scrape);
         for (int i = 0; i < series.size(); i++) {
             var own = fleet.series().get(i);
             long seed = host * series.size() + i;
             if (own.course() == HostSeries.Course.HISTOGRAM) {
                 byte[] sample = HistogramMessage.encode(millis, own.histogram(seed, scrape));
-                putLabels(series.get(i), ofHost, 3 + sample.length);
+                putLabels(series.get(i), ofHost, location, 3 + sample.length);
                 putVarint(request.put((byte) ProtoMessage.sizedTag(4)), sample.length, 2);
                 request.put(sample);
             } else {
-                putLabels(series.get(i), ofHost, SAMPLE_BYTES);
+                putLabels(series.get(i), ofHost, location, SAMPLE_BYTES);
                 request.put((byte) ProtoMessage.sizedTag(2)).put((byte) (SAMPLE_BYTES - 2));
                 request.put((byte) (1 << 3 | 1)).putDouble(own.value(seed, scrape));
                 putVarint(request.put((byte) (2 << 3)), millis, TIME_BYTES);
@@ -101,10 +108,16 @@ final class FleetWriter {
         }
     }
 
-    private void putLabels(Encoded labels, byte[] ofHost, int sampleBytes) {
-        int length = labels.before.length + ofHost.length + labels.behind.length + sampleBytes;
+    private void putLabels(Encoded labels, byte[] ofHost, byte[] location, int sampleBytes) {
+        int length =
+                labels.before.length
+                        + ofHost.length
+                        + labels.between.length
+                        + location.length
+                        + labels.behind.length
+                        + sampleBytes;
         putVarint(request.put((byte) ProtoMessage.sizedTag(1)), length, 2);
-        request.put(labels.before).put(ofHost).put(labels.behind);
+        request.put(labels.before).put(ofHost).put(labels.between).put(location).put(labels.behind);
     }
 
     /// A varint may have leading zeros.

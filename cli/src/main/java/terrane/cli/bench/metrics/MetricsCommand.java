@@ -124,6 +124,13 @@ public final class MetricsCommand implements Callable<Integer> {
                             + " for quantiles, counts and means; try it with --series 2000")
     private boolean histograms;
 
+    @Option(
+            names = "--pods",
+            description =
+                    "each host has the classic histograms of five pods instead; each series has"
+                            + " labels of its own, of about 350 bytes")
+    private boolean pods;
+
     @Option(names = "--json", description = "print one JSON object, for scripts")
     private boolean json;
 
@@ -137,6 +144,9 @@ public final class MetricsCommand implements Callable<Integer> {
         check("--request-samples", 1, requestSamples, 100_000);
         check("--connections", 1, connections, 256);
         check("--rounds", 1, rounds, 1_000);
+        if (histograms && pods) {
+            throw invalid("give either --histograms or --pods");
+        }
         var _ = Durations.parse("--pause", pause);
         var report = writeUrl == null && queryUrl == null ? ofCluster() : ofUrls();
         System.out.println(json ? report.json() : report.text());
@@ -228,7 +238,7 @@ public final class MetricsCommand implements Callable<Integer> {
     }
 
     private String resource(String name) {
-        return histograms ? "histogram-" + name : name;
+        return (histograms ? "histogram-" : pods ? "pod-" : "") + name;
     }
 
     private Fleet fleet() {
