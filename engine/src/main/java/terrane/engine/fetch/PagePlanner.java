@@ -15,6 +15,7 @@ import terrane.engine.series.DataFileRows;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.WantedSeries;
+import terrane.engine.tags.FileSeries;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -129,7 +130,7 @@ final class PagePlanner {
                     .map(index -> new Extent(index.position(), index.position() + index.length()))
                     .ifPresent(extent -> add(List.of(extent), blocks));
         } else if (fetcher.learned().indexes().known(file.name()).isEmpty()) {
-            schema.tags().forEach(tag -> add(footer.extents(tag.id()), blocks));
+            add(FileSeries.extents(footer, schema), blocks);
         }
         return blocks;
     }

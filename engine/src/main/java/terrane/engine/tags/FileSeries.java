@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// All series of a data file.
@@ -112,8 +113,22 @@ public record FileSeries(SeriesIndex rows, List<TagView> tags) {
                     ? ofColumns(reader, schema)
                     : stored.with(stored.tags.stream().map(FileSeries::packed).toList());
         } catch (UncheckedIOException e) {
-            throw new IOException("cannot read the index of series file=" + file.name(), e);
+            throw Objects.requireNonNull(e.getCause()); // it may be an interrupt
         }
+    }
+
+    /// What [#load] reads of a file.
+    public static List<ParquetFooter.Extent> extents(ParquetFooter footer, TableSchema schema) {
+        return footer.seriesIndex()
+                .filter(_ -> SeriesFilter.hasLabels(schema))
+                .map(index ->
+                        List.of(
+                                new ParquetFooter.Extent(
+                                        index.position(), index.position() + index.length())))
+                .orElseGet(() ->
+                        schema.tags().stream()
+                                .flatMap(tag -> footer.extents(tag.id()).stream())
+                                .toList());
     }
 
     private static ValueList packed(TagView tag) {
