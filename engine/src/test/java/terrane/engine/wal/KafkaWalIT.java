@@ -82,7 +82,12 @@ class KafkaWalIT implements WalContract {
         done(
                 admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(settings)))
                         .all());
-        return new WalPartition(topic, 0);
+        var partition = new WalPartition(topic, 0);
+        // The controller replies before the broker has learned of the topic.
+        await().atMost(TIMEOUT)
+                .ignoreException(TerraneException.Unavailable.class)
+                .until(() -> wal.end(partition).equals(WalOffset.ZERO));
+        return partition;
     }
 
     @Override
