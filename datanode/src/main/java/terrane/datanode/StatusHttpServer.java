@@ -10,6 +10,7 @@ import io.helidon.webserver.http.ServerResponse;
 import terrane.core.Address;
 import terrane.core.TerraneException;
 import terrane.core.http.BrowserRequestCheck;
+import terrane.core.http.HttpStart;
 import terrane.core.time.MetricsThread;
 
 import java.util.Optional;
@@ -43,6 +44,7 @@ final class StatusHttpServer implements HostPlatform.StatusPort {
                                                                 metrics.write(status::metrics))))
                         .build()
                         .start();
+        HttpStart.check(server.isRunning(), bind, "datanode.http.bind");
         return new StatusHttpServer(server);
     }
 

@@ -28,6 +28,7 @@ import terrane.core.Readiness;
 import terrane.core.TerraneException;
 import terrane.core.formation.FolderState;
 import terrane.core.http.BrowserRequestCheck;
+import terrane.core.http.HttpStart;
 import terrane.core.time.Clock;
 import terrane.metasrv.live.LiveFeed;
 import terrane.metasrv.raft.CatalogStore;
@@ -100,6 +101,7 @@ public final class AdminServer implements AutoCloseable {
                         .routing(this::routes);
         tls.ifPresent(node -> builder.tls(Tls.builder().sslContext(node.server()).build()));
         server = builder.build().start();
+        HttpStart.check(server.isRunning(), bind, "metasrv.members");
     }
 
     private void routes(HttpRouting.Builder routes) {

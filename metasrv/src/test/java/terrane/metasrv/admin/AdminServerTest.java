@@ -1,6 +1,7 @@
 package terrane.metasrv.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static terrane.metasrv.procedure.MetasrvFixture.FIRST;
 import static terrane.metasrv.procedure.MetasrvFixture.SECOND;
@@ -237,8 +238,18 @@ class AdminServerTest {
         return server;
     }
 
+    @Test
+    void aPortInUseEndsTheStart() {
+        assertThatThrownBy(() -> starting(FolderState.Formed.UNKNOWN, server.port()))
+                .hasMessageContaining("cannot listen for HTTP at 127.0.0.1:" + server.port());
+    }
+
     private static AdminServer starting(FolderState state) {
-        var bind = new Address("127.0.0.1", 0);
+        return starting(state, 0);
+    }
+
+    private static AdminServer starting(FolderState state, int port) {
+        var bind = new Address("127.0.0.1", port);
         var browsers = new BrowserRequestCheck(bind, List.of(), List.of());
         var clock = new SystemClock();
         var login =

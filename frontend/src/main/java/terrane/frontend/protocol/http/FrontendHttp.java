@@ -21,6 +21,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.access.Audience;
 import terrane.core.http.BrowserRequestCheck;
+import terrane.core.http.HttpStart;
 import terrane.core.time.MetricsThread;
 import terrane.frontend.protocol.tcp.ClientPort;
 import terrane.frontend.session.Session;
@@ -116,6 +117,7 @@ public final class FrontendHttp implements ClientPort {
                         .routing(this::register);
         tls.ifPresent(node -> builder.tls(Tls.builder().sslContext(node.server()).build()));
         this.server = builder.build().start();
+        HttpStart.check(server.isRunning(), bind, "frontend.http.bind");
     }
 
     private void register(HttpRouting.Builder builder) {
