@@ -6,9 +6,6 @@ import static org.awaitility.Awaitility.await;
 import terrane.cli.local.ClusterShape;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,16 +82,7 @@ public final class UpCluster implements AutoCloseable {
 
     static boolean free(int offset) {
         return IntStream.of(3001, 4000, 4001, 4002, 4003, 4101, 4111, 4121, 9192, 9193)
-                .allMatch(port -> freePort(port + offset));
-    }
-
-    private static boolean freePort(int port) {
-        try (var socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
+                .allMatch(port -> Ports.isFree(port + offset));
     }
 
     private List<String> lines() throws IOException {
