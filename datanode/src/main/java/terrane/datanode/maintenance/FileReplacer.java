@@ -9,9 +9,11 @@ import terrane.core.time.Clock;
 import terrane.core.time.ParallelTasks;
 import terrane.datanode.replica.RegionReplica;
 import terrane.datanode.replica.RegionRole;
+import terrane.engine.compaction.DeleteSieve;
 import terrane.engine.compaction.DivisionPicker;
 import terrane.engine.compaction.ObsoleteRows;
 import terrane.engine.compaction.RowSieve;
+import terrane.engine.compaction.SampleSieve;
 import terrane.engine.compaction.ThinningPicker;
 import terrane.engine.manifest.FileThinning;
 import terrane.engine.manifest.Manifest.DataFile;
@@ -79,8 +81,12 @@ record FileReplacer(Dependencies uses, RegionReplica replica, Epoch epoch, Table
         // One file alone is here for its deletes, and must be rewritten.
         return files.size() > 1 && files.stream().anyMatch(obsolete::mayBeIn)
                 ? sifting(older, obsolete.sieve(older))
-                : (sources, columns, local) ->
-                        Optional.of(uses.engine().merge(sources, older, columns, local));
+                : keepingAll(older);
+    }
+
+    private CompactionFiles.FileWriter keepingAll(List<TimeRange> older) {
+        return (sources, columns, local) ->
+                Optional.of(uses.engine().merge(sources, older, columns, local));
     }
 
     /// Replaces the files that have rows which a sieve does not keep.
@@ -156,7 +162,15 @@ record FileReplacer(Dependencies uses, RegionReplica replica, Epoch epoch, Table
                     file.isPartial()
                             ? rewriteInherited(List.of(file))
                             : divide(List.of(new DivisionPicker.Division(file, List.of(time))));
-            case ThinningPicker.Task.Rewrite rewrite -> rewrite(thinning, rewrite);
+            case ThinningPicker.Task.Rewrite(var files, var times) ->
+                    rewrite(thinning, files, times, thinning.sieve(times.to()));
+            case ThinningPicker.Task.Expire(var file) ->
+                    rewrite(
+                            thinning,
+                            List.of(file),
+                            file.times(),
+                            thinning.sieveOfExpired(file.maxTime()));
+            case ThinningPicker.Task.Erase(var deletes, var older) -> erase(deletes, older);
         };
     }
 
@@ -180,18 +194,40 @@ record FileReplacer(Dependencies uses, RegionReplica replica, Epoch epoch, Table
                 divisions.stream().map(DivisionPicker.Division::file).toList(), List.copyOf(parts));
     }
 
-    private boolean rewrite(RegionThinning thinning, ThinningPicker.Task.Rewrite task)
+    private boolean erase(DataFile deletes, List<DataFile> older) throws InterruptedException {
+        CompactionFiles.FileWriter erasing =
+                (both, columns, target) ->
+                        sifter().before(
+                                        sifting(
+                                                KEEPING_DELETES,
+                                                new DeleteSieve(both.getLast().path())))
+                                .write(both.subList(0, 1), columns, target);
+        var outputs = new ArrayList<CompactionFiles.Output>();
+        for (var file : older) {
+            var left = uses.files().write(replica, epoch, List.of(file, deletes), erasing);
+            outputs.add(new CompactionFiles.Output(List.of(file), left.merged(), left.name()));
+        }
+        outputs.add(
+                uses.files()
+                        .write(
+                                replica,
+                                epoch,
+                                List.of(deletes),
+                                sifter().before(keepingAll(List.of()))));
+        return publish(outputs, this::count);
+    }
+
+    private boolean rewrite(
+            RegionThinning thinning, List<DataFile> files, TimeRange times, SampleSieve sieve)
             throws InterruptedException {
-        var files = task.files();
-        var sieve = thinning.sieve(task.times().to());
         var output = sift(files, List.of(), sieve);
         if (!thinning.isCurrent(replica.data().schema())) {
             return false; // a user may have taken a mistake back
         }
         var done =
                 FileThinning.ofMerged(files)
-                        .and(sieve.thinnedSeconds(), task.times())
-                        .withRules(thinning.rulesAt(task.times().to()));
+                        .and(sieve.thinnedSeconds(), times)
+                        .withRules(thinning.rulesAt(times.to()));
         boolean isReplaced = replace(files, output.files(done));
         if (isReplaced) {
             count(output);

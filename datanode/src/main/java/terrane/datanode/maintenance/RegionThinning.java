@@ -142,6 +142,15 @@ final class RegionThinning {
 
     /// The sieve for files that end at a time.
     SampleSieve sieve(long time) {
+        return sieveBy(time, intervalSeconds(ageAt(time)));
+    }
+
+    /// The same without downsampling, for a file that has only some rows of its times.
+    SampleSieve sieveOfExpired(long time) {
+        return sieveBy(time, 0);
+    }
+
+    private SampleSieve sieveBy(long time, long intervalSeconds) {
         var age = ageAt(time);
         boolean hasDueRule = retention.rules().stream().anyMatch(rule -> rule.isDueAt(age));
         var isExpired = retention.expiredAt(age);
@@ -151,7 +160,7 @@ final class RegionThinning {
                                 && isExpired.test(
                                         Labels.ofJson(labels)
                                                 .with(Labels.NAME, ThinningOptions.nameOf(dataId))),
-                intervalSeconds(age));
+                intervalSeconds);
     }
 
     /// A checksum of all that [#sieve] depends on; 0 if it removes nothing. The manifest stores it,

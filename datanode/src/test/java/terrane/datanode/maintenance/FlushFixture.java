@@ -69,6 +69,9 @@ public final class FlushFixture implements AutoCloseable {
     /// What happens while files are merged.
     Meanwhile duringMerge = () -> {};
 
+    /// More have too many series for a merge.
+    int mergedFilesMax = Integer.MAX_VALUE;
+
     /// The files whose indexes were read before a query.
     public final List<String> prepared = new CopyOnWriteArrayList<>();
 
@@ -229,11 +232,18 @@ public final class FlushFixture implements AutoCloseable {
             return engine.flushCpuNanos();
         }
 
+        private void beginMerge(List<SourceFile> files) throws InterruptedException {
+            duringMerge.run();
+            if (files.size() > mergedFilesMax) {
+                throw TerraneException.rejected(ErrorCode.TOO_LARGE, "too many series");
+            }
+        }
+
         @Override
         public Merged merge(
                 List<SourceFile> files, List<TimeRange> older, TableSchema schema, Path target)
                 throws InterruptedException {
-            duringMerge.run();
+            beginMerge(files);
             return engine.merge(files, older, schema, target);
         }
 
@@ -245,7 +255,7 @@ public final class FlushFixture implements AutoCloseable {
                 TableSchema schema,
                 Path target)
                 throws InterruptedException {
-            duringMerge.run();
+            beginMerge(files);
             return engine.sift(files, older, sieve, schema, target);
         }
 

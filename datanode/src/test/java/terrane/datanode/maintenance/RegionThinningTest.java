@@ -162,6 +162,35 @@ class RegionThinningTest {
         assertThat(manifest().files()).allMatch(file -> file.thinning().rules() != 0);
     }
 
+    /// Of the metrics `m0` to `m19`, each third is left deleted. No merge takes the files.
+    private void writeOneSecond() throws InterruptedException {
+        for (int[] round : new int[][] {{1, 0}, {2, 1}, {1, 0}, {3, 1}}) {
+            for (int metric = 0; metric < 20; metric += round[0]) {
+                send("m" + metric, LongStream.of(1), round[1] == 1);
+            }
+            send("own" + manifest().files().size(), LongStream.of(1), false);
+            node.flush();
+        }
+        node.mergedFilesMax = 1;
+    }
+
+    @Test
+    void filesOfOneSecondThatNoMergeTakesLoseExpiredAndDeletedRows() throws Exception {
+        writeOneSecond();
+        setOptions(Map.of("retention", "m1 for 1d"));
+
+        node.compactor.compactDue();
+
+        assertThat(count(1, 1)).isEqualTo(20 - 7 - 1 + 4);
+        assertThat(manifest().files())
+                .hasSize(4)
+                .noneMatch(Manifest.DataFile::hasState)
+                .allMatch(file -> file.thinning().rules() != 0);
+        assertThat(manifest().files().stream().mapToLong(Manifest.DataFile::rowCount).sum())
+                .as("with the older versions of m5, m7, m11, m13, m17 and m19")
+                .isEqualTo(16 + 6);
+    }
+
     @Test
     void fileThatLosesNothingStaysAsItIs() throws Exception {
         write("up", 1, 100);

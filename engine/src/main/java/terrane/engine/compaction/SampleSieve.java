@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.util.BitSet;
 import java.util.function.BiPredicate;
 
-/// Applies retention by selector and downsampling to one file of a physical table, which has all
-/// rows of its times and no deletes. It counts what it leaves out.
+/// Applies retention by selector and downsampling to one file of a physical table without deletes.
+/// For downsampling it must have all rows of its times. It counts what it leaves out.
 public final class SampleSieve implements RowSieve {
     private final BiPredicate<String, String> isExpired;
     private final long intervalSeconds;

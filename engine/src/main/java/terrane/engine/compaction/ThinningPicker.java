@@ -17,7 +17,8 @@ import java.util.function.Predicate;
 ///
 /// Rows are removed only from a whole [FileGroup]. Otherwise a removed row could uncover an older
 /// version of itself. If a group is too wide or too large for that, its files are first cut in two
-/// at one time, which removes nothing.
+/// at one time, which removes nothing. A group within one second is not cut. Its files lose their
+/// deleted and expired rows one by one, the oldest first, and have nothing to downsample.
 public final class ThinningPicker {
     private static final Duration DAY = Duration.ofDays(1);
 
@@ -40,6 +41,13 @@ public final class ThinningPicker {
         ///
         /// @param files from the oldest to the newest
         record Rewrite(List<DataFile> files, TimeRange times) implements Task {}
+
+        /// Takes the rows that a file deletes out of the older ones, and then its deletes out of
+        /// it.
+        record Erase(DataFile deletes, List<DataFile> older) implements Task {}
+
+        /// Takes the expired series out of a file. The older files of its times have lost them.
+        record Expire(DataFile file) implements Task {}
     }
 
     private final ColumnType timeType;
@@ -101,7 +109,7 @@ public final class ThinningPicker {
             }
             Optional<Task> task;
             if (!fits(batch, DAY)) {
-                task = cut(batch);
+                task = cut(batch).or(() -> erase(batch)).or(() -> expire(batch, goal));
             } else if (times.to() >= goal.horizon) {
                 task = cut(batch, goal.horizon);
             } else {
@@ -128,7 +136,7 @@ public final class ThinningPicker {
                 .flatMap(group ->
                         (fits(group, TimeWindow.width(0))
                                         ? Optional.of(rewrite(group))
-                                        : cut(group))
+                                        : cut(group).or(() -> erase(group)))
                                 .stream())
                 .findFirst();
     }
@@ -166,6 +174,22 @@ public final class ThinningPicker {
 
     private static Task rewrite(FileGroup group) {
         return new Task.Rewrite(group.files(), group.times());
+    }
+
+    private static Optional<Task> erase(FileGroup group) {
+        var files = group.files();
+        return files.stream()
+                .filter(DataFile::hasState)
+                .findFirst()
+                .map(file -> new Task.Erase(file, files.subList(0, files.indexOf(file))));
+    }
+
+    private static Optional<Task> expire(FileGroup group, Goal goal) {
+        long rules = goal.rulesAt.applyAsLong(group.times().to());
+        return group.files().stream()
+                .filter(file -> file.thinning().rules() != rules)
+                .findFirst()
+                .map(Task.Expire::new);
     }
 
     /// Cuts near the middle. Empty for a group within one second.

@@ -1,5 +1,7 @@
 package terrane.engine.tags;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.rows.TagBytes;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -165,9 +167,15 @@ public record FileSeries(SeriesIndex rows, List<TagView> tags) {
         return rows.seriesCount();
     }
 
+    /// A tag, by its place, as [TagBytes].
+    public byte @Nullable [] value(int tag, int series) {
+        int code = tags.get(tag).codes()[series];
+        return code == 0 ? null : tags.get(tag).value(code - 1);
+    }
+
     /// A tag of texts, by its place; empty for null.
     public String text(int tag, int series) {
-        int code = tags.get(tag).codes()[series];
-        return code == 0 ? "" : new String(tags.get(tag).value(code - 1), StandardCharsets.UTF_8);
+        byte[] value = value(tag, series);
+        return value == null ? "" : new String(value, StandardCharsets.UTF_8);
     }
 }

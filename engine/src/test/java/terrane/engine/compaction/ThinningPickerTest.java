@@ -49,6 +49,7 @@ class ThinningPickerTest {
             switch (task.get()) {
                 case Task.Cut(var file, long time) -> cut(file, time);
                 case Task.Rewrite rewrite -> rewrite(rewrite, goal);
+                case Task.Erase _, Task.Expire _ -> throw new AssertionError("it can be cut");
             }
         }
         return tasks;
