@@ -1,5 +1,7 @@
 package terrane.core.cardinality;
 
+import org.jspecify.annotations.Nullable;
+
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -35,6 +37,11 @@ public final class SeriesHash {
     /// Of two things by their hashes, such as a metric and its labels.
     public static long of(long first, long second) {
         return mix(first * MULTIPLIER + second);
+    }
+
+    /// Of the value of a tag in the partition of a window. The empty text has the hash 0.
+    public static long ofTag(byte @Nullable [] value) {
+        return value == null ? 1 : of(value);
     }
 
     static long mix(long key) {

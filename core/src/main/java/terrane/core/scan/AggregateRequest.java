@@ -46,6 +46,15 @@ public record AggregateRequest(
                 other, conditions, bucketLength, tagIds, aggregates, newestGroups);
     }
 
+    /// Whether it asks for nothing but the last values of groups by tags.
+    public boolean needsOnlyLastValues() {
+        return bucketLength == 0
+                && !tagIds.isEmpty()
+                && aggregates.stream()
+                        .map(Aggregate::function)
+                        .allMatch(each -> each.isPoint() && !each.isFirst());
+    }
+
     /// A request for all columns that must be read.
     public ScanRequest columns(TableSchema schema) {
         var ids =

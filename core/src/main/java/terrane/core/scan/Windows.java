@@ -164,4 +164,8 @@ public record Windows(
     public Windows reported() {
         return new Windows(tagIds, filters, functions, true, labels);
     }
+
+    public Windows unreported() {
+        return new Windows(tagIds, filters, functions, false, labels);
+    }
 }

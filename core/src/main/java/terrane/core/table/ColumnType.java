@@ -259,7 +259,7 @@ public final class ColumnType {
                                         && own.highest() <= other.highest()));
     }
 
-    private boolean isInteger() {
+    public boolean isInteger() {
         return switch (kind) {
             case INT8, INT16, INT32, INT64, UINT8, UINT16, UINT32, UINT64 -> true;
             default -> false;

@@ -58,6 +58,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 
 /// Handles the requests of frontends: writes, scans, and questions about a region's state.
@@ -412,7 +413,8 @@ public final class RegionRequestHandler implements RequestHandler {
                         ? ReadFiles.ofCache(rows, view.schema())
                         : ReadFiles.ofQuery(read.request(), rows, view.schema());
         var files = openAll(read.replica(), rows, view, need, open);
-        return new RegionEngine.RegionSources(view.schema(), files, view.memtables());
+        return new RegionEngine.RegionSources(
+                view.schema(), files, view.memtables(), new LongAdder(), read.replica().region());
     }
 
     private List<RawSeries> evaluate(

@@ -2,6 +2,7 @@ package terrane.engine.compute;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.TimeSpans;
 import terrane.core.scan.RowExpr;
@@ -101,7 +102,10 @@ final class GroupOutput implements PieceOutput {
                         .flatMap(RowExpr::parts)
                         .anyMatch(RowExpr.Label.class::isInstance);
         this.groupsMin = hasLabels ? LABEL_GROUPS_MIN : GROUPS_MIN;
-        this.tagGroupsLimit = hasLabels ? Math.max(tagGroupsLimit, groupsMin) : tagGroupsLimit;
+        this.tagGroupsLimit =
+                hasLabels || tagGroupsLimit == LastRowPiece.FEW
+                        ? Math.max(tagGroupsLimit, groupsMin)
+                        : tagGroupsLimit;
         this.groupsMax = PieceWorker.BYTES_MAX / (rowBytes + 32L * (1 + partials.size()));
 
         this.key = new long[VALUES + rowKeys.size()];

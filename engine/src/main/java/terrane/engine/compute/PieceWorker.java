@@ -132,7 +132,7 @@ public final class PieceWorker {
                                 all(parts.getOrDefault(false, List.of()).stream(), compiler)));
         this.canJoinSeries = canJoinSeries(request, compiler);
         var collected =
-                flatFilter.isEmpty()
+                !FlatRequest.isFlat(series)
                         ? columns
                         : columns.stream().map(FlatRequest::asField).toList();
         this.output =
@@ -380,7 +380,7 @@ public final class PieceWorker {
         addBlock(onRows);
     }
 
-    static void checkInterrupt() throws InterruptedIOException {
+    public static void checkInterrupt() throws InterruptedIOException {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("the query was cancelled");
         }

@@ -99,6 +99,11 @@ public final class FlatChoice {
         return seriesMax > CACHED_SERIES_MAX && isFaster();
     }
 
+    /// Whether a scan without conditions on tags finds more series than these in one source.
+    public boolean wantsMoreSeries(long count) {
+        return seriesMax > count && request.tagConditions().isEmpty();
+    }
+
     /// Whether it may be faster. That takes no search of an index.
     public boolean hasShortSeries() {
         return rowCount < seriesCount * (seriesMax > CACHED_SERIES_MAX ? LOADED_ROWS : SHORT_ROWS);

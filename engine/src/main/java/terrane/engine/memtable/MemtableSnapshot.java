@@ -148,7 +148,7 @@ public final class MemtableSnapshot {
         return byHour.values();
     }
 
-    BatchColumns columnsAt(int place) {
+    public BatchColumns columnsAt(int place) {
         return columns(batches.get(place));
     }
 

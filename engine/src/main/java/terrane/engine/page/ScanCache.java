@@ -3,6 +3,7 @@ package terrane.engine.page;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /// Remembers what queries have learned of data that never changes: mostly decoded pages, because
 /// unpacking one takes longer than all the rest of a small query. [CacheEntries] decides what is
@@ -19,7 +20,7 @@ public final class ScanCache {
     /// @param number tells the entries of one kind apart
     public record Key(Object source, Object kind, int number) {}
 
-    /// Immutable.
+    /// Immutable, or put again after each change.
     public interface Entry {
         long sizeBytes();
     }
@@ -42,6 +43,21 @@ public final class ScanCache {
         lock.lock();
         try {
             entries.put(key, entry, size(entry));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// So that all threads get the same entry.
+    public Entry findOrPut(Key key, Supplier<Entry> made) {
+        lock.lock();
+        try {
+            var entry = entries.find(key);
+            if (entry == null) {
+                entry = made.get();
+                entries.put(key, entry, size(entry));
+            }
+            return entry;
         } finally {
             lock.unlock();
         }

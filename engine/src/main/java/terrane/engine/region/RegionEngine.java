@@ -184,14 +184,16 @@ public interface RegionEngine extends AutoCloseable {
     /// What a region consists of, as [#scan] takes it.
     ///
     /// @param rowsRead [#rows] and [#aggregate] add how many rows they have read
+    /// @param identity is equal for all sources of one region, whose queries learn from each other
     record RegionSources(
             TableSchema schema,
             List<SourceFile> files,
             List<MemtableSnapshot> memtables,
-            LongAdder rowsRead) {
+            LongAdder rowsRead,
+            Object identity) {
         public RegionSources(
                 TableSchema schema, List<SourceFile> files, List<MemtableSnapshot> memtables) {
-            this(schema, files, memtables, new LongAdder());
+            this(schema, files, memtables, new LongAdder(), new Object());
         }
     }
 

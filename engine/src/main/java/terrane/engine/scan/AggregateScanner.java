@@ -18,6 +18,7 @@ import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.duckdb.DuckDatabase;
 import terrane.engine.aggregate.RegionAggregation;
+import terrane.engine.last.LastRowSearch;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.SourceFile;
@@ -140,13 +141,36 @@ public final class AggregateScanner implements AutoCloseable {
     public RegionEngine.PieceParts piece(
             PieceRequest request, RegionEngine.RegionSources region, BufferAllocator allocator) {
         var scan = new PieceScan(request, region, files, allocator);
+        var scans = new ArrayList<PieceScan>();
         return () -> {
+            if (scans.isEmpty()) {
+                scans.add(scan);
+                findLastRows(scan).flatMap(scan::readOnly).ifPresent(scans::add);
+            }
             List<ScanPart> parts = List.of();
-            while (parts.isEmpty() && !scan.isOver()) {
-                parts = nextRound(scan);
+            for (var each : scans) {
+                while (parts.isEmpty() && !each.isOver()) {
+                    parts = nextRound(each);
+                }
             }
             return parts;
         };
+    }
+
+    private Optional<LastRowSearch.Found> findLastRows(PieceScan scan) throws InterruptedException {
+        var search = scan.lastRowSearch().orElse(null);
+        if (search == null) {
+            return Optional.empty();
+        }
+        places.acquire();
+        try {
+            if (!pools.runShort(search::isWorthwhile)) {
+                return Optional.empty();
+            }
+            return search.isShort() ? pools.runShort(search::find) : pools.runLong(search::find);
+        } finally {
+            places.release();
+        }
     }
 
     /// Holds no place while the reader takes the parts.
@@ -285,7 +309,10 @@ public final class AggregateScanner implements AutoCloseable {
 
     private boolean isFasterFlat(AggregateRequest request, RegionEngine.RegionSources region)
             throws IOException {
-        return FlatPlanner.choice(request.columns(region.schema()), region, files).isFaster();
+        var choice = FlatPlanner.choice(request.columns(region.schema()), region, files);
+        return choice.isFaster()
+                || (request.needsOnlyLastValues()
+                        && choice.wantsMoreSeries(FlatPlanner.LAST_SERIES_MAX));
     }
 
     private List<AggregateGroups> computeLarge(

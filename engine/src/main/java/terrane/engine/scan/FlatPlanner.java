@@ -35,6 +35,9 @@ final class FlatPlanner {
     /// More first rows are better read in the order of their times.
     private static final int FIRST_ROWS_MAX = 1_024;
 
+    /// The last rows of more series may not all be held at once.
+    static final int LAST_SERIES_MAX = 1 << 17;
+
     private final SeriesRequest request;
     private final TableSchema schema;
     private final FileCaches files;
@@ -51,21 +54,27 @@ final class FlatPlanner {
     /// For all sources of a scan together.
     static FlatChoice choice(ScanRequest rows, RegionEngine.RegionSources region, FileCaches files)
             throws IOException {
+        return new FlatChoice(SeriesRequest.of(rows, region.schema()), slice(rows, region), files);
+    }
+
+    /// All sources with rows of a scan's times.
+    static SeriesSlice slice(ScanRequest rows, RegionEngine.RegionSources region) {
         var local =
                 region.files().stream()
                         .map(each -> new SeriesSlice.LocalFile(each.path(), each.file()))
                         .toList();
-        var all = new SeriesSlice(TimeRange.ALL, local, region.memtables(), true);
-        return new FlatChoice(
-                SeriesRequest.of(rows, region.schema()), all.part(rows.times()), files);
+        return new SeriesSlice(TimeRange.ALL, local, region.memtables(), true).part(rows.times());
     }
 
     /// Whether the last or a few first rows should be left to a piece.
     static boolean prefersPiece(
             RowRequest request, RegionEngine.RegionSources region, FileCaches files)
             throws IOException {
-        return (request.selection() instanceof RowRequest.Selection.Last
-                        || request.rows().limit() <= FIRST_ROWS_MAX)
+        if (request.selection() instanceof RowRequest.Selection.Last) {
+            var choice = choice(request.rows(), region, files);
+            return choice.wantsMoreSeries(LAST_SERIES_MAX) || choice.isFarFaster();
+        }
+        return request.rows().limit() <= FIRST_ROWS_MAX
                 && choice(request.rows(), region, files).isFarFaster();
     }
 

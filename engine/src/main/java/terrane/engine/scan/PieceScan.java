@@ -1,9 +1,11 @@
 package terrane.engine.scan;
 
 import org.apache.arrow.memory.BufferAllocator;
+import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
@@ -19,6 +21,7 @@ import terrane.engine.flat.FlatChoice;
 import terrane.engine.flat.FlatRequest;
 import terrane.engine.index.LabelRange;
 import terrane.engine.index.SeriesFilter;
+import terrane.engine.last.LastRowSearch;
 import terrane.engine.merge.RowRanges;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.region.RegionEngine;
@@ -56,6 +59,9 @@ final class PieceScan {
     /// About so many rows make a task: few enough that all threads end at about the same time.
     private static final int TASK_ROWS = 1 << 17;
 
+    /// To pick a last row takes about as long as to scan so many.
+    private static final int PICKED_ROW_COST = 8;
+
     private static final int PART_ROWS = 1 << 15;
 
     /// With so many, a thread takes no more tasks until its parts are sent.
@@ -91,6 +97,11 @@ final class PieceScan {
 
     private boolean hasRanges;
     private boolean isFlat;
+
+    /// Whether it reads the few partitions that a [LastRowSearch] has left.
+    private boolean isRest;
+
+    private LastRowSearch.@Nullable Found lastRows;
     private volatile boolean isPlanned;
 
     /// The hashes of partitions that are not sent yet.
@@ -137,6 +148,52 @@ final class PieceScan {
         return hasRanges ? new WantedSeries(selector) : WantedSeries.reduced(selector);
     }
 
+    /// @return empty if it needs more than last rows, or the region is small
+    Optional<LastRowSearch> lastRowSearch() {
+        return LastRowPiece.of(request, region.schema())
+                .flatMap(piece ->
+                        Optional.of(FlatPlanner.slice(request.rows(), region))
+                                .filter(slice -> slice.rowCount() >= LastRowSearch.SERIES_MIN)
+                                .map(slice ->
+                                        new LastRowSearch(
+                                                request,
+                                                piece,
+                                                region.identity(),
+                                                series,
+                                                slice,
+                                                files)));
+    }
+
+    /// Takes the place of [#plan].
+    ///
+    /// @return the scan of the other partitions
+    Optional<PieceScan> readOnly(LastRowSearch.Found found) {
+        lastRows = found;
+        for (var rows : found.rows()) {
+            tasks.add(
+                    new Task(
+                            TimeRange.ALL, worker -> rows.pass(found.request().filters(), worker)));
+            rowCount += (long) PICKED_ROW_COST * rows.count();
+        }
+        reports.addAll(WindowShares.parts(found.hashes()));
+        isPlanned = true;
+        return found.others()
+                .map(others -> {
+                    var rest =
+                            new PieceScan(
+                                    new PieceRequest(
+                                            request.rows().and(others),
+                                            request.filters(),
+                                            request.shape(),
+                                            request.windows().map(Windows::unreported)),
+                                    region,
+                                    files,
+                                    allocator);
+                    rest.isRest = true;
+                    return rest;
+                });
+    }
+
     /// Makes the tasks, unless they are there.
     ///
     /// @return [#threadCount]
@@ -159,6 +216,9 @@ final class PieceScan {
     }
 
     boolean isShort() throws IOException {
+        if (lastRows != null) {
+            return rowCount <= ScanThreads.SHORT_ROWS_MAX;
+        }
         if (isFlat) {
             return rowCount <= ScanThreads.SHORT_ROWS_MAX && tasks.stream().allMatch(Task::isFlat);
         }
@@ -167,7 +227,7 @@ final class PieceScan {
 
     /// Whether all tasks have been taken.
     boolean isOver() {
-        return isPlanned && next.get() >= tasks.size();
+        return isPlanned && next.get() >= tasks.size() && reports.isEmpty();
     }
 
     /// Judges by the largest file, or else by a memtable. A partition of a window must lie in one
@@ -269,7 +329,11 @@ final class PieceScan {
     }
 
     private void addWindowTasks() throws IOException {
-        if (flatChoice().isFaster()) {
+        if (!isRest && lastRowSearch().isPresent()) {
+            throw TerraneException.rejected(
+                    ErrorCode.UNSUPPORTED, "a region must search its series for their last rows");
+        }
+        if (!isRest && flatChoice().isFaster()) {
             throw FlatPlanner.refusal();
         }
         var shares =
@@ -485,8 +549,13 @@ final class PieceScan {
 
     /// Whether rows can be sent before all are read.
     private boolean hasRounds() {
-        return request.shape() instanceof PieceRequest.Shape.Filtered
-                && request.rows().limit() == ScanRequest.NO_LIMIT;
+        return computed().shape() instanceof PieceRequest.Shape.Filtered
+                && computed().rows().limit() == ScanRequest.NO_LIMIT;
+    }
+
+    /// What the workers compute.
+    private PieceRequest computed() {
+        return lastRows == null ? request : lastRows.request();
     }
 
     /// Takes tasks until none is left, or it has enough rows for a round. An interrupt ends it.
@@ -501,9 +570,13 @@ final class PieceScan {
                         parts.addAll(parts(found));
                         return bytes(parts);
                     };
-            var windows = request.windows();
-            var read = windows.map(each -> WindowStage.extend(series, each)).orElse(series);
-            var workers = new ArrayList<>(List.of(new PieceWorker(request, read, columns, spill)));
+            var windows = computed().windows();
+            var read =
+                    lastRows != null
+                            ? lastRows.runs()
+                            : windows.map(each -> WindowStage.extend(series, each)).orElse(series);
+            var workers =
+                    new ArrayList<>(List.of(new PieceWorker(computed(), read, columns, spill)));
             if (isFlat) {
                 var flat = new FlatRequest(series, request.columns().columnIds());
                 workers.add(new PieceWorker(request, flat, columns, spill));

@@ -56,8 +56,7 @@ public final class RowScanner implements AutoCloseable {
     /// Most of the last rows are in the newest records.
     private static final int MEMTABLE_ROWS_OF_LAST = 16_384;
 
-    /// Their last rows are all in memory at once.
-    private static final int GROUPS_MAX = 1 << 17;
+    private static final int GROUPS_MAX = FlatPlanner.LAST_SERIES_MAX;
 
     private static final int PART_ROWS = 8_192;
 

@@ -164,7 +164,7 @@ final class WindowShares {
         return steps;
     }
 
-    private static List<ScanPart> parts(long[] hashes) {
+    static List<ScanPart> parts(long[] hashes) {
         var parts = new ArrayList<ScanPart>();
         for (int from = 0; from < hashes.length; from += PART_HASHES) {
             int count = Math.min(PART_HASHES, hashes.length - from);

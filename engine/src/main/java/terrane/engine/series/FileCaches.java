@@ -18,6 +18,9 @@ import java.util.Optional;
 
 /// What queries have learned of data files and memtables.
 public final class FileCaches {
+    /// A million series take about 60 MB.
+    public static final long LAST_ROW_BYTES_MAX = HeapLimit.of(4L << 30, 12);
+
     /// Ten million rows of ten small integers take 100 MB.
     private static final long BYTES_MAX = HeapLimit.of(8L << 30, 8);
 
@@ -32,6 +35,7 @@ public final class FileCaches {
     private final DataFileIndexCache indexes = new DataFileIndexCache();
     private final ScanCache pages = new ScanCache(BYTES_MAX);
     private final ScanCache answers = new ScanCache(ANSWER_BYTES_MAX);
+    private final ScanCache lastRows = new ScanCache(LAST_ROW_BYTES_MAX);
     private final SelectionMemory selections = new SelectionMemory();
     private final MemoryLimiter openFiles =
             new MemoryLimiter("open data files", HeapLimit.of(4L << 30, 3));
@@ -56,12 +60,14 @@ public final class FileCaches {
         indexes.clear();
         pages.clear();
         answers.clear();
+        lastRows.clear();
     }
 
     /// @return how many bytes they had
     public long clearPages() {
-        long bytes = pages.sizeBytes();
+        long bytes = pages.sizeBytes() + lastRows.sizeBytes();
         pages.clear();
+        lastRows.clear();
         return bytes;
     }
 
@@ -77,6 +83,11 @@ public final class FileCaches {
     /// them out.
     public ScanCache answers() {
         return answers;
+    }
+
+    /// Where the last rows of many series lie. One large scan would push that out of [#pages].
+    public ScanCache lastRows() {
+        return lastRows;
     }
 
     public SelectionMemory selections() {

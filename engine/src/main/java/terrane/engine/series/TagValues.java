@@ -50,7 +50,7 @@ public final class TagValues {
     /// One row for each of some series.
     ///
     /// @return empty if all are null
-    static Optional<ColumnValues> ofSeries(SeriesTable.TagView tag, int[] numbers) {
+    public static Optional<ColumnValues> ofSeries(SeriesTable.TagView tag, int[] numbers) {
         int[] codes = new int[numbers.length];
         Arrays.setAll(codes, i -> tag.codes()[numbers[i]]);
         byte[][] used = tag.values().pick(UsedCodes.renumber(codes)).toArray();

@@ -21,7 +21,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /// Collects values of one column from several places.
-final class ValueCollector {
+public final class ValueCollector {
     private static final int ROWS_MIN = 64;
     private static final byte[] NOTHING = new byte[0];
 
@@ -47,7 +47,7 @@ final class ValueCollector {
     private boolean hasNulls;
     private long textBytes;
 
-    ValueCollector(Column column) {
+    public ValueCollector(Column column) {
         this.column = column;
         this.physical = column.type().physical();
         this.hasCodes = column.semantic() == Column.Semantic.TAG && physical == Physical.BYTES;
@@ -90,7 +90,7 @@ final class ValueCollector {
     /// Adds the values of some rows.
     ///
     /// @param rows places in `values`; the first `rowCount` are in use
-    void add(ColumnValues values, int[] rows, int rowCount) {
+    public void add(ColumnValues values, int[] rows, int rowCount) {
         reserve(rowCount);
         switch (values) {
             case Longs from -> {
@@ -131,9 +131,11 @@ final class ValueCollector {
     ///
     /// @param page null if all are
     /// @param rows counted from `firstRow`
-    void add(@Nullable ValuePage page, int firstRow, int[] rows, int rowCount) {
+    public void add(@Nullable ValuePage page, int firstRow, int[] rows, int rowCount) {
         int first = count;
+        boolean hadNulls = hasNulls;
         addNulls(rowCount);
+        hasNulls = hadNulls || page == null || page.hasNulls();
         for (int i = 0; page != null && i < rowCount; i++) {
             if (page.isNull(firstRow + rows[i])) {
                 continue;
@@ -151,7 +153,7 @@ final class ValueCollector {
     /// The same for a column of texts in a file.
     ///
     /// @param rows counted from `firstRow`
-    void add(FileTexts from, int firstRow, int[] rows, int rowCount) throws IOException {
+    public void add(FileTexts from, int firstRow, int[] rows, int rowCount) throws IOException {
         reserve(rowCount);
         for (int i = 0; i < rowCount; i++, count++) {
             byte[] text = from.text(firstRow + rows[i]);
@@ -223,7 +225,7 @@ final class ValueCollector {
         count = end;
     }
 
-    void addNulls(int rowCount) {
+    public void addNulls(int rowCount) {
         reserve(rowCount);
         if (hasCodes) {
             Arrays.fill(codes, count, count + rowCount, dictionary.code(NOTHING, 0, 0));
@@ -241,7 +243,7 @@ final class ValueCollector {
     }
 
     /// What was added, in this order. Shares its arrays, so collect nothing more before it is used.
-    ColumnValues values() {
+    public ColumnValues values() {
         Optional<long[]> validity = Optional.empty();
         if (hasNulls) {
             long[] words = new long[(count + 63) >> 6];

@@ -252,8 +252,7 @@ public final class WindowStage {
     private Partition partition(byte[] @Nullable [] key) {
         long hash = 0;
         for (byte[] value : key) {
-            // The empty text has the hash 0.
-            hash = SeriesHash.of(hash, value == null ? 1 : SeriesHash.of(value));
+            hash = SeriesHash.of(hash, SeriesHash.ofTag(value));
         }
         int number = partitionKeys.find(key, (int) hash);
         if (number < 0) {

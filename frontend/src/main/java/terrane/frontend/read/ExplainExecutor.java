@@ -23,6 +23,7 @@ import terrane.query.plan.TableScan;
 import terrane.query.result.QueryResult;
 import terrane.query.result.QueryResult.ResultColumn;
 import terrane.query.result.RowSink;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.parse.Statement.Explain;
 import terrane.query.sql.parse.Statement.Select;
 import terrane.wire.message.RegionRequest;
@@ -91,7 +92,7 @@ public final class ExplainExecutor {
 
     private QueryResult explain(Select select, Session session) throws InterruptedException {
         var excluded = new EnumMap<Method, String>(Method.class);
-        var plan = planner.plan(select, session, excluded, /* mayHaveWindows= */ true);
+        var plan = planner.plan(select, session, excluded, ScanAbility.TEXTS);
         var rows = new ArrayList<List<@Nullable Object>>();
         rows.add(List.of("method", plan.method() + ": " + describe(plan.method())));
         excluded.forEach((method, reason) ->
@@ -237,9 +238,7 @@ public final class ExplainExecutor {
 
     private QueryResult analyze(Select select, Session session) throws InterruptedException {
         long began = clock.nanos();
-        var _ =
-                planner.plan(
-                        select, session, new EnumMap<>(Method.class), /* mayHaveWindows= */ true);
+        var _ = planner.plan(select, session, new EnumMap<>(Method.class), ScanAbility.TEXTS);
         var planning = Duration.ofNanos(clock.nanos() - began);
         var excluded = new EnumMap<Method, String>(Method.class);
         var result = new CountedRows();

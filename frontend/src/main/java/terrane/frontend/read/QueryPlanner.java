@@ -124,12 +124,12 @@ public final class QueryPlanner {
 
     /// @param excluded methods that are not possible, with the reason. This adds those that it
     ///   finds impossible; the caller adds one that has failed, and plans again
-    /// @param mayHaveWindows whether pieces may compute window functions
+    /// @param ability what pieces may compute
     /// @throws TerraneException.Rejected as [SelectPlanner#plan]
     QueryPlan plan(
-            Select select, Session session, Map<Method, String> excluded, boolean mayHaveWindows)
+            Select select, Session session, Map<Method, String> excluded, ScanAbility ability)
             throws InterruptedException {
-        return withLeaders(() -> fastest(select, session, excluded, mayHaveWindows), excluded);
+        return withLeaders(() -> fastest(select, session, excluded, ability), excluded);
     }
 
     /// As [#plan], for one statement of [QueryPlan.Intervals] or [QueryPlan.ByKeyset].
@@ -137,18 +137,18 @@ public final class QueryPlanner {
             AnalyzedSelect interval,
             Session session,
             Map<Method, String> excluded,
-            boolean mayHaveWindows)
+            ScanAbility ability)
             throws InterruptedException {
         excludeDatanodesIfOff(session, excluded);
         var select = interval.withTables(this::withCurrentRegions);
         return withLeaders(
                 () -> {
                     var pushdown =
-                            pushdown(select, excluded, mayHaveWindows)
+                            pushdown(select, excluded, ability)
                                     .filter(plan -> !plan.select().hasUnfilteredRows());
                     return pushdown.isPresent()
                             ? pushdown.get().with(pushdown.get().select().withoutFirstTry())
-                            : inDuckDb(select, excluded, mayHaveWindows);
+                            : inDuckDb(select, excluded, ability);
                 },
                 excluded);
     }
@@ -158,13 +158,12 @@ public final class QueryPlanner {
             AnalyzedSelect stage,
             Session session,
             Map<Method, String> excluded,
-            boolean mayHaveWindows)
+            ScanAbility ability)
             throws InterruptedException {
         excludeDatanodesIfOff(session, excluded);
         var select = stage.withTables(this::withCurrentRegions);
         return withLeaders(
-                () -> fastest(select, /* mayHaveParts= */ true, excluded, mayHaveWindows),
-                excluded);
+                () -> fastest(select, /* mayHaveParts= */ true, excluded, ability), excluded);
     }
 
     /// The leaders of some regions whose rows stand for those of all; empty if one has none.
@@ -193,7 +192,7 @@ public final class QueryPlanner {
     }
 
     private QueryPlan fastest(
-            Select select, Session session, Map<Method, String> excluded, boolean mayHaveWindows)
+            Select select, Session session, Map<Method, String> excluded, ScanAbility ability)
             throws InterruptedException {
         boolean isDirect = session.directScan().orElse(hasDirectScan);
         if (!isDirect) {
@@ -210,7 +209,7 @@ public final class QueryPlanner {
                 isDirect ? planner.limits().normalized(analyzed) : analyzed,
                 isDirect && hasIntervals,
                 excluded,
-                mayHaveWindows);
+                ability);
     }
 
     /// @param mayHaveParts whether it may run as several statements
@@ -218,10 +217,10 @@ public final class QueryPlanner {
             AnalyzedSelect select,
             boolean mayHaveParts,
             Map<Method, String> excluded,
-            boolean mayHaveWindows)
+            ScanAbility ability)
             throws InterruptedException {
         excluded.remove(Method.PUSHDOWN, NEEDLESS_ROWS); // the parts have failed
-        var pushdown = pushdown(select, excluded, mayHaveWindows);
+        var pushdown = pushdown(select, excluded, ability);
         if (pushdown.filter(plan -> plan.select().hasOnlyFirstRows(Keyset.OFFSET_MIN))
                 .isPresent()) {
             return pushdown.get();
@@ -231,9 +230,7 @@ public final class QueryPlanner {
                         ? inParts(select, excluded)
                         : Optional.<QueryPlan>empty();
         if (inParts.isEmpty()) {
-            return pushdown.isPresent()
-                    ? pushdown.get()
-                    : inDuckDb(select, excluded, mayHaveWindows);
+            return pushdown.isPresent() ? pushdown.get() : inDuckDb(select, excluded, ability);
         }
         var first = pushdown.flatMap(plan -> triedBefore(inParts.get(), plan));
         if (first.isPresent()) {
@@ -287,7 +284,7 @@ public final class QueryPlanner {
     }
 
     private QueryPlan inDuckDb(
-            AnalyzedSelect analyzed, Map<Method, String> excluded, boolean mayHaveWindows)
+            AnalyzedSelect analyzed, Map<Method, String> excluded, ScanAbility ability)
             throws InterruptedException {
         if (!analyzed.readsOnlyTables()) {
             var _ = notOnDatanodes(NOT_ONLY_TABLES, excluded);
@@ -305,7 +302,7 @@ public final class QueryPlanner {
         }
         // The datanodes cannot run it after all, so the pieces now have no limit.
         if (excluded.remove(Method.PUSHDOWN, PieceLimits.EXCEEDED)) {
-            var unlimited = pushdown(analyzed, excluded, mayHaveWindows);
+            var unlimited = pushdown(analyzed, excluded, ability);
             return unlimited.isPresent() ? unlimited.get() : new QueryPlan.OnFrontend(plan);
         }
         return new QueryPlan.OnFrontend(plan);
@@ -470,7 +467,7 @@ public final class QueryPlanner {
     }
 
     private Optional<QueryPlan.Pushdown> pushdown(
-            AnalyzedSelect select, Map<Method, String> excluded, boolean mayHaveWindows)
+            AnalyzedSelect select, Map<Method, String> excluded, ScanAbility ability)
             throws InterruptedException {
         if (!select.readsOnlyTables()) {
             excluded.putIfAbsent(Method.PUSHDOWN, NOT_ONLY_TABLES);
@@ -484,7 +481,7 @@ public final class QueryPlanner {
         var cut =
                 excluded.containsKey(Method.PUSHDOWN)
                         ? Optional.<CutSelect>empty()
-                        : found(cut(select, mayHaveWindows), Method.PUSHDOWN, excluded);
+                        : found(cut(select, ability), Method.PUSHDOWN, excluded);
         if (cut.filter(CutSelect::hasTopOfSpans).isPresent()
                 && !cache.level().hasIfAvailable(FormatLevel.TOP_OF_SPANS)) {
             cut = cut.map(CutSelect::withoutTopOfSpans);
@@ -507,12 +504,16 @@ public final class QueryPlanner {
                         ? PieceLimits.NONE
                         : PieceLimits.of(
                                 cut.get(), byReaders(regions).size() <= 1, select.hasOneMention());
-        return Optional.of(new QueryPlan.Pushdown(cut.get(), leaders, limits));
+        return Optional.of(
+                new QueryPlan.Pushdown(
+                        cut.get(),
+                        leaders,
+                        ability == ScanAbility.TEXTS ? limits.withFewLastRows() : limits));
     }
 
-    private ParsedQuery<CutSelect> cut(AnalyzedSelect select, boolean mayHaveWindows)
+    private ParsedQuery<CutSelect> cut(AnalyzedSelect select, ScanAbility ability)
             throws InterruptedException {
-        var cut = planner.cut(select, mayHaveWindows);
+        var cut = planner.cut(select, ability);
         if (cut.query().filter(CutSelect::needsTextLevel).isPresent()
                 && !cache.level().hasIfAvailable(FormatLevel.TEXTS)) {
             cut = planner.cut(select, ScanAbility.WINDOWS);
@@ -524,7 +525,7 @@ public final class QueryPlanner {
                                 && !cache.level().hasIfAvailable(FormatLevel.LABELS))
                         || (cut.query().filter(CutSelect::hasRanks).isPresent()
                                 && !cache.level().hasIfAvailable(FormatLevel.RANKS));
-        return isTooNew ? planner.cut(select, /* mayHaveWindows= */ false) : cut;
+        return isTooNew ? planner.cut(select, ScanAbility.BASIC) : cut;
     }
 
     private static <Q> Optional<Q> found(

@@ -12,6 +12,7 @@ import terrane.core.TerraneException.Uncertain;
 import terrane.core.WalOffset;
 import terrane.core.catalog.CatalogObject.SourceOffset;
 import terrane.core.memory.MemoryTurns;
+import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Table;
@@ -33,6 +34,7 @@ import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.execute.SelectedKeys;
+import terrane.query.plan.CutSelect;
 import terrane.query.plan.KeysetSearch;
 import terrane.query.plan.SelectPlan;
 import terrane.query.promql.QueryMemory;
@@ -40,6 +42,7 @@ import terrane.query.result.AppendingSink;
 import terrane.query.result.QueryResult;
 import terrane.query.result.RowSink;
 import terrane.query.sql.AnalyzedSelect;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.parse.Statement.Delete;
 import terrane.query.sql.parse.Statement.Select;
 import terrane.query.sql.parse.TqlQuery;
@@ -160,7 +163,7 @@ final class SelectRunner {
     /// @return the plan that led to the result
     QueryPlan run(Select select, Session session, RowSink sink, Map<Method, String> excluded)
             throws InterruptedException {
-        Planning planning = windows -> planner.plan(select, session, excluded, windows);
+        Planning planning = ability -> planner.plan(select, session, excluded, ability);
         var answered =
                 repeat(
                         session,
@@ -172,7 +175,7 @@ final class SelectRunner {
 
     /// Chooses the fastest method that is not excluded.
     private interface Planning {
-        QueryPlan plan(boolean mayHaveWindows) throws InterruptedException;
+        QueryPlan plan(ScanAbility ability) throws InterruptedException;
     }
 
     /// Tries the methods, the fastest first. If a region is elsewhere or has no leader, the method
@@ -187,8 +190,9 @@ final class SelectRunner {
         excluded.clear(); // what failed may work with the next leader
         boolean hasRerouted = false;
         var windowsFailure = Optional.<String>empty();
+        var ability = ScanAbility.TEXTS;
         while (true) {
-            var plan = planning.plan(windowsFailure.isEmpty());
+            var plan = planning.plan(ability);
             if (plan instanceof QueryPlan.OnFrontend(var query)
                     && QueryPlanner.lacksLeader(excluded)) {
                 awaitLeaders(query, atMost);
@@ -209,21 +213,14 @@ final class SelectRunner {
                         e instanceof NotLeader || e.code() == ErrorCode.REGION_NOT_FOUND;
                 if (sink.hasSent()) {
                     throw e;
+                } else if (ability == ScanAbility.TEXTS && needsLastRows(plan, e, planning)) {
+                    ability = ScanAbility.LAST_ROWS;
                 } else if (QueryPlanner.needsCutWithoutWindows(plan, e)) {
-                    windowsFailure =
-                            Optional.of(
-                                    "with %s in the scan, %s"
-                                            .formatted(
-                                                    plan
-                                                                            instanceof
-                                                                            QueryPlan.Pushdown(
-                                                                                    var cut,
-                                                                                    _,
-                                                                                    _)
-                                                                    && cut.hasWindows()
-                                                            ? "windows"
-                                                            : "percentiles",
-                                                    e.text()));
+                    ability =
+                            ability == ScanAbility.LAST_ROWS
+                                    ? ScanAbility.WINDOWS
+                                    : ScanAbility.BASIC;
+                    windowsFailure = Optional.of(windowsFailure(plan, e));
                 } else if (QueryPlanner.canContinue(plan.method(), e)) {
                     excluded.put(plan.method(), e.text());
                 } else if (isElsewhere && (isNews || !hasRerouted)) {
@@ -233,6 +230,26 @@ final class SelectRunner {
                 }
             }
         }
+    }
+
+    /// Whether pieces that were too large should be cut above their last rows.
+    private static boolean needsLastRows(QueryPlan failed, TerraneException e, Planning planning)
+            throws InterruptedException {
+        return failed.method() == Method.PUSHDOWN
+                && e.code() == ErrorCode.UNSUPPORTED
+                && (e.text().equals(LastRowPiece.MANY)
+                        || (planning.plan(ScanAbility.LAST_ROWS)
+                                        instanceof QueryPlan.Pushdown(var cut, _, _)
+                                && cut.pieces().stream()
+                                        .map(CutSelect.Piece::request)
+                                        .anyMatch(LastRowPiece::hasWindow)));
+    }
+
+    private static String windowsFailure(QueryPlan failed, TerraneException e) {
+        boolean hasWindows =
+                failed instanceof QueryPlan.Pushdown(var cut, _, _) && cut.hasWindows();
+        return "with %s in the scan, %s"
+                .formatted(hasWindows ? "windows" : "percentiles", e.text());
     }
 
     /// The catalog will name the regions that have replaced one.
@@ -321,7 +338,7 @@ final class SelectRunner {
                 AnalyzedSelect part,
                 Session session,
                 Map<Method, String> excluded,
-                boolean mayHaveWindows)
+                ScanAbility ability)
                 throws InterruptedException;
     }
 
@@ -330,7 +347,7 @@ final class SelectRunner {
             PartPlanning parts, AnalyzedSelect select, Session session, long deadline, RowSink sink)
             throws InterruptedException {
         var excluded = new EnumMap<Method, String>(Method.class);
-        Planning planning = windows -> parts.plan(select, session, excluded, windows);
+        Planning planning = ability -> parts.plan(select, session, excluded, ability);
         var _ =
                 repeat(
                         deadline,

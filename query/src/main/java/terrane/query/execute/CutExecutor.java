@@ -2,6 +2,7 @@ package terrane.query.execute;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.scan.LastRowPiece;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
 import terrane.query.plan.CutSelect;
@@ -165,7 +166,10 @@ public final class CutExecutor {
                     pieces.size() == 1
                             && pieces.getFirst().hasTopOfFields()
                             && !unlimited.getFirst().request().isSelective();
-            if (e.code() != ErrorCode.UNSUPPORTED || unlimited.equals(pieces) || isFutile) {
+            if (e.code() != ErrorCode.UNSUPPORTED
+                    || unlimited.equals(pieces)
+                    || isFutile
+                    || e.text().equals(LastRowPiece.MANY)) {
                 throw e;
             }
             load(session, unlimited, source, relations);

@@ -34,7 +34,14 @@ public record DeviceBench(Address frontend, Clock clock, int rows) {
                     Map.entry("top rows", "SELECT * FROM %s ORDER BY v DESC LIMIT 10"),
                     Map.entry(
                             "top devices",
-                            "SELECT device, avg(v) FROM %s GROUP BY 1 ORDER BY 2 DESC LIMIT 10"));
+                            "SELECT device, avg(v) FROM %s GROUP BY 1 ORDER BY 2 DESC LIMIT 10"),
+                    Map.entry(
+                            "last rows",
+                            "SELECT site, count(*) FROM (SELECT DISTINCT ON (device) * FROM %s"
+                                    + " ORDER BY device, ts DESC) WHERE v < 100 GROUP BY site"),
+                    Map.entry(
+                            "silent devices",
+                            "SELECT device, max(ts) FROM %s GROUP BY 1 ORDER BY 2 LIMIT 10"));
 
     /// @param table is replaced
     /// @return the milliseconds of each step; of queries the median

@@ -2,6 +2,7 @@ package terrane.frontend.read.pushdown;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.ScanRequest;
@@ -12,8 +13,9 @@ import terrane.query.plan.CutSelect;
 ///
 /// @param rowsMax filtered rows of one piece in one region
 /// @param limitsGroups whether regions are asked to give up at many small groups of series
-public record PieceLimits(long rowsMax, boolean limitsGroups) {
-    public static final PieceLimits NONE = new PieceLimits(Long.MAX_VALUE, false);
+/// @param limitsLastRows see [LastRowPiece#FEW]
+public record PieceLimits(long rowsMax, boolean limitsGroups, boolean limitsLastRows) {
+    public static final PieceLimits NONE = new PieceLimits(Long.MAX_VALUE, false, false);
 
     /// Why a query ends at [#rowsMax].
     public static final String EXCEEDED =
@@ -37,17 +39,31 @@ public record PieceLimits(long rowsMax, boolean limitsGroups) {
         // values of a tag.
         return new PieceLimits(
                 select.isNarrowedLate() || select.hasWindows() ? NARROWED_ROWS_MAX : ROWS_MAX,
-                hasOneReader || select.pieces().size() > 1);
+                hasOneReader || select.pieces().size() > 1,
+                false);
+    }
+
+    public PieceLimits withFewLastRows() {
+        return new PieceLimits(rowsMax, limitsGroups, true);
     }
 
     /// What a region is asked.
-    PieceRequest apply(PieceRequest request) {
-        if (!limitsGroups || !(request.shape() instanceof Shape.Grouped)) {
-            return request;
+    PieceRequest apply(CutSelect.Piece piece) {
+        var request = piece.request();
+        if (limitsLastRows
+                && request.windows().isEmpty()
+                && LastRowPiece.of(request, piece.table().schema()).isPresent()) {
+            return limited(request, LastRowPiece.FEW);
         }
+        return limitsGroups && request.shape() instanceof Shape.Grouped
+                ? limited(request, TAG_GROUPS_MAX)
+                : request;
+    }
+
+    private static PieceRequest limited(PieceRequest request, long limit) {
         var rows = request.rows();
         return request.withRows(
-                new ScanRequest(rows.columnIds(), rows.times(), rows.predicates(), TAG_GROUPS_MAX));
+                new ScanRequest(rows.columnIds(), rows.times(), rows.predicates(), limit));
     }
 
     /// @param rowCount that one region has sent so far

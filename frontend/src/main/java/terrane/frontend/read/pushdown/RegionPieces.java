@@ -91,7 +91,7 @@ public final class RegionPieces implements PieceSource.Parts {
     }
 
     private PieceRequest request(int piece) {
-        var request = limits.apply(pieces.get(piece).request());
+        var request = limits.apply(pieces.get(piece));
         return partitions.containsKey(piece)
                 ? request.withWindows(request.windows().orElseThrow().reported())
                 : request;

@@ -107,7 +107,7 @@ final class ConditionBuilder {
     Optional<Column> textField(Expr operand) {
         return relation.stored(operand)
                 .filter(column ->
-                        scope.ability() == ScanAbility.TEXTS
+                        scope.ability().has(ScanAbility.TEXTS)
                                 && column.semantic() == Column.Semantic.FIELD
                                 && column.type() == ColumnType.STRING
                                 && !Windows.isFunction(column.id()));

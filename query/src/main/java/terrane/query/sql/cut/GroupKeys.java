@@ -150,7 +150,7 @@ final class GroupKeys {
     private boolean canPartition(int columnId) {
         return switch (relation.scan().table().schema().column(columnId).orElseThrow().semantic()) {
             case TAG -> true;
-            case FIELD -> scope.ability() == ScanAbility.TEXTS && !Windows.isFunction(columnId);
+            case FIELD -> scope.ability().has(ScanAbility.TEXTS) && !Windows.isFunction(columnId);
             case TIMESTAMP -> false;
         };
     }

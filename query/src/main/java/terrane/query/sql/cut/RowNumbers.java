@@ -105,11 +105,11 @@ public final class RowNumbers {
     }
 
     /// The greatest number that the statement keeps of a SELECT's one window.
-    static Optional<Long> bound(Expr window, SelectSource source) {
-        if (isHidden(window, source.relation())) {
+    static Optional<Long> bound(Expr window, QueryNode select, FlatRelation relation) {
+        if (isHidden(window, relation)) {
             return Optional.empty();
         }
-        return greatest(testsWithin(window, source.select()))
+        return greatest(testsWithin(window, select))
                 .or(() ->
                         Optional.of(window.node().path(BOUND))
                                 .filter(JsonNode::isNumber)

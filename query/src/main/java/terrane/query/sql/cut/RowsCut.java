@@ -221,7 +221,7 @@ final class RowsCut {
     }
 
     private Shape numbered(Expr window) {
-        var bound = RowNumbers.bound(window, source);
+        var bound = RowNumbers.bound(window, select, source.relation());
         var ties =
                 switch (window.function()) {
                     case "rank" -> Ties.RANK;

@@ -214,6 +214,7 @@ public final class SelectCutter {
                     .filter(leaf -> isTable(leaf.node()))
                     .forEach(leaf -> inlineSingle(leaf, scope));
         }
+        WindowRewrite.applyToLastRows(select, scans, scope);
         var order = new InnerOrder(select, scans, scope);
         order.removeUnused();
         SubqueryMerge.apply(select, scans, scope);

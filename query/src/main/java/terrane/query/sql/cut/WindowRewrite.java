@@ -14,8 +14,10 @@ import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.Projection;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.cut.relation.WindowedScan;
+import terrane.query.sql.cut.subquery.LastRowPattern;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
@@ -60,12 +62,7 @@ final class WindowRewrite {
             return;
         }
         RowNumbers.noteBound(select);
-        select.from()
-                .withParts()
-                .filter(leaf -> leaf.kind() == RelationNode.Kind.SUBQUERY)
-                .map(RelationNode::query)
-                .filter(query -> query.commonTables().isEmpty())
-                .forEach(query -> apply(query, scans, scope));
+        subqueries(select).forEach(query -> apply(query, scans, scope));
         if (calls(select).isEmpty()
                 || RowNumbers.mayBeBound(select)
                 || Trees.isAggregating(select, scope.functions())
@@ -79,6 +76,53 @@ final class WindowRewrite {
         } catch (OtherQueryException e) {
             // The windows stay with DuckDB, and the piece below them says so.
         }
+    }
+
+    /// As [#apply], for the SELECTs of a [LastRowPattern]. Their scans number the rows of each
+    /// partition from the last, and keep the number 1.
+    static void applyToLastRows(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
+        if (!scope.ability().has(ScanAbility.LAST_ROWS)
+                || select.kind() != QueryNode.Kind.SELECT_NODE) {
+            return;
+        }
+        RowNumbers.noteBound(select);
+        subqueries(select).forEach(query -> applyToLastRows(query, scans, scope));
+        try {
+            FlatRelation.of(select.from(), scans, scope.binder())
+                    .filter(relation ->
+                            scope.windowed(relation.scan()).isEmpty()
+                                    && !select.node().has("sample"))
+                    .ifPresent(relation ->
+                            new WindowRewrite(select, relation, scans, scope).rewriteLastRows());
+        } catch (OtherQueryException e) {
+            // It is cut as any other.
+        }
+    }
+
+    private static Stream<QueryNode> subqueries(QueryNode select) {
+        return select.from()
+                .withParts()
+                .filter(leaf -> leaf.kind() == RelationNode.Kind.SUBQUERY)
+                .map(RelationNode::query)
+                .filter(query -> query.commonTables().isEmpty());
+    }
+
+    private void rewriteLastRows() {
+        var pattern = new LastRowPattern(select, relation, scope);
+        var found =
+                RowNumbers.onlyWindow(select)
+                        .filter(window ->
+                                RowNumbers.bound(window, select, relation).equals(Optional.of(1L)))
+                        .map(pattern::numbered)
+                        .orElseGet(pattern::grouped);
+        unless(
+                found.keys().stream().allMatch(WindowRewrite::isExactTag),
+                "a partition is not by tags");
+        changes.addAll(found.changes());
+        var tagIds = found.keys().stream().map(Column::id).sorted().toList();
+        finish(new Windows(tagIds, List.of(), found.functions(), false), 0);
+        Trees.addCondition(
+                select, Trees.copy(scope.binder().parse(Windows.columnName(0) + " = 1")));
     }
 
     private static List<Expr> calls(QueryNode select) {
@@ -114,7 +158,13 @@ final class WindowRewrite {
             changes.add(() -> call.become(replacement));
         }
         var by = partitions.getFirst();
-        var windows = new Windows(by.tagIds(), List.of(), calls.functions(), false, by.labels());
+        finish(
+                new Windows(by.tagIds(), List.of(), calls.functions(), false, by.labels()),
+                known.size());
+    }
+
+    /// @param known how many of the functions the scan had before
+    private void finish(Windows windows, int known) {
         var scan =
                 new WindowedScan(
                         windows,
@@ -127,7 +177,7 @@ final class WindowRewrite {
         // Now that the scan has the conditions of WHERE, those of QUALIFY can take their place.
         Trees.qualifiers(select).forEach(condition -> Trees.addCondition(select, condition));
         select.node().remove("qualify");
-        replaceScan(scan, known.size());
+        replaceScan(scan, known);
     }
 
     private Partitions partitions(Expr call) {

@@ -8,5 +8,11 @@ public enum ScanAbility {
     WINDOWS,
 
     /// Texts in lower case, their lengths, and the first rows for each value of a field.
-    TEXTS
+    TEXTS,
+    /// What stands above the last rows of many partitions. Tried once a piece has had too many.
+    LAST_ROWS;
+
+    public boolean has(ScanAbility other) {
+        return compareTo(other) >= 0;
+    }
 }

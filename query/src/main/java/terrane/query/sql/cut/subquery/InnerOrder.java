@@ -3,6 +3,7 @@ package terrane.query.sql.cut.subquery;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.Projection;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -50,19 +51,27 @@ public final class InnerOrder {
         this.scope = scope;
     }
 
-    /// Removes an order that aggregates ignore.
+    /// Removes an order that aggregates ignore, or that another one replaces.
     public void removeUnused() {
         boolean isIgnored =
                 readsSubquery()
-                        && Trees.isAggregating(select, scope.functions())
+                        && (Trees.isAggregating(select, scope.functions()) || sortsLastRows())
                         && resultParts().stream().allMatch(this::ignoresOrder);
         if (isIgnored && modifiers(select.from().query()).equals(List.of("ORDER_MODIFIER"))) {
             select.from().query().node().remove("modifiers");
         }
     }
 
+    /// `DISTINCT ON` leaves an order behind that nobody has asked for.
+    private boolean sortsLastRows() {
+        return scope.ability().has(ScanAbility.LAST_ROWS)
+                && select.isOrdered()
+                && !select.hasGroups();
+    }
+
     private boolean ignoresOrder(Expr part) {
         return (part.is(Kind.FUNCTION) && UNORDERED.contains(part.function()))
+                || part.isPlainStar()
                 || Trees.isPure(part, scope.functions());
     }
 
