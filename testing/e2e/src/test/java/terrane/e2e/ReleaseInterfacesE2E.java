@@ -20,9 +20,9 @@ class ReleaseInterfacesE2E {
                 .filter(release -> release.format() < 8 || release.format() > 10);
     }
 
-    /// Level 14 has all their requests too.
+    /// Level 15 has all their requests too.
     private static boolean isRepeatedLater(Release release) {
-        return release.format() > 2 && release.format() < 14;
+        return release.format() > 2 && release.format() < 15;
     }
 
     static Stream<Release> releasesWithOwnRequests() {
