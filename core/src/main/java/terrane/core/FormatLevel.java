@@ -62,8 +62,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets regions compute floats from native histograms.
     public static final FormatLevel HISTOGRAM_FUNCTIONS = new FormatLevel(15);
 
+    /// Lets the WAL have each label once in a record.
+    public static final FormatLevel COMPRESSED_LABELS = new FormatLevel(16);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = HISTOGRAM_FUNCTIONS;
+    public static final FormatLevel CURRENT = COMPRESSED_LABELS;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

@@ -116,11 +116,11 @@ class LastRowPropertyTest {
             }
             session.execute(
                     "ALTER TABLE t ADD COLUMN k INT DEFAULT 7; ALTER TABLE t ADD COLUMN z STRING"
-                        + " PRIMARY KEY");
+                            + " PRIMARY KEY");
             check(session, sql("sum(k), count(z) FROM #", "true"));
             session.execute(
                     "ALTER TABLE t SPLIT PARTITION (unit < 5500) INTO (unit < 200, unit >= 200 AND"
-                        + " unit < 5500)");
+                            + " unit < 5500)");
             check(session, sql(SMALL.get(5), "true"));
             session.execute("TRUNCATE t; " + INSERT.formatted(0, 3, "d % 20 > 0"));
             check(session, sql(SMALL.get(5), "true"));

@@ -2,6 +2,7 @@ package terrane.core.rows;
 
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
+import terrane.core.tags.PieceCodec;
 
 import java.util.Arrays;
 import java.util.Optional;
@@ -31,10 +32,14 @@ public record NumberedBatch(
     public static final int UNDEFINED = -1;
 
     private static final int FORM = 3;
+    private static final int COMPRESSED_FORM = 4;
+
+    /// Of definitions that are compressed.
+    private static final int DEFINITION_BYTES_MAX = 4 << 20;
 
     /// Whether the batch of a log record has this form.
     public static boolean isNumbered(byte[] batch) {
-        return batch.length > 0 && batch[0] == FORM;
+        return batch.length > 0 && (batch[0] == FORM || batch[0] == COMPRESSED_FORM);
     }
 
     /// @param firstNumber the first that the dictionary has never given
@@ -145,9 +150,28 @@ public record NumberedBatch(
     }
 
     public byte[] encode() {
-        byte[] defining = definitions.map(PackedBatch::bytes).orElse(new byte[0]);
+        return write(FORM, definitionBytes());
+    }
+
+    /// Compresses the definitions if that spares a quarter of them. From format level 16 on.
+    public byte[] encodeCompressed() {
+        byte[] plain = definitionBytes();
+        if (plain.length == 0 || plain.length > DEFINITION_BYTES_MAX) {
+            return write(FORM, plain);
+        }
+        byte[] pieces = PieceCodec.encode(plain);
+        return pieces.length <= plain.length / 4 * 3
+                ? write(COMPRESSED_FORM, pieces)
+                : write(FORM, plain);
+    }
+
+    private byte[] definitionBytes() {
+        return definitions.map(PackedBatch::bytes).orElse(new byte[0]);
+    }
+
+    private byte[] write(int form, byte[] defining) {
         var out = new ByteWriter(defining.length + rows.bytes().length + 256);
-        out.u8(FORM).varint(dictionary).varint(firstNumber).bytes(defining).bytes(rows.bytes());
+        out.u8(form).varint(dictionary).varint(firstNumber).bytes(defining).bytes(rows.bytes());
         long expected = 0;
         for (int from = 0, to = 0; from < numbers.length; from = to) {
             do {
@@ -165,13 +189,16 @@ public record NumberedBatch(
     /// @throws TerraneException.Corrupt if the bytes are no such batch
     public static NumberedBatch decode(byte[] bytes) {
         var in = new ByteReader(bytes);
-        if (in.u8() != FORM) {
+        boolean isCompressed = in.u8() == COMPRESSED_FORM;
+        if (!isNumbered(bytes)) {
             throw in.corrupt("not a numbered batch");
         }
         long dictionary = in.varint();
         int firstNumber = in.varint32();
+        byte[] defining =
+                isCompressed ? PieceCodec.decode(in.bytes(), DEFINITION_BYTES_MAX) : in.bytes();
         var definitions =
-                Optional.of(in.bytes()).filter(some -> some.length > 0).map(PackedBatch::read);
+                Optional.of(defining).filter(some -> some.length > 0).map(PackedBatch::read);
         var rows = PackedBatch.readWithoutTags(in.bytes());
         int[] numbers = readNumbers(in, rows.seriesCount());
         in.end("numbered batch");

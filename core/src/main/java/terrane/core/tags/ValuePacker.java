@@ -162,13 +162,13 @@ public final class ValuePacker {
         return found;
     }
 
-    private static boolean isNext(byte[] piece, byte[] bytes, int from, int to) {
+    static boolean isNext(byte[] piece, byte[] bytes, int from, int to) {
         int end = from + piece.length;
         return (end == to || (end < to && piece.length > 1 && isCut(bytes, end)))
                 && Arrays.equals(piece, 0, piece.length, bytes, from, end);
     }
 
-    private static int endOfPiece(byte[] bytes, int from, int to) {
+    static int endOfPiece(byte[] bytes, int from, int to) {
         for (int end = from + 2; end < to; end++) {
             if (isCut(bytes, end)) {
                 return end;

@@ -102,6 +102,30 @@ class NumberedBatchTest {
     }
 
     @Test
+    void goldenBatchWithCompressedLabelsStaysReadable() {
+        var labels =
+                IntStream.range(0, 6)
+                        .mapToObj(i ->
+                                "{\"job\":\"kubernetes-pods\",\"le\":\"%d\",\"pod\":\"api-7d9f8c-%d\"}"
+                                        .formatted(i % 3, i / 3))
+                        .toList();
+        var rows = new RowBatchBuilder(1);
+        for (var text : labels) {
+            rows.addRow();
+            rows.column(HOST, ColumnType.STRING).put(text);
+            rows.column(SomeRows.TIME_ID, ColumnType.TIMESTAMP_MILLISECOND).put(1_000);
+        }
+        var batch =
+                NumberedBatch.of(
+                        packed(rows.build()), 4, 300, new int[] {NEW, NEW, NEW, NEW, NEW, NEW});
+
+        Golden.check("row-batch-4", batch.encodeCompressed());
+        assertThat(Golden.read("row-batch-4")).startsWith(4);
+        assertThat(hosts(NumberedBatch.decode(Golden.read("row-batch-4")))).isEqualTo(labels);
+        assertThat(golden().encodeCompressed()).as("nothing repeats").isEqualTo(golden().encode());
+    }
+
+    @Test
     void batchesOfEveryShapeComeBack() {
         var random = new Random(1);
         for (int round = 0; round < 300; round++) {

@@ -196,6 +196,7 @@ public final class RegionServer
                         leases,
                         config.ack(),
                         isNumbered(config.numbered()),
+                        () -> level.has(FormatLevel.COMPRESSED_LABELS),
                         stalledWrites,
                         ReplicaWriter.readBackLimiter(),
                         unreadableRecords,

@@ -33,6 +33,7 @@ import terrane.wire.message.RegionRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// One replica of one region on this datanode: what the rest of the datanode calls. Its parts:
@@ -78,11 +79,13 @@ public final class RegionReplica {
     /// @param readBacks limits the writes that wait to be read back, with [AckMode#READBACK]
     /// @param isNumbered whether the records of a table may name series by numbers now; does not
     ///   block
+    /// @param compressesLabels whether such records may compress their definitions; does not block
     public record Dependencies(
             Clock clock,
             LeaseTable leases,
             AckMode ack,
             Predicate<TableSchema> isNumbered,
+            BooleanSupplier compressesLabels,
             MemoryLimiter stalledWrites,
             MemoryLimiter readBacks,
             UnreadableRecordTracker unreadableRecords,

@@ -337,7 +337,7 @@ public final class ReplicaWriter {
                 write.isStalled() || write.numbered().isPresent()
                         ? write.numbered().map(sent -> numberer.accept(epoch, sent))
                         : numberer.number(epoch, write.batch());
-        byte[] batch = numbered.map(NumberedBatch::encode).orElse(write.batch().bytes());
+        byte[] batch = numbered.map(numberer::encode).orElse(write.batch().bytes());
         var record =
                 new WalRecord.Rows(nextHeader(), request.schemaVersion(), request.key(), batch);
         var append =

@@ -83,6 +83,12 @@ final class SeriesNumberer {
         return sentDictionary == dictionary;
     }
 
+    byte[] encode(NumberedBatch batch) {
+        return dependencies.compressesLabels().getAsBoolean()
+                ? batch.encodeCompressed()
+                : batch.encode();
+    }
+
     void onSent(NumberedBatch batch) {
         nextNumber += batch.definedCount();
         inFlight++;

@@ -94,6 +94,7 @@ class InstructionHandlerTest {
                     leases,
                     AckMode.LEASE,
                     _ -> false,
+                    () -> false,
                     StalledWrites.nodeLimiter(),
                     ReplicaWriter.readBackLimiter(),
                     unreadableRecords,

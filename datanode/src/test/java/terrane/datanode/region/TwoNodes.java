@@ -141,6 +141,7 @@ public final class TwoNodes implements AutoCloseable {
                                     leases,
                                     ack,
                                     _ -> numbersSeries,
+                                    () -> true,
                                     holds,
                                     new MemoryLimiter("the test", readBackBytesMax),
                                     new UnreadableRecordTracker(),

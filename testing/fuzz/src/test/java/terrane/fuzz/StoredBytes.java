@@ -45,6 +45,7 @@ final class StoredBytes {
         RowBatchCodec.decode(batch.rows());
         byte[] bytes = batch.encode();
         SameBytes.check(bytes, NumberedBatch.decode(bytes).encode());
+        SameBytes.check(bytes, NumberedBatch.decode(batch.encodeCompressed()).encode());
     }
 
     static void rows(byte[] input) {
