@@ -102,8 +102,8 @@ final class LastRowTable implements LastPlaces.Ages {
 
     /// Reads what is new of a query's sources. After an interrupt, the next call goes on.
     ///
-    /// @return false if it is of no use for this query
-    /// @throws FullException and is then of no use at all
+    /// @return false if a new table must take its place
+    /// @throws FullException if that would be too large too
     boolean update(LastRowQuery query) throws IOException {
         var slice = query.slice();
         times = slice.times();
@@ -112,16 +112,28 @@ final class LastRowTable implements LastPlaces.Ages {
         }
         files.forEach(known -> known.local = null);
         slice.files().forEach(each -> known(each.file()).local = each);
+        boolean hasOthers = files.size() > slice.files().size();
+        try {
+            readFiles(query);
+            readMemtables(query);
+            return true;
+        } catch (FullException e) {
+            if (hasOthers) {
+                return false; // their partitions may have ended
+            }
+            throw e;
+        }
+    }
+
+    private void readFiles(LastRowQuery query) throws IOException {
         // Of older files, it then reads only the tags.
-        for (var each : slice.filesByAge().reversed()) {
+        for (var each : query.slice().filesByAge().reversed()) {
             var known = known(each.file());
             if (known.readUntil.stream().noneMatch(bound -> bound >= times.to())) {
                 ofAll = null;
                 read(each, known, query);
             }
         }
-        readMemtables(query);
-        return true;
     }
 
     private KnownFile known(Manifest.DataFile file) {
