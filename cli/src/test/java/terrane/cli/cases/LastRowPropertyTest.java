@@ -46,6 +46,7 @@ class LastRowPropertyTest {
             ts < '2026-03-29T04:50:00Z'
             ts BETWEEN '2026-03-29T00:30:00Z' AND '2026-03-29T07:00:00Z'
             n IS NOT NULL
+            upper(dev) <> 'D7'
             v > 20 AND ts <= now()
             """
                     .lines()
@@ -84,6 +85,8 @@ class LastRowPropertyTest {
             dev, arg_max(n, ts) AS n FROM $ GROUP BY dev HAVING n = 28
             dev, last_value(v) AS n FROM $ GROUP BY dev ORDER BY last_value(n), dev LIMIT 5
             count(DISTINCT dev), count(DISTINCT site) FROM $
+            sum(v) FROM # WHERE reverse(dev) < '2'
+            sum(v) FROM t WHERE dev IN (SELECT dev FROM # WHERE v < 9)
             site, count(DISTINCT dev) FROM $ GROUP BY ROLLUP (site)
             """
                     .lines()

@@ -76,6 +76,8 @@ public final class LastRowPattern {
                     Trees.modifier(select, "ORDER_MODIFIER").orElseThrow().path("orders"),
                     this::named);
         } else {
+            // It lists the values that meet a condition of DuckDB, and would wait for that list.
+            check(!relation.name().equals(FlatRelation.OWN));
             select.items().forEach(item -> keys.add(column(item)));
         }
         changes.add(() -> {
