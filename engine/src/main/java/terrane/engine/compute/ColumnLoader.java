@@ -59,7 +59,10 @@ final class ColumnLoader implements CompiledExpr.Step {
             return copy(block.run().values(place), block.from(), block);
         }
         if (place == SeriesRequest.TIME) {
-            return vector.of(run.times(), run.firstRow(), count);
+            var stretches = block.stretches();
+            return stretches == null
+                    ? vector.of(run.times(), run.firstRow(), count)
+                    : vector.of(run.times(), stretches);
         }
         var page = run.page(place);
         return page == null ? vector.nulls(count) : vector.of(page, run.firstRow(), count);

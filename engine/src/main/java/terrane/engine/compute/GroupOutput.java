@@ -6,6 +6,7 @@ import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.TimeSpans;
 import terrane.core.scan.RowExpr;
+import terrane.core.scan.TimeRange;
 import terrane.engine.group.GroupCache;
 import terrane.engine.group.KeyTable;
 import terrane.engine.series.RowCollector;
@@ -31,7 +32,7 @@ final class GroupOutput implements PieceOutput {
     private static final int GROUP_ROWS_MIN = 8;
 
     /// A new value of a tag costs about as much as so many rows do in DuckDB.
-    private static final int TAG_GROUP_ROWS_MIN = 64;
+    private static final int TAG_GROUP_ROWS_MIN = 16;
 
     /// The places in [#key]: the tags' number, the span, a bit for each null, then the other keys.
     private static final int SPAN = 1;
@@ -73,7 +74,12 @@ final class GroupOutput implements PieceOutput {
     /// 1 for each row of the block without a null in its keys; null if all are such.
     private long @Nullable [] complete;
 
+    /// By the number of the tags, 1 more than the group of their last stretch.
+    private int[] lastGroups = new int[0];
+
+    private TimeRange lastSpan = new TimeRange(1, 0);
     private int capacity;
+    private long expectedRows;
     private long rowCount;
 
     /// @param tagGroupsLimit more groups of series than these must be worth it
@@ -118,6 +124,11 @@ final class GroupOutput implements PieceOutput {
         this.values = new RowVector[rowKeys.size()];
     }
 
+    @Override
+    public void expect(long rows) {
+        expectedRows = rows;
+    }
+
     /// Also finds the number of the series' tags, for the blocks that follow.
     @Override
     public boolean wants(RowBlock series) throws IOException {
@@ -138,14 +149,32 @@ final class GroupOutput implements PieceOutput {
         for (int i = 0; i < values.length; i++) {
             values[i] = rowKeys.get(i).of(block);
         }
-        if (hasShortSpans(block)) {
-            addRows(block, passed, 0, block.count(), times.of(block).longs());
+        if (values.length > 0) {
+            packed = packedKeys.of(values, block.count());
+            complete = packedKeys.validity(values, block.count());
+        }
+        var stretches = block.stretches();
+        if (stretches == null) {
+            addSeries(block, passed, 0, block.count());
+            return;
+        }
+        long atHand = key[0];
+        for (int i = 0; i < stretches.count(); i++) {
+            ((PageRun) block.run()).standFor(stretches.series(i));
+            key[0] = tagGroups.known(stretches.series(i));
+            addSeries(block, passed, stretches.from(i), stretches.to(i));
+        }
+        key[0] = atHand;
+    }
+
+    private void addSeries(RowBlock block, @Nullable RowVector passed, int from, int to)
+            throws IOException {
+        if (spans.isEmpty() || isInLastSpan(block, from, to)) {
+            addSpan(block, passed, from, to);
+        } else if (hasShortSpans(block, from, to)) {
+            addRows(block, passed, from, to, times.of(block).longs());
         } else {
-            if (values.length > 0) {
-                packed = packedKeys.of(values, block.count());
-                complete = packedKeys.validity(values, block.count());
-            }
-            addSpans(block, passed);
+            addSpans(block, passed, from, to);
         }
         if (firstCount > 0) {
             rows.add(block.run(), firsts, firstCount);
@@ -156,37 +185,58 @@ final class GroupOutput implements PieceOutput {
         }
     }
 
-    private boolean hasShortSpans(RowBlock block) throws IOException {
-        if (spans.isEmpty()) {
-            return false;
-        }
-        double length = (double) block.time(block.count() - 1) - (double) block.time(0);
-        return length / (double) spans.get().length() * STRETCH_ROWS_MIN > block.count();
+    /// Short series mostly lie in the span of the one before. Then this puts it into the key.
+    private boolean isInLastSpan(RowBlock block, int from, int to) throws IOException {
+        key[SPAN] = lastSpan.from();
+        return block.time(from) >= lastSpan.from() && block.time(to - 1) <= lastSpan.to();
     }
 
-    private void addSpans(RowBlock block, @Nullable RowVector passed) throws IOException {
-        int from = 0;
-        while (from < block.count()) {
-            int to = block.count();
-            if (spans.isPresent()) {
-                long time = block.time(from);
-                key[SPAN] = spans.get().of(time);
-                to = block.firstAfter(from, spans.get().last(time));
-            }
-            if (values.length == 0) {
-                addStretch(block, passed, from, to);
-            } else {
-                addRows(block, passed, from, to, null);
-            }
+    private boolean hasShortSpans(RowBlock block, int from, int to) throws IOException {
+        double length = (double) block.time(to - 1) - (double) block.time(from);
+        return length / (double) spans.orElseThrow().length() * STRETCH_ROWS_MIN > to - from;
+    }
+
+    private void addSpans(RowBlock block, @Nullable RowVector passed, int first, int end)
+            throws IOException {
+        var all = spans.orElseThrow();
+        for (int from = first; from < end; ) {
+            long time = block.time(from);
+            lastSpan = new TimeRange(all.of(time), all.last(time));
+            key[SPAN] = lastSpan.from();
+            int to = block.firstAfter(from, end, lastSpan.to());
+            addSpan(block, passed, from, to);
             from = to;
         }
+    }
+
+    private void addSpan(RowBlock block, @Nullable RowVector passed, int from, int to)
+            throws IOException {
+        if (values.length == 0) {
+            addStretch(block, passed, from, to);
+        } else {
+            addRows(block, passed, from, to, null);
+        }
+    }
+
+    /// As [#group], without other keys than tags and spans.
+    private int groupOfStretch(RowBlock block, int row) {
+        int tags = (int) key[0];
+        if (tags >= lastGroups.length) {
+            lastGroups = Arrays.copyOf(lastGroups, 2 * tags + 64);
+        }
+        int group = lastGroups[tags] - 1;
+        if (group < 0 || (spans.isPresent() && groups.part(group, SPAN) != key[SPAN])) {
+            group = group(block, row);
+            lastGroups[tags] = group + 1;
+        }
+        return group;
     }
 
     private void addStretch(RowBlock block, @Nullable RowVector passed, int from, int to)
             throws IOException {
         int first = passed == null ? from : passed.firstTrue(from, to);
         if (first < to) {
-            int group = group(block, first);
+            int group = groupOfStretch(block, first);
             for (var partial : partials) {
                 partial.addStretch(group, first, to);
             }
@@ -310,9 +360,11 @@ final class GroupOutput implements PieceOutput {
         if (group < known) {
             return group;
         }
+        long worth = Math.max(rowCount, expectedRows);
         if (group >= groupsMax
-                || (group > groupsMin && group > rowCount / GROUP_ROWS_MIN)
-                || (key[0] > tagGroupsLimit && key[0] > rowCount / TAG_GROUP_ROWS_MIN)) {
+                || (group > groupsMin
+                        && group > (values.length == 0 ? worth : rowCount) / GROUP_ROWS_MIN)
+                || (key[0] > tagGroupsLimit && key[0] > worth / TAG_GROUP_ROWS_MIN)) {
             throw PieceWorker.tooLarge("groups");
         }
         firsts[firstCount++] = block.from() + row;

@@ -50,6 +50,11 @@ final class PageRun implements SeriesRun {
         return row + count;
     }
 
+    /// Gives the rows the tags of another of the series that are joined.
+    void standFor(int seriesNumber) {
+        number = seriesNumber;
+    }
+
     @Override
     public SourcePages pages() {
         return pages;

@@ -39,6 +39,9 @@ interface PieceOutput {
         return Long.MIN_VALUE;
     }
 
+    /// See [PieceWorker#expect].
+    default void expect(long rows) {}
+
     /// Into how many groups it has put the series.
     default int seriesGroupCount() {
         return 0;

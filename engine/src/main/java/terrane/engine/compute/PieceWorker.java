@@ -17,6 +17,7 @@ import terrane.engine.filter.PageFilterBuilder;
 import terrane.engine.flat.FlatFilter;
 import terrane.engine.flat.FlatPart;
 import terrane.engine.flat.FlatRequest;
+import terrane.engine.group.SeriesStretches;
 import terrane.engine.mask.Masks;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.merge.RowRanges;
@@ -49,6 +50,9 @@ public final class PieceWorker {
     /// The first stretch of a series that is read from its end.
     private static final int NEWEST_ROWS = 256;
 
+    /// A series with fewer rows costs more than they do.
+    private static final int SHORT_ROWS = 256;
+
     private final SeriesRequest series;
     private final RowBlock block = new RowBlock();
     private final Optional<CompiledExpr> onTags;
@@ -69,6 +73,14 @@ public final class PieceWorker {
 
     /// Whether a block may have the rows of several series, because nothing tells them apart.
     private final boolean canJoinSeries;
+
+    /// Null unless short series may share a block although groups tell them apart.
+    private final @Nullable SeriesStretches stretches;
+
+    /// Which rows of such a block lie in its stretches, and the filters.
+    private final RowVector inStretches = new RowVector(false);
+
+    private final Optional<CompiledExpr> afterStretches;
 
     /// Present if it reads flat sources.
     private final Optional<FlatFilter> flatFilter;
@@ -131,6 +143,9 @@ public final class PieceWorker {
                         afterFlatFilter(
                                 all(parts.getOrDefault(false, List.of()).stream(), compiler)));
         this.canJoinSeries = canJoinSeries(request, compiler);
+        this.stretches =
+                canShareBlocks(request, compiler) ? new SeriesStretches(RowBlock.ROWS_MAX) : null;
+        this.afterStretches = Optional.of(after(_ -> inStretches, onRows));
         var collected =
                 !FlatRequest.isFlat(series)
                         ? columns
@@ -182,6 +197,21 @@ public final class PieceWorker {
                 && computed.allMatch(id -> compiler.column(id).semantic() == Column.Semantic.FIELD)
                 && request.rows().columnIds().stream()
                         .noneMatch(id -> compiler.column(id).semantic() == Column.Semantic.TAG);
+    }
+
+    /// Whether nothing that is computed for rows reads a tag. Percentiles read the keys.
+    private static boolean canShareBlocks(PieceRequest request, ExprCompiler compiler) {
+        if (!(request.shape() instanceof Shape.Grouped(var keys, var _, var partials))
+                || partials.isEmpty()
+                || request.hasRanks()) {
+            return false;
+        }
+        var ofRows =
+                Stream.concat(keys.stream(), request.filters().stream())
+                        .filter(each -> !compiler.readsOnlyTags(each));
+        return Stream.concat(ofRows, partials.stream().flatMap(each -> each.operands().stream()))
+                .flatMap(RowExpr::columnIds)
+                .noneMatch(id -> compiler.column(id).semantic() == Column.Semantic.TAG);
     }
 
     private static Optional<CompiledExpr> all(Stream<RowExpr> conditions, ExprCompiler compiler) {
@@ -270,12 +300,41 @@ public final class PieceWorker {
                 int to = hidden.endOfGap(row, end);
                 if (output.wantsNewestFirst()) {
                     readBackward(run, number, row, to, times);
+                } else if (stretches != null && to - row < SHORT_ROWS) {
+                    join(run, number, row, to, stretches);
                 } else {
+                    addJoined(run);
                     readForward(run, number, row, to, times);
                 }
                 row = to < end ? hidden.skip(to) : end;
             }
         }
+        addJoined(run);
+    }
+
+    private void join(PageRun run, int number, int from, int to, SeriesStretches joined)
+            throws IOException {
+        for (int row = from; row < to; row = joined.add(number, row, to)) {
+            if (!joined.reaches(row)) {
+                addJoined(run);
+                joined.begin(row, run.moveTo(number, row, Integer.MAX_VALUE));
+            }
+        }
+    }
+
+    private void addJoined(PageRun run) throws IOException {
+        if (stretches == null || stretches.count() == 0) {
+            return;
+        }
+        checkInterrupt();
+        var _ = run.moveTo(stretches.series(0), stretches.firstRow(), stretches.endRow());
+        block.moveTo(run, 0);
+        block.join(stretches);
+        stretches.mark(inStretches.ownTruths());
+        block.filter(inStretches.ofTruths(block.count()));
+        rowsRead += stretches.rowCount();
+        addBlock(afterStretches);
+        stretches.clear();
     }
 
     public void read(FlatPart part) throws IOException {
@@ -395,6 +454,12 @@ public final class PieceWorker {
             block.filter(passed);
             output.add(block, passed);
         }
+    }
+
+    /// About how many rows it will get. Each source has only a few rows of a series, so the first
+    /// one does not show whether groups are worth it.
+    public void expect(long rows) {
+        output.expect(rows);
     }
 
     /// Into how many groups it has put the series.

@@ -3,6 +3,7 @@ package terrane.engine.compute;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.ColumnValues;
+import terrane.engine.group.SeriesStretches;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesRun;
@@ -31,6 +32,8 @@ final class RowBlock {
 
     private final BitSet wanted = new BitSet();
 
+    private @Nullable SeriesStretches stretches;
+
     /// See [#filter].
     private @Nullable RowVector filter;
 
@@ -39,6 +42,7 @@ final class RowBlock {
         series = view;
         number = seriesNumber;
         run = null;
+        stretches = null;
         count = 1;
         serial++;
         guards.clear();
@@ -51,6 +55,17 @@ final class RowBlock {
         run = rows;
         from = first;
         count = Math.min(ROWS_MAX, rows.to() - first);
+    }
+
+    /// Until the next move, the rows are of several series, and their times ascend only within
+    /// each.
+    void join(SeriesStretches several) {
+        stretches = several;
+    }
+
+    /// Null if the rows are treated as those of one series.
+    @Nullable SeriesStretches stretches() {
+        return stretches;
     }
 
     SeriesTable.View series() {
@@ -85,18 +100,18 @@ final class RowBlock {
                 : ((ColumnValues.Longs) run().values(SeriesRequest.TIME)).values()[from + row];
     }
 
-    /// The first row from `row` on that is later than a time.
-    int firstAfter(int row, long time) throws IOException {
+    /// The first row from `row` on that is later than a time, or else `to`.
+    int firstAfter(int row, int to, long time) throws IOException {
         if (time == Long.MAX_VALUE) {
-            return count;
+            return to;
         }
         if (run instanceof PageRun page) {
             int first = page.firstRow();
-            return page.times().firstAtOrAfter(first + row, first + count, time + 1) - first;
+            return page.times().firstAtOrAfter(first + row, first + to, time + 1) - first;
         }
         long[] times = ((ColumnValues.Longs) run().values(SeriesRequest.TIME)).values();
         int end = row;
-        while (end < count && times[from + end] <= time) {
+        while (end < to && times[from + end] <= time) {
             end++;
         }
         return end;

@@ -2,6 +2,7 @@ package terrane.engine.compute;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.engine.group.SeriesStretches;
 import terrane.engine.group.Sums;
 import terrane.engine.mask.Masks;
 import terrane.engine.page.TimePage;
@@ -97,7 +98,7 @@ final class RowVector {
         return least == most && validity == null;
     }
 
-    /// Whether these are the times of the rows.
+    /// Whether these are the times of the rows, which ascend within each series.
     boolean isAscending() {
         return times != null;
     }
@@ -263,7 +264,20 @@ final class RowVector {
         return withValidBits();
     }
 
-    /// @param row the first of some rows of one series
+    /// @param row the first of some rows of one series The times of several series.
+    RowVector of(TimePage all, SeriesStretches stretches) {
+        var _ = of(all, stretches.firstRow(), stretches.endRow() - stretches.firstRow());
+        if (stretches.hasGaps()) {
+            fill();
+            return measure();
+        }
+        for (int i = 0; i < stretches.count(); i++) {
+            least = Math.min(least, all.time(firstRow + stretches.from(i)));
+            most = Math.max(most, all.time(firstRow + stretches.to(i) - 1));
+        }
+        return this;
+    }
+
     RowVector of(TimePage values, int row, int rows) {
         begin(rows, values.time(row), values.time(row + rows - 1)).pending = Pending.TIMES;
         times = values;

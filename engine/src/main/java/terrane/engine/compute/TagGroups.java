@@ -1,10 +1,15 @@
 package terrane.engine.compute;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.scan.RowExpr;
 import terrane.engine.group.KeyTable;
+import terrane.engine.memtable.SeriesTable;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 
 /// Numbers the groups of series that have the same values of some tags, from 0.
 final class TagGroups {
@@ -14,6 +19,13 @@ final class TagGroups {
 
     /// A bit for each null, then the values.
     private final long[] tags;
+
+    /// For each series of a source 1 more than its group, once that is known. Most files of a
+    /// region share their series.
+    private final Map<SeriesTable.View, int[]> ofSources = new WeakHashMap<>();
+
+    private SeriesTable.@Nullable View source;
+    private int[] ofSource = new int[0];
 
     /// @param keys read only tags
     TagGroups(List<? extends RowExpr> keys, ExprCompiler compiler, long groupsMax) {
@@ -34,6 +46,25 @@ final class TagGroups {
     }
 
     int of(RowBlock series) throws IOException {
+        if (keys.isEmpty()) {
+            return groups.size() == 0 ? find(series) : 0;
+        }
+        if (!series.series().equals(source)) {
+            source = series.series();
+            ofSource = ofSources.computeIfAbsent(source, all -> new int[all.count()]);
+        }
+        if (ofSource[series.number()] == 0) {
+            ofSource[series.number()] = 1 + find(series);
+        }
+        return known(series.number());
+    }
+
+    /// Of a series that was asked for, in the source that was asked for last.
+    int known(int series) {
+        return keys.isEmpty() ? 0 : ofSource[series] - 1;
+    }
+
+    private int find(RowBlock series) throws IOException {
         tags[0] = 0;
         for (int i = 0; i < keys.size(); i++) {
             var tag = keys.get(i).of(series);

@@ -288,7 +288,7 @@ final class TopOutput implements PieceOutput {
             int to =
                     spans == null
                             ? block.count()
-                            : block.firstAfter(from, spans.last(block.time(from)));
+                            : block.firstAfter(from, block.count(), spans.last(block.time(from)));
             if (hasParts) {
                 parts.moveTo(block, tagGroup, spans == null ? 0 : spans.of(block.time(from)));
             }

@@ -23,6 +23,11 @@ public final class KeyTable {
         return size;
     }
 
+    /// One integer of a tuple.
+    public long part(int number, int place) {
+        return keys[number * width + place];
+    }
+
     /// @return -1 if the tuple has no number
     public int find(long[] key) {
         return places[place(key, 0)] - 1;

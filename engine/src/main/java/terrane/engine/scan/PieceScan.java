@@ -62,6 +62,9 @@ final class PieceScan {
     /// To pick a last row takes about as long as to scan so many.
     private static final int PICKED_ROW_COST = 8;
 
+    /// The last records of a memtable are sorted faster than so many of their series are merged.
+    private static final int SORTED_SERIES_MIN = 4_096;
+
     private static final int PART_ROWS = 1 << 15;
 
     /// With so many, a thread takes no more tasks until its parts are sent.
@@ -448,7 +451,9 @@ final class PieceScan {
         for (var part : MemtableRows.parts(memtable, times)) {
             var own = times.intersection(part.records().times());
             var leftOut = hidden.ofBlock(part);
-            if (!part.isBlock() && leftOut.isEmpty()) {
+            if (!part.isBlock()
+                    && leftOut.isEmpty()
+                    && Math.min(numbers.length, part.records().rowCount()) < SORTED_SERIES_MIN) {
                 addMerged(new SeriesSlice(own, List.of(), List.of(part.records()), false));
                 continue;
             }
@@ -581,6 +586,7 @@ final class PieceScan {
                 var flat = new FlatRequest(series, request.columns().columnIds());
                 workers.add(new PieceWorker(request, flat, columns, spill));
             }
+            workers.getFirst().expect(hasRanges ? 0 : rowCount / threadCount());
             // Another region may have returned rows of any partition.
             boolean needsAll = windows.filter(Windows::isReported).isPresent();
             for (int i = next.getAndIncrement(); i < tasks.size(); i = next.getAndIncrement()) {
