@@ -1,5 +1,6 @@
 package terrane.cli.cases;
 
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
@@ -64,12 +65,25 @@ final class CaseCluster implements AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Logger log = Logger.getLogger("");
+    private final Logger requestLog = Logger.getLogger("terrane.wire");
+    private final HiddenFailures failures = new HiddenFailures();
     private final Deque<Runnable> closers = new ArrayDeque<>();
     private final Path folder;
     private final FrontendServer frontend;
 
     /// Starts the cluster for the first test that needs it. JUnit closes it after the last test.
-    static final class Shared implements ParameterResolver {
+    static final class Shared implements ParameterResolver, AfterEachCallback {
+        @Override
+        public void afterEach(ExtensionContext context) {
+            var cluster =
+                    context.getRoot()
+                            .getStore(ExtensionContext.Namespace.GLOBAL)
+                            .get(CaseCluster.class, CaseCluster.class);
+            if (cluster != null) {
+                cluster.failures.check();
+            }
+        }
+
         @Override
         public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
             return parameter.getParameter().getType() == CaseCluster.class;
@@ -95,6 +109,8 @@ final class CaseCluster implements AutoCloseable {
         var level = log.getLevel();
         log.setLevel(Level.WARNING);
         closers.push(() -> log.setLevel(level));
+        requestLog.addHandler(failures);
+        closers.push(() -> requestLog.removeHandler(failures));
         closers.push(transport::close);
         folder = Files.createTempDirectory("terrane-cases");
         var store = ObjectStore.open(new StorageConfig.Folder(folder.resolve("storage")));

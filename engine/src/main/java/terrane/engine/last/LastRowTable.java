@@ -88,7 +88,12 @@ final class LastRowTable implements LastPlaces.Ages {
                 + ofFiles.sizeBytes()
                 + (ofAll == null ? 0 : ofAll.sizeBytes())
                 + (long) FILE_BYTES * files.size()
-                + memtables.values().stream().mapToLong(MemtableProgress::sizeBytes).sum();
+                + memtables.values().stream().mapToLong(MemtableProgress::sizeBytes).sum()
+                + memtables.values().stream()
+                        .map(MemtableProgress::partitions)
+                        .distinct()
+                        .mapToLong(SeriesPartitions::sizeBytes)
+                        .sum();
     }
 
     /// Whether it has no row of a file that is later than a time. Any thread may ask.
@@ -159,9 +164,12 @@ final class LastRowTable implements LastPlaces.Ages {
         var snapshots = query.slice().memtables();
         var before = List.copyOf(memtables.keySet());
         var now = new LinkedHashMap<Object, MemtableProgress>();
+        var ofSeries = new HashMap<SeriesTable.View, SeriesPartitions>();
         boolean isAhead = false;
         for (var each : snapshots) {
-            var progress = memtables.getOrDefault(each.identity(), new MemtableProgress());
+            var shared = ofSeries.getOrDefault(each.series(), new SeriesPartitions());
+            var progress = memtables.getOrDefault(each.identity(), new MemtableProgress(shared));
+            ofSeries.put(each.series(), progress.partitions());
             now.put(each.identity(), progress);
             isAhead |= progress.isAhead(each, times.to());
         }

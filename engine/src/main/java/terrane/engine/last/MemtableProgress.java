@@ -2,19 +2,13 @@ package terrane.engine.last;
 
 import terrane.engine.memtable.BatchColumns;
 import terrane.engine.memtable.MemtableSnapshot;
-import terrane.engine.memtable.SeriesTable;
 
 import java.io.IOException;
 import java.util.Arrays;
 
 /// How far a [LastRowTable] has read a memtable, whose rows are numbered through all its records.
 final class MemtableProgress {
-    private static final int UNWANTED = -1;
-
-    /// By series; the first [#seriesCount] are in use.
-    private int[] partitions = new int[0];
-
-    private int seriesCount;
+    private final SeriesPartitions partitions;
 
     /// The first row of each record, and the row behind the last. Readers share this.
     private int[] starts = new int[64];
@@ -28,6 +22,10 @@ final class MemtableProgress {
     private long latest = Long.MIN_VALUE;
 
     private long sameUntil = Long.MAX_VALUE;
+
+    MemtableProgress(SeriesPartitions partitions) {
+        this.partitions = partitions;
+    }
 
     /// Whether it has offered a row that a query must not see.
     boolean isAhead(MemtableSnapshot memtable, long to) {
@@ -46,13 +44,18 @@ final class MemtableProgress {
         return starts;
     }
 
+    SeriesPartitions partitions() {
+        return partitions;
+    }
+
+    /// Without the [#partitions].
     long sizeBytes() {
-        return (long) Integer.BYTES * (partitions.length + starts.length);
+        return (long) Integer.BYTES * starts.length;
     }
 
     /// Offers the rows that are new, or that an earlier query has left out.
     void read(MemtableSnapshot memtable, LastRowQuery query, RowOffers sink) throws IOException {
-        addSeries(memtable.series(), query, sink);
+        partitions.add(memtable.series(), query, sink);
         long to = query.slice().times().to();
         if (to > sameUntil) {
             sameUntil = Long.MAX_VALUE;
@@ -70,31 +73,14 @@ final class MemtableProgress {
         }
     }
 
-    private void addSeries(SeriesTable.View series, LastRowQuery query, RowOffers sink)
-            throws IOException {
-        if (series.count() > partitions.length) {
-            partitions = Arrays.copyOf(partitions, LastPlaces.grown(series.count()));
-        }
-        while (seriesCount < series.count()) {
-            int end = Math.min(series.count(), seriesCount + RowOffers.CHUNK_SERIES);
-            int[] numbers = query.wanted(series, seriesCount, end);
-            int[] found = sink.partitions(series, numbers);
-            Arrays.fill(partitions, seriesCount, end, UNWANTED);
-            for (int i = 0; i < numbers.length; i++) {
-                partitions[numbers[i]] = found[i];
-            }
-            seriesCount = end;
-        }
-    }
-
     private void offer(BatchColumns record, int place, long to, RowOffers sink) {
         int[] series = record.series();
         long[] times = record.times();
         for (int row = 0; row < series.length; row++) {
-            int partition = partitions[series[row]];
+            int partition = partitions.of(series[row]);
             if (times[row] > to) {
                 sameUntil = Math.min(sameUntil, times[row] - 1);
-            } else if (partition != UNWANTED) {
+            } else if (partition != SeriesPartitions.UNWANTED) {
                 latest = Math.max(latest, times[row]);
                 sink.offer(partition, times[row], starts[place] + row, record.isDelete());
             }

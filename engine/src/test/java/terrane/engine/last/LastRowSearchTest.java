@@ -88,7 +88,9 @@ class LastRowSearchTest {
                             new SeriesSlice(
                                     TimeRange.ALL,
                                     files,
-                                    memtables.stream().map(Memtable::snapshot).toList(),
+                                    memtables.stream()
+                                            .flatMap(each -> each.snapshots().stream())
+                                            .toList(),
                                     true),
                             Map.copyOf(written)));
             int age = random.nextInt(5) == 0 ? random.nextInt(Math.min(30, step)) : 0;
