@@ -2,7 +2,7 @@ package terrane.core.rows;
 
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
-import terrane.core.tags.PieceCodec;
+import terrane.core.tags.LabelCompression;
 
 import java.util.Arrays;
 import java.util.Optional;
@@ -159,7 +159,7 @@ public record NumberedBatch(
         if (plain.length == 0 || plain.length > DEFINITION_BYTES_MAX) {
             return write(FORM, plain);
         }
-        byte[] pieces = PieceCodec.encode(plain);
+        byte[] pieces = LabelCompression.encode(plain);
         return pieces.length <= plain.length / 4 * 3
                 ? write(COMPRESSED_FORM, pieces)
                 : write(FORM, plain);
@@ -196,7 +196,9 @@ public record NumberedBatch(
         long dictionary = in.varint();
         int firstNumber = in.varint32();
         byte[] defining =
-                isCompressed ? PieceCodec.decode(in.bytes(), DEFINITION_BYTES_MAX) : in.bytes();
+                isCompressed
+                        ? LabelCompression.decode(in.bytes(), DEFINITION_BYTES_MAX)
+                        : in.bytes();
         var definitions =
                 Optional.of(defining).filter(some -> some.length > 0).map(PackedBatch::read);
         var rows = PackedBatch.readWithoutTags(in.bytes());

@@ -71,6 +71,11 @@ class NumberedBatchTest {
                 packed(scrape(values, true)), 4, 300, new int[] {7, 8, 9, NEW, 2, NEW});
     }
 
+    private static String podLabels(int series) {
+        return "{\"job\":\"kubernetes-pods\",\"le\":\"%d\",\"pod\":\"api-7d9f8c-%d\"}"
+                .formatted(series % 3, series / 3);
+    }
+
     private static List<String> hosts(NumberedBatch batch) {
         var tag = batch.definitions().orElseThrow().tags().getFirst();
         return Arrays.stream(tag.codes())
@@ -103,12 +108,8 @@ class NumberedBatchTest {
 
     @Test
     void goldenBatchWithCompressedLabelsStaysReadable() {
-        var labels =
-                IntStream.range(0, 6)
-                        .mapToObj(i ->
-                                "{\"job\":\"kubernetes-pods\",\"le\":\"%d\",\"pod\":\"api-7d9f8c-%d\"}"
-                                        .formatted(i % 3, i / 3))
-                        .toList();
+
+        var labels = IntStream.range(0, 6).mapToObj(NumberedBatchTest::podLabels).toList();
         var rows = new RowBatchBuilder(1);
         for (var text : labels) {
             rows.addRow();

@@ -9,11 +9,11 @@ import java.util.Arrays;
 
 /// Compresses bytes with texts of labels, by writing each distinct [piece][ValuePacker] once:
 /// `docs/formats/rows.md`. Any bytes come back as they were.
-public final class PieceCodec {
+public final class LabelCompression {
     /// Stands for a piece that follows. Other codes are 1 more than the number of a known one.
     private static final int NEW = 0;
 
-    private PieceCodec() {}
+    private LabelCompression() {}
 
     public static byte[] encode(byte[] plain) {
         var out = new ByteWriter(64 + plain.length / 8).varint(plain.length);

@@ -12,7 +12,7 @@ import terrane.core.TerraneException;
 import java.util.HexFormat;
 import java.util.Random;
 
-class PieceCodecTest {
+class LabelCompressionTest {
     private static final byte[] ALPHABET = {'"', ',', '"', ',', 'a', -1};
 
     @Test
@@ -23,7 +23,8 @@ class PieceCodecTest {
             for (int i = 0; i < plain.length; i++) {
                 plain[i] = ALPHABET[random.nextInt(ALPHABET.length)];
             }
-            assertThat(PieceCodec.decode(PieceCodec.encode(plain), plain.length)).isEqualTo(plain);
+            assertThat(LabelCompression.decode(LabelCompression.encode(plain), plain.length))
+                    .isEqualTo(plain);
         }
     }
 
@@ -32,7 +33,7 @@ class PieceCodecTest {
     @ValueSource(
             strings = {"0500016101010101", "02000161", "0200016102", "030002616101", "0100016101"})
     void damageIsRefused(String hex) {
-        assertThatThrownBy(() -> PieceCodec.decode(HexFormat.of().parseHex(hex), 4))
+        assertThatThrownBy(() -> LabelCompression.decode(HexFormat.of().parseHex(hex), 4))
                 .isInstanceOf(TerraneException.Corrupt.class);
     }
 }
